@@ -18,10 +18,7 @@ import {
 import { encodeSerfMessage } from "../../../../packages/serf/src/wire/message-codec.ts";
 import { encodeTags } from "../../../../packages/serf/src/wire/tag-codec.ts";
 import { freePort } from "../../../interop/src/agent-process.ts";
-import { messagesIn, plainSettings } from "./raw-wire.ts";
-
-/** The versions of the reference's release: memberlist 1 to 5, Serf 2 to 5. */
-const versions = Uint8Array.of(1, 5, 2, 2, 5, 4);
+import { messagesIn, plainSettings, versions } from "./raw-wire.ts";
 
 export class CrowdMember {
   readonly address: string;

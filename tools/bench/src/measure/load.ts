@@ -4,7 +4,7 @@ import { AgentProcess, until } from "../../../interop/src/agent-process.ts";
 import { cpuMs } from "../process-figures.ts";
 import { patienceMs, type Figures, type Measurement } from "./measurement.ts";
 import { eventRequest, RawRpc } from "./raw-rpc.ts";
-import { pingPacket, settingsFor } from "./raw-wire.ts";
+import { pingerAlivePacket, pingPacket, settingsFor } from "./raw-wire.ts";
 
 export const load: Measurement = {
   name: "load",
@@ -40,7 +40,7 @@ async function acceptEvents(agent: AgentProcess): Promise<Figures> {
   };
 }
 
-/** Sends pings directly and counts the acks. */
+/** Sends pings as a member, and counts the answers. The agent's few other packets count too. */
 async function answerPings(agent: AgentProcess, flags: readonly string[]): Promise<Figures> {
   const count = 20_000;
   const window = 64;
@@ -51,6 +51,7 @@ async function answerPings(agent: AgentProcess, flags: readonly string[]): Promi
   const pings = Array.from({ length: count }, (_, index) =>
     pingPacket(agent.node, index + 1, settings),
   );
+  socket.send(pingerAlivePacket(socket.address().port, settings), agent.bindPort, "127.0.0.1");
   let sent = 0;
   let answered = 0;
   const send = (): void => {

@@ -34,13 +34,26 @@ export function settingsFor(flags: readonly string[]): PacketSettings {
   return { ...plainSettings, keyring: Keyring.create([], key) };
 }
 
+/** The versions of the reference's release: memberlist 1 to 5, Serf 2 to 5. */
+export const versions: Uint8Array = Uint8Array.of(1, 5, 2, 2, 5, 4);
+
+/** The name in all pings. */
+const PINGER = "pinger";
+
+/** Announces the sender of the pings as a member. Our agent limits its answers to everybody else. */
+export function pingerAlivePacket(port: number, settings: PacketSettings): Uint8Array {
+  const self = { address: Uint8Array.of(127, 0, 0, 1), port, meta: new Uint8Array(0), versions };
+  const alive = encodeMessage({ kind: "alive", incarnation: 1, node: PINGER, ...self });
+  return sealPacket([alive], settings, { compress: false, checksum: false });
+}
+
 /** @param node - the name of the pinged member. */
 export function pingPacket(
   node: string,
   sequenceNumber: number,
   settings: PacketSettings,
 ): Uint8Array {
-  const ping = encodeMessage({ kind: "ping", sequenceNumber, node });
+  const ping = encodeMessage({ kind: "ping", sequenceNumber, node, sourceNode: PINGER });
   return sealPacket([ping], settings, { compress: false, checksum: false });
 }
 
