@@ -23,6 +23,8 @@ export function flagAdvice(error: FlagError, flags: readonly FlagSpec[]): string
 export function didYouMean(word: string, known: readonly string[], prefix = ""): string {
   const limit = Math.max(1, Math.floor(word.length / 3));
   const [nearest] = known
+    // The distance is at least the difference in length, so a very long word costs nothing.
+    .filter((each) => Math.abs(each.length - word.length) <= limit)
     .map((each) => ({ each, distance: editDistance(word.toLowerCase(), each) }))
     .filter(({ distance }) => distance <= limit)
     .sort((left, right) => left.distance - right.distance);
