@@ -59,7 +59,7 @@ export class MessageIntake {
         return;
       case "join":
         if (membership.handleJoinIntent(message, nowMs)) {
-          queues.queueJoin(message, ownedBytes(bytes));
+          membership.forwardJoinIntent(message, ownedBytes(bytes));
         }
         return;
       case "user-event":

@@ -74,6 +74,10 @@ export class FlapDamping {
     return this.#held.has(name);
   }
 
+  isFlapping(name: string): boolean {
+    return this.#streaks.get(name)?.isFlapping === true;
+  }
+
   /** SWIM has declared the member dead. */
   noteFailure(entry: RegistryEntry, nowMs: number): void {
     const streak = this.#troubled(entry.name, nowMs);

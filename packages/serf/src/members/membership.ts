@@ -116,6 +116,13 @@ export class Membership {
     return true;
   }
 
+  /** Passes a join intent on. That of a flapping member is urgent: others show it as failed until then. */
+  forwardJoinIntent(message: JoinIntentMessage, encoded: Uint8Array): void {
+    const { queues } = this.#context;
+    if (this.#damping.isFlapping(message.node)) queues.queueIntent(message, encoded);
+    else queues.queueJoin(message, encoded);
+  }
+
   /** Announces that this member is here: on joining, and to refute a leave. */
   announce(lamportTime: LamportTime, nowMs: number): void {
     const { name, queues } = this.#context;
