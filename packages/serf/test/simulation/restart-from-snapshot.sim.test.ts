@@ -32,7 +32,8 @@ describe("a restart from a snapshot", () => {
       cluster.runFor(1_000);
       cluster.restart("m3");
       cluster.runUntil(converged);
-      const hasCaughtUp = (): boolean => cluster.userEvents("m3").includes("meanwhile");
+      const hasCaughtUp = (): boolean =>
+        cluster.names.every((name) => cluster.userEvents(name).includes("meanwhile"));
       cluster.runUntil(hasCaughtUp);
 
       expect(cluster.userEvents("m3")).toEqual(["before", "meanwhile"]);

@@ -54,7 +54,7 @@ function tell(setup: Setup): Told {
     );
     cluster.runFor(GAP_MS);
     for (const name of cluster.names) {
-      if (cluster.userEvents(name).length <= index) missing += 1;
+      if (!cluster.userEvents(name).includes(`event-${index}`)) missing += 1;
     }
   }
   return { datagrams: (sent() - talkFrom - idle) / MEMBER_COUNT / EVENT_COUNT, missing };

@@ -9,16 +9,18 @@
 import { Admission, hasAllVersions, type Refusal } from "./admission.ts";
 import type { CoreContext } from "../core-context.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
+import type { MemberState } from "../member.ts";
 import type { MemberDescription, NameKey } from "../members/member-record.ts";
 import { judgeAlive, judgeDead, judgeSuspect, type Standing } from "./override-rules.ts";
 import type { ProbeOrder } from "../members/probe-order.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { Incarnation } from "./refutation.ts";
+import { Reminders } from "./reminders.ts";
 import { Repetitions } from "./repetitions.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
 import { SuspicionTable, type SuspectChecks } from "./suspicion-table.ts";
 import type { SwimEvent } from "../swim-event.ts";
-import { TokenBucket } from "../core/token-bucket.ts";
+import { topicOf } from "./topic.ts";
 import {
   encodeMessage,
   type AliveMessage,
@@ -26,20 +28,26 @@ import {
   type SuspectMessage,
 } from "../wire/index.ts";
 
-/** How many members per second that seem to have restarted are told that we consider them dead. */
-const REMINDERS_PER_SECOND = 20;
-
 /** Where a claim came from. */
 export interface ClaimOrigin {
   /** The received message, with its type byte; `undefined` if this member made the claim. */
   readonly encoded?: Uint8Array;
   readonly source?: Endpoint;
   /**
-   * We learned this by joining, and all other members know it already. So we need not forward it.
+   * Others do not need this from us: they know it already, or must find out for themselves.
    *
-   * Deviation: a new member of the reference forwards all of it, and its own arrival waits behind.
+   * Deviation: a new member of the reference forwards all that it learns when it joins, and its own arrival
+   * waits behind.
    */
-  readonly isOldNews?: boolean;
+  readonly isPrivate?: boolean;
+}
+
+/** How others hear of a claim. */
+interface Announcing {
+  readonly encoded?: Uint8Array | undefined;
+  /** If an alive claim only corrects the state of a member: that state. */
+  readonly corrected?: MemberState | undefined;
+  readonly finished?: (() => void) | undefined;
 }
 
 /** The member table with its rules. */
@@ -51,7 +59,7 @@ export class Membership {
   readonly #incarnation = new Incarnation();
   readonly #suspicions: SuspicionTable;
   readonly #checks: () => SuspectChecks;
-  readonly #reminderTokens = new TokenBucket(REMINDERS_PER_SECOND);
+  readonly #reminders: Reminders;
   readonly repetitions: Repetitions;
   #isLeaving = false;
 
@@ -65,12 +73,15 @@ export class Membership {
     this.#checks = checks;
     this.#context = context;
     this.#dissemination = dissemination;
+    this.#reminders = new Reminders(context, dissemination);
     this.#order = order;
     this.#admission = new Admission(context.options);
     this.repetitions = new Repetitions(context);
-    this.#suspicions = new SuspicionTable(context, checks, (row, nowMs) => {
-      const { incarnation, node } = this.accusation(row);
-      this.handleDead({ kind: "dead", incarnation, node, from: context.options.name }, {}, nowMs);
+    this.#suspicions = new SuspicionTable(context, checks, (row, isUnconfirmed, nowMs) => {
+      const claim = { ...this.accusation(row), kind: "dead" } as const;
+      // The others do not agree. Perhaps they do not hear us: if they did now, they would believe us.
+      this.handleDead(claim, { isPrivate: isUnconfirmed }, nowMs);
+      if (isUnconfirmed) this.#reminders.remind(row, nowMs);
     });
   }
 
@@ -113,7 +124,7 @@ export class Membership {
     if (isSelf && this.#isLeaving) return;
     const known = table.find(claim.node);
     if (known !== undefined && this.repetitions.isPlain(known, claim)) {
-      return this.#remind(known, claim, nowMs);
+      return this.#remind(known, nowMs);
     }
     const refusal =
       this.#admission.refuseAlive(claim) ??
@@ -140,6 +151,8 @@ export class Membership {
       if (this.#suspicions.confirm(key, claim.from)) this.#announce(row, claim, origin, nowMs);
     } else if (verdict === "refute") {
       this.#refute(row, claim.incarnation, { claim: "suspect", from: claim.from }, nowMs);
+    } else if (verdict === "stale") {
+      this.#refuteAgain(row, claim, nowMs);
     } else if (verdict === "accept") {
       this.#announce(row, claim, origin, nowMs);
       this.#context.measure("suspect-accepted", 1);
@@ -162,7 +175,10 @@ export class Membership {
       isLeaving: this.#isLeaving,
       isOwnWord: claim.from === claim.node,
     });
-    if (verdict === "stale") return finished?.();
+    if (verdict === "stale") {
+      this.#refuteAgain(row, claim, nowMs);
+      return finished?.();
+    }
     this.#forgetSuspicion(row);
     if (verdict === "refute") {
       this.#refute(row, claim.incarnation, { claim: "dead", from: claim.from }, nowMs);
@@ -171,7 +187,9 @@ export class Membership {
     table.setIncarnation(row, claim.incarnation);
     table.setState(row, verdict, nowMs);
     this.#context.measure("dead-accepted", 1);
-    this.#announce(row, claim, origin, nowMs, finished);
+    if (origin.isPrivate !== true) {
+      this.#announce(row, claim, { encoded: origin.encoded, finished }, nowMs);
+    }
     this.#publish({ kind: "member-left", member: table.member(row) }, nowMs);
   }
 
@@ -208,7 +226,7 @@ export class Membership {
     });
     switch (verdict) {
       case "stale":
-        return this.#remind(row, claim, nowMs);
+        return this.#remind(row, nowMs);
       case "echo":
         return;
       case "conflict":
@@ -274,13 +292,16 @@ export class Membership {
     table.setIncarnation(row, claim.incarnation);
     if (previous?.state !== "alive") table.setState(row, "alive", nowMs);
     this.#context.measure("alive-accepted", 1);
-    if (origin.isOldNews !== true) {
-      this.#announce(row, told, hasVersions ? origin : {}, nowMs, origin.finished);
+    if (origin.isPrivate !== true) {
+      const encoded = hasVersions ? origin.encoded : undefined;
+      const corrected = isMetaChanged ? undefined : previous?.state;
+      this.#announce(row, told, { encoded, corrected, finished: origin.finished }, nowMs);
     }
 
     const member = table.member(row);
     if (previous === undefined) return this.#publish({ kind: "member-joined", member }, nowMs);
-    if (!isSameEndpoint(previous.endpoint, member.endpoint)) {
+    const { address, port } = member.endpoint;
+    if (previous.endpoint.address !== address || previous.endpoint.port !== port) {
       const ends = { previous: previous.endpoint, current: member.endpoint };
       outbox.report({ kind: "address-changed", name: member.name, ...ends });
     }
@@ -297,48 +318,34 @@ export class Membership {
     about: { readonly claim: "suspect" | "dead" | "alive"; readonly from: string },
     nowMs: number,
   ): void {
-    const { health, outbox, options, table } = this.#context;
+    const { health, outbox, table } = this.#context;
     const incarnation = this.#incarnation.refute(accused);
-    if (incarnation === undefined) {
-      outbox.report({ kind: "incarnation-exhausted" });
-      return;
-    }
+    if (incarnation === undefined) return outbox.report({ kind: "incarnation-exhausted" });
     table.setIncarnation(row, incarnation);
     health.apply(1);
     outbox.report({ kind: "refuting", ...about, incarnation });
-    const record = table.record(row);
-    const self = describeSelf(options, record.meta);
-    const refutation = { kind: "alive", incarnation, node: options.name, ...self } as const;
-    this.#announce(row, refutation, {}, nowMs);
-    this.#sendToAccuser(about.from, refutation);
+    const refutation = this.#ownClaim(row);
+    const corrected = about.claim === "alive" ? undefined : about.claim;
+    this.#announce(row, refutation, { corrected }, nowMs);
+    this.#reminders.refute(about.from, refutation);
   }
 
-  /**
-   * Sends a refutation to the accuser directly, even if we consider the accuser dead.
-   *
-   * Deviation: the reference spreads a refutation only by gossip. In a small cluster that is two to four
-   * packets. If they are lost, the accuser declares a member dead that has refuted in time.
-   */
-  #sendToAccuser(accuser: string, refutation: AliveMessage): void {
-    const { options, table } = this.#context;
-    const row = table.find(accuser);
-    if (row === undefined || accuser === options.name || table.state(row) === "left") return;
-    this.#dissemination.sendExactly(table.record(row), [encodeMessage(refutation)]);
+  /** An old accusation of ourselves: its sender has missed our refutation. */
+  #refuteAgain(row: number, { from, node }: SuspectMessage | DeadMessage, nowMs: number): void {
+    if (node !== this.#context.options.name || this.#isLeaving) return;
+    this.#reminders.refuteAgain(from, this.#ownClaim(row), nowMs);
   }
 
-  /**
-   * Tells a member that seems to have restarted that we consider it dead, so that it can refute.
-   *
-   * Deviation: the reference ignores the stale claim. If many members restart at once, nobody tells them.
-   */
-  #remind(row: number, claim: AliveMessage, nowMs: number): void {
+  /** What we say about ourselves. */
+  #ownClaim(row: number): AliveMessage {
     const { options, table } = this.#context;
-    if (table.isLive(row) || claim.node === options.name) return;
-    if (!this.#reminderTokens.take(nowMs)) return;
-    const from = table.state(row) === "left" ? claim.node : options.name;
-    const incarnation = table.incarnation(row);
-    const reminder = encodeMessage({ kind: "dead", incarnation, node: claim.node, from });
-    this.#dissemination.sendExactly(table.record(row), [reminder]);
+    const self = describeSelf(options, table.record(row).meta);
+    return { kind: "alive", incarnation: table.incarnation(row), node: options.name, ...self };
+  }
+
+  /** A member that is dead for us says that it is alive, but with an old incarnation: it has restarted. */
+  #remind(row: number, nowMs: number): void {
+    if (!this.#context.table.isLive(row)) this.#reminders.remind(row, nowMs);
   }
 
   #forgetSuspicion(row: number): void {
@@ -348,16 +355,16 @@ export class Membership {
   #announce(
     row: number,
     claim: AliveMessage | SuspectMessage | DeadMessage,
-    origin: ClaimOrigin,
+    { corrected, encoded, finished }: Announcing,
     nowMs: number,
-    finished?: () => void,
   ): void {
     // Forward the received bytes, because they may have fields that we do not know. Copy them, so that a
     // small message does not keep the memory of its whole packet.
     const { options } = this.#context;
-    const payload = origin.encoded?.slice() ?? encodeMessage(claim);
+    const payload = encoded?.slice() ?? encodeMessage(claim);
     const isOwn = claim.node === options.name;
-    const announcement = { row, payload, isOwn, ...(finished && { finished }) };
+    const topic = topicOf(claim, corrected);
+    const announcement = { row, payload, isOwn, topic, ...(finished && { finished }) };
     this.#dissemination.announce(announcement, nowMs);
   }
 
@@ -387,8 +394,4 @@ export class Membership {
 
 function refuseByVeto(reason: string | undefined): Refusal | undefined {
   return reason === undefined ? undefined : { reason: "vetoed", message: reason };
-}
-
-function isSameEndpoint(first: Endpoint, second: Endpoint): boolean {
-  return first.address === second.address && first.port === second.port;
 }

@@ -42,18 +42,19 @@ export interface SuspectChecks {
 export class SuspicionTable {
   readonly #context: CoreContext;
   readonly #checks: () => SuspectChecks;
-  readonly #timedOut: (row: number, nowMs: number) => void;
+  readonly #timedOut: (row: number, isUnconfirmed: boolean, nowMs: number) => void;
   /** Keyed by the number of the suspect's name. */
   readonly #running = new Map<number, RunningSuspicion>();
 
   /**
    * @param checks - not called before the first suspicion.
-   * @param timedOut - called when the suspect of this row did not refute in time.
+   * @param timedOut - called when the suspect of this row did not refute in time. `isUnconfirmed`: nobody
+   *   else suspects it, although others could.
    */
   constructor(
     context: CoreContext,
     checks: () => SuspectChecks,
-    timedOut: (row: number, nowMs: number) => void,
+    timedOut: (row: number, isUnconfirmed: boolean, nowMs: number) => void,
   ) {
     this.#context = context;
     this.#checks = checks;
@@ -105,10 +106,10 @@ export class SuspicionTable {
     if (row === undefined || this.#waitAfterConfirmation(running, row, nowMs)) return;
     if (this.#extend(running, row, nowMs)) return;
     this.#running.delete(key.number);
-    const { confirmationCount } = running.suspicion;
+    const { confirmationCount, isUnconfirmed } = running.suspicion;
     if (!running.suspicion.isAgreed) this.#context.measure("unconfirmed-death", 1);
     outbox.report({ kind: "suspicion-timed-out", name: key.name, confirmationCount });
-    this.#timedOut(row, nowMs);
+    this.#timedOut(row, isUnconfirmed, nowMs);
   }
 
   get #intervalMs(): number {

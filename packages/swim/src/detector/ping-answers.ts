@@ -6,13 +6,12 @@
  * no member sends more than one of each. Packets to addresses that belong to no member are limited in
  * rate, so that nobody can use a cluster to flood a third party. Members always get an answer.
  *
- * Deviation: if a member pings us while we consider it suspect or dead, we tell it so with the answer.
- * The reference leaves that to gossip. But gossip has ended by the time a member can be reached again, so
- * that member stays dead until the next exchange of state, although it pings everybody in turn.
+ * If a member pings us while we consider it suspect or dead, we tell it so (`claims/reminders.ts`).
  *
  * Source: behaviour specification §5.4, §19.14.
  */
 import type { AckTable } from "./ack-table.ts";
+import { Reminders } from "../claims/reminders.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
 import type { Endpoint } from "../endpoint.ts";
@@ -31,8 +30,6 @@ import {
 type WithheldReason = Extract<SwimReport, { kind: "answer-withheld" }>["reason"];
 
 const NO_PAYLOAD = new Uint8Array(0);
-/** How many members per second are told that we consider them suspect or dead. */
-const REMINDERS_PER_SECOND = 20;
 /**
  * Answers per second to senders that we do not know as members. A member that has just joined is one of
  * them until its news arrives. Each member is pinged about once a second, so there are few at a time.
@@ -49,7 +46,7 @@ export class PingAnswers {
   readonly #strangerTokens: TokenBucket;
   /** Limits answers to unknown addresses that a datagram came from. */
   readonly #senderTokens = new TokenBucket(UNKNOWN_SENDERS_PER_SECOND);
-  readonly #reminderTokens = new TokenBucket(REMINDERS_PER_SECOND);
+  readonly #reminders: Reminders;
   #relayCount = 0;
   /** Whether the datagram that is being decoded had a ping, and an indirect one. */
   #hasPing = false;
@@ -66,6 +63,7 @@ export class PingAnswers {
     this.#context = context;
     this.#dissemination = dissemination;
     this.#acks = acks;
+    this.#reminders = new Reminders(context, dissemination);
     this.#strangerTokens = new TokenBucket(options.strangerAnswersPerSecond);
   }
 
@@ -76,7 +74,7 @@ export class PingAnswers {
   }
 
   handlePing(message: PingMessage, source: Endpoint, nowMs: number): void {
-    const { delegate, options, outbox } = this.#context;
+    const { delegate, options, outbox, table } = this.#context;
     if (this.#hasPing) return this.#withhold(source, "one-per-datagram");
     this.#hasPing = true;
     if (message.node !== "" && message.node !== options.name) {
@@ -92,7 +90,7 @@ export class PingAnswers {
     const row = this.#senderRow(message, source);
     if (row === undefined) return;
     this.#spread.pingReceived(row, sequenceNumber, nowMs);
-    this.#remind(row, nowMs);
+    if (table.state(row) !== "left") this.#reminders.remind(row, nowMs);
   }
 
   /** The row of the member that sent a ping, if name and address in the message are those of a member. */
@@ -107,17 +105,6 @@ export class PingAnswers {
         ? record.port === source.port && record.endpoint.address === source.address
         : record.port === sourcePort && record.hasAddress(sourceAddress);
     return isSender ? row : undefined;
-  }
-
-  /** Tells a member that we consider it suspect or dead. It is alive, since it pings: it can refute. */
-  #remind(row: number, nowMs: number): void {
-    const { options, table } = this.#context;
-    const state = table.state(row);
-    if ((state !== "suspect" && state !== "dead") || !this.#reminderTokens.take(nowMs)) return;
-    const { name } = table.record(row);
-    const kind = state === "dead" ? "dead" : "suspect";
-    const claim = { incarnation: table.incarnation(row), node: name, from: options.name };
-    this.#dissemination.sendExactly(table.record(row), [encodeMessage({ kind, ...claim })]);
   }
 
   handleIndirectPing(message: IndirectPingMessage, source: Endpoint, nowMs: number): void {

@@ -251,6 +251,8 @@ class ProbeRound implements AckWaiter {
   }
 
   #probeIndirectly(nowMs: number): void {
+    // In a check, only a refused connection counts (`#fail`).
+    if (this.#accuser !== undefined) return;
     const { options, random, table } = this.#context;
     const { name } = this.#record;
     const rows = chooseRows(random, table.size, options.indirectPingCount, (row) => {
@@ -273,7 +275,7 @@ class ProbeRound implements AckWaiter {
       });
       this.#parts.dissemination.sendFilled(relay.endpoint, request);
     }
-    if (this.#streamPing === undefined) this.#pingByStream(nowMs);
+    this.#pingByStream(nowMs);
   }
 
   #pingByStream(nowMs: number): void {

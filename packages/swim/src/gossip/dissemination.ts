@@ -60,7 +60,7 @@ export class Dissemination {
   announce(announcement: Announcement, nowMs: number): void {
     this.#news.add(announcement);
     this.#armRounds(nowMs);
-    this.spread.newsQueued(announcement.isOwn, nowMs);
+    this.spread.newsQueued(announcement, nowMs);
   }
 
   /**

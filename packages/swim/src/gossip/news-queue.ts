@@ -20,6 +20,13 @@ const LARGEST_ENVELOPE_BYTES = 45 + 5 + 2 + compoundPartOverheadBytes;
 /** Limit of waiting claims about ourselves. There are hardly more than two: a refutation and a leave. */
 const OWN_CLAIM_LIMIT = 8;
 
+/**
+ * - `change`: a member joins, leaves or has new metadata.
+ * - `suspicion`: a member is suspected, or refutes that.
+ * - `failure`: a member is declared dead, or refutes that.
+ */
+export type Topic = "change" | "suspicion" | "failure";
+
 /** News about one member. */
 export interface Announcement {
   /** The row of the member that the news is about. */
@@ -28,6 +35,7 @@ export interface Announcement {
   readonly payload: Uint8Array;
   /** Whether it is a claim about ourselves. Such claims go first. */
   readonly isOwn: boolean;
+  readonly topic: Topic;
   /** Called when the news was sent often enough, or replaced by newer news. */
   readonly finished?: () => void;
 }

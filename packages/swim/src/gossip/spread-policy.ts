@@ -11,6 +11,7 @@
  * Rows are row numbers of the member table. They are valid only during the call.
  */
 import type { Endpoint } from "../endpoint.ts";
+import type { Announcement } from "./news-queue.ts";
 import type { PushPullMessage } from "../wire/index.ts";
 
 /** Why a state was received. `served`: the other member asked for the exchange. Otherwise we did. */
@@ -25,8 +26,8 @@ export interface ReceivedNews {
 
 /** What the core reports to a policy, and what it asks it. */
 export interface SpreadPolicy {
-  /** There is new news about a member. @param isOwn - whether it is a claim about ourselves. */
-  newsQueued(isOwn: boolean, nowMs: number): void;
+  /** There is new news about a member. */
+  newsQueued(news: Announcement, nowMs: number): void;
   /**
    * There is new news of the layer above.
    *

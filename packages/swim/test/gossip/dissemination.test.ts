@@ -338,7 +338,8 @@ describe("eager gossip", () => {
     const packetsAfter = (count: number): number => {
       core.takeSent();
       for (let number = 0; number < count; number += 1) {
-        core.receive(aliveOf(`x${number}`, 20 + number, { incarnation: core.nowMs }));
+        const meta = Uint8Array.of(core.nowMs / 1_000);
+        core.receive(aliveOf(`x${number}`, 20 + number, { incarnation: core.nowMs, meta }));
         core.advance(20);
       }
       return core.takeSent().length;

@@ -37,9 +37,10 @@ export const EAGER = {
   compress: false,
 } as const;
 
-/** News about the members `m<first>` to `m<first + count − 1>`, newer than any before. */
-export function news(core: LoneCore, first: number, count: number, meta = new Uint8Array(0)): void {
+/** The members `m<first>` to `m<first + count − 1>` have new metadata. */
+export function news(core: LoneCore, first: number, count: number, meta?: Uint8Array): void {
   const incarnation = core.nowMs;
+  meta ??= new TextEncoder().encode(`${incarnation}`);
   const numbers = Array.from({ length: count }, (_, index) => first + index);
   core.receive(numbers.map((number) => aliveOf(`m${number}`, number, { incarnation, meta })));
 }

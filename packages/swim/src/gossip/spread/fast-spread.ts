@@ -7,7 +7,8 @@
  * rounds do the rest.
  *
  * The first piece of news after a quiet time leaves at once. When there is much of it, the following pieces
- * wait a little and share packets: events at the collector (`collector.ts`), news about members here.
+ * wait a little and share packets: events at the collector (`collector.ts`), suspicions and failures in
+ * regular rounds (`trouble.ts`), joins and leaves here.
  *
  * Benefit, in a simulation with 16 members and 10 events per second: all have an event after 3 ms instead of
  * 350, with 683 datagrams per member and minute instead of 1,021. When 300 members join within 0.3 s, all agree
@@ -24,7 +25,7 @@ import { chooseRows } from "../../core/random-choice.ts";
 import type { MemberRecord } from "../../members/member-record.ts";
 import type { Timer } from "../../core/timer-table.ts";
 import { TokenBucket } from "../../core/token-bucket.ts";
-import { sizeOf, type NewsQueue } from "../news-queue.ts";
+import { sizeOf, type Announcement, type NewsQueue } from "../news-queue.ts";
 import type { PacketSender } from "../packet-sender.ts";
 import type { ReceivedNews, SpreadPolicy, StatePurpose } from "../spread-policy.ts";
 import { Collector } from "./collector.ts";
@@ -32,6 +33,7 @@ import { NewsRate } from "./news-rate.ts";
 import { isOldNews } from "./old-news.ts";
 import { PROMPT_BIT, PromptMembers } from "./prompt-members.ts";
 import { SpreadRing } from "./spread-ring.ts";
+import { Trouble } from "./trouble.ts";
 import { packetOverheadBytes, type PushPullMessage } from "../../wire/index.ts";
 
 /** Many members join or leave while there is more news about them than this (`news-rate.ts`). */
@@ -54,6 +56,7 @@ export class FastSpread implements SpreadPolicy {
   readonly #manyChangesBegin: (nowMs: number) => void;
   readonly #ring: SpreadRing;
   readonly #changes = new NewsRate(MANY_CHANGES);
+  readonly #trouble = new Trouble();
   readonly #collector: Collector;
   readonly #tokens: TokenBucket;
   readonly #promptMembers: PromptMembers;
@@ -86,9 +89,10 @@ export class FastSpread implements SpreadPolicy {
     this.pingMark = this.#isOn ? PROMPT_BIT : 0;
   }
 
-  newsQueued(isOwn: boolean, nowMs: number): void {
-    this.#goesAlongRing = true;
+  newsQueued({ isOwn, topic }: Announcement, nowMs: number): void {
     if (!isOwn) this.#noteChange(nowMs);
+    if (this.#trouble.delays(topic, this.#transmissionLimit, nowMs)) return;
+    this.#goesAlongRing = true;
     this.#requestRound(nowMs, isOwn ? PAUSE_MS : this.#pauseMs(nowMs));
   }
 

@@ -5,18 +5,20 @@
  * its own packet to every target. If they wait a little, many share one packet.
  */
 
-/** After this time a piece of news counts half. */
+/** After this time a piece of news counts half, by default. */
 const HALF_LIFE_MS = 500;
 
 /** Counts news. Older news counts less. */
 export class NewsRate {
   readonly #limit: number;
+  readonly #halfLifeMs: number;
   #amount = 0;
   #heardMs = 0;
   #highMs = -Infinity;
 
   /** @param limit - the rate is high while `amount` is above this. */
-  constructor(limit: number) {
+  constructor(limit: number, halfLifeMs: number = HALF_LIFE_MS) {
+    this.#halfLifeMs = halfLifeMs;
     this.#limit = limit;
   }
 
@@ -37,8 +39,8 @@ export class NewsRate {
     return this.amount(nowMs) > this.#limit;
   }
 
-  /** How much news arrived recently. At a steady rate this is 0.7 times the news of one second. */
+  /** How much news arrived recently. At a steady rate this is the news of 1.44 half-lives. */
   amount(nowMs: number): number {
-    return this.#amount * 2 ** ((this.#heardMs - nowMs) / HALF_LIFE_MS);
+    return this.#amount * 2 ** ((this.#heardMs - nowMs) / this.#halfLifeMs);
   }
 }

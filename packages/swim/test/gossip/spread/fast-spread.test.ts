@@ -68,6 +68,29 @@ describe("a fast round", () => {
   });
 });
 
+describe("during trouble", () => {
+  /** @returns whether the claim was sent before the next regular round. */
+  function isSentAtOnce(core: LoneCore, kind: "suspect" | "dead", node: string): boolean {
+    core.takeSent();
+    core.receive({ kind, incarnation: 100, node, from: "m7" });
+    core.advance(100);
+    return core.takeSent().length > 0;
+  }
+  const suspectFour = (core: LoneCore): boolean[] =>
+    ["m2", "m3", "m4", "m5"].map((node) => isSentAtOnce(core, "suspect", node));
+
+  it("further suspicions wait for regular rounds, but the first failure does not", () => {
+    const core = calmCore(20, EAGER);
+
+    expect(suspectFour(core)).toEqual([true, true, true, false]);
+    expect(isSentAtOnce(core, "dead", "m6")).toBe(true);
+  });
+
+  it("nothing waits in a small cluster, where regular rounds miss members too often", () => {
+    expect(suspectFour(calmCore(7, EAGER))).toEqual([true, true, true, true]);
+  });
+});
+
 describe("while many members come or leave", () => {
   function busyCore(): LoneCore {
     const core = calmCore(20, EAGER);
@@ -90,7 +113,8 @@ describe("while many members come or leave", () => {
 
   it("a claim about ourselves does not wait, and takes the other news along", () => {
     const core = busyCore();
-    core.receive({ kind: "suspect", incarnation: 1, node: "self", from: "stranger" });
+    const meta = Uint8Array.of(1);
+    core.call(() => core.swim.updateMeta(meta, { timeoutMs: 0 }, core.nowMs, () => {}));
 
     core.advance(5);
 

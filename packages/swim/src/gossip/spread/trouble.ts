@@ -1,0 +1,33 @@
+/**
+ * *Trouble*: the failure detector finds something every few seconds, because packets are lost or the network
+ * is split.
+ *
+ * News of a single crash goes along the ring at once. During trouble, most suspicions are wrong, and each would
+ * need its own packets on a network that already loses some. So suspicions and failures then wait for regular
+ * rounds, where many share a packet. Suspects still have seconds to refute. Events, joins and leaves do not wait.
+ *
+ * Benefit, in a simulation of 24 members with 40 % loss: 900 datagrams per member and minute instead of 1,650.
+ */
+import type { Topic } from "../news-queue.ts";
+import { NewsRate } from "./news-rate.ts";
+
+/** One crash causes three suspicions: the first one and two confirmations. */
+const FEW = 3;
+const HALF_LIFE_MS = 10_000;
+/** With t transmissions, rounds miss a share e⁻ᵗ of the members. With fewer than this, the ring is needed. */
+const LEAST_TRANSMISSIONS = 8;
+
+/** Counts suspicions and failures separately, so that wrong suspicions do not delay the news of a crash. */
+export class Trouble {
+  readonly #rates = {
+    suspicion: new NewsRate(FEW, HALF_LIFE_MS),
+    failure: new NewsRate(FEW, HALF_LIFE_MS),
+  };
+
+  /** Counts a piece of news. @returns whether it waits for a regular round. */
+  delays(topic: Topic, transmissionLimit: number, nowMs: number): boolean {
+    if (topic === "change" || transmissionLimit < LEAST_TRANSMISSIONS) return false;
+    this.#rates[topic].note(nowMs);
+    return this.#rates[topic].isHigh(nowMs);
+  }
+}

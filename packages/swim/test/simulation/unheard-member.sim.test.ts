@@ -1,0 +1,29 @@
+import { describe, expect, it } from "vitest";
+import { Cluster } from "../support/cluster.ts";
+
+const MEMBERS = 8;
+
+describe("a member that hears the others but is not heard", () => {
+  // Its own suspicions end after 24 s and 8 s more. Then it would say that healthy members are dead.
+  it.each(Array.from({ length: 12 }, (_, index) => 31_000 + 500 * index))(
+    "makes nobody else call a healthy member dead, if it is heard again after %i ms",
+    (mutedMs) => {
+      const cluster = new Cluster({ seed: mutedMs });
+      const [mute, ...others] = cluster.addMany(MEMBERS);
+      cluster.joinAll();
+      cluster.runFor(5_000);
+      cluster.isBlocked = (from) => from.address === mute?.endpoint.address;
+      cluster.runFor(mutedMs);
+      cluster.isBlocked = () => false;
+      cluster.runFor(15_000);
+
+      const calledDead = others.flatMap(({ events }) =>
+        events.flatMap((event) => (event.kind === "member-left" ? [event.member.name] : [])),
+      );
+      expect(calledDead.filter((name) => name !== mute?.name)).toEqual([]);
+      const all = [...cluster.members.values()];
+      const agree = (): boolean => all.every(({ swim }) => swim.memberCount === MEMBERS);
+      expect(cluster.runUntil(agree, 45_000)).toBe(true);
+    },
+  );
+});
