@@ -1,4 +1,4 @@
-import { defineConfig } from "vitest/config";
+import { defineConfig, type Plugin } from "vitest/config";
 
 /**
  * Tests that take long run only when they are asked for by name (`npx vitest run recipes.long`), and
@@ -23,11 +23,32 @@ const leftOutFiles = ["**/node_modules/**", "**/dist/**", "**/*.types.test.ts"].
   leftOut.map((kind) => `**/*.${kind}.test.ts`),
 );
 
-/** Tests run from the sources (`@x/source`), so they need no build. */
+const SOURCE = /(\/(?:packages\/[^/]+|tools\/simulator))\/src\/(.+)\.ts$/;
+const BUILT = /\/(?:packages\/[^/]+|tools\/simulator)\/dist\//;
+
+/**
+ * Replaces each source file of a package by its built file. Node loads these itself, and runs them
+ * faster than Vitest runs sources, where each use of an imported name is a function call.
+ */
+const builtPackages: Plugin = {
+  name: "built-packages",
+  enforce: "pre",
+  async resolveId(id, importer) {
+    const found = await this.resolve(id, importer);
+    return found && { ...found, id: found.id.replace(SOURCE, "$1/dist/$2.js") };
+  },
+};
+
+/** `npm test` builds first, and tests the result. `npx vitest` tests the sources and needs no build. */
+const isBuilt = process.env["TEST_BUILT"] === "1";
+const conditions = isBuilt ? ["node"] : ["@x/source"];
+
 export default defineConfig({
-  resolve: { conditions: ["@x/source"] },
-  ssr: { resolve: { conditions: ["@x/source"], externalConditions: ["@x/source"] } },
+  plugins: isBuilt ? [builtPackages] : [],
+  resolve: { conditions },
+  ssr: { resolve: { conditions, externalConditions: conditions } },
   test: {
+    server: { deps: { external: [BUILT] } },
     setupFiles: ["tools/run/property-seed.ts"],
     pool: "forks",
     maxWorkers: 2,
