@@ -30,6 +30,8 @@ jobs:
             run: npm run sim -- fuzz --cases 20000000 --seed $GITHUB_RUN_NUMBER
           - what: stories from a thousand seeds
             run: SIM_SEEDS=1000 npx vitest run packages/swim/test/simulation packages/serf/test/simulation tools/simulate/test/every-fault.sim.test.ts --testTimeout=3600000
+          - what: a day of churn
+            run: npx vitest run day.nightly
           - what: plain joins from a hundred seeds
             run: npx vitest run plain-joins.nightly --testTimeout=600000
           - what: every finding of serf doctor

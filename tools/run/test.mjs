@@ -24,7 +24,7 @@ const checks = await Promise.all([
 const failedChecks = checks.filter((hasPassed) => !hasPassed).length;
 
 // Simulations run with a hundred seeds under CI, and with a thousand every night.
-if (!isCi) process.env.SIM_SEEDS ??= "25";
+if (!isCi) process.env.SIM_SEEDS ??= "10";
 process.env.TEST_BUILT = "1";
 console.log("Running the tests ...");
 const folder = mkdtempSync(join(tmpdir(), "serf-test-"));

@@ -14,7 +14,7 @@
  * - Gravity does not change the height.
  *
  * In a cluster in which half of the members move like this, members of the reference become more accurate too
- * (`test/accuracy.sim.test.ts`).
+ * (`test/accuracy.sim.long.test.ts`).
  */
 import type { Coordinate } from "./coordinate.ts";
 import { COINCIDENCE_SECONDS, magnitude, writeRandomDirection } from "./euclidean.ts";

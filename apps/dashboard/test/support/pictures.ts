@@ -1,7 +1,7 @@
 /**
  * Pictures for README and docs, taken where a test has just made something worth showing.
  *
- * `DASHBOARD_PICTURES=1 npx vitest run apps/dashboard` makes them anew.
+ * `CI=true DASHBOARD_PICTURES=1 npx vitest run apps/dashboard` makes them anew.
  */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
