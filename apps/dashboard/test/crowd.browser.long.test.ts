@@ -66,6 +66,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
 
     const width = await page.evaluate("document.documentElement.scrollWidth");
     expect(width).toBe(390);
+    const names = await page.getByRole("columnheader", { name: "Name" }).boundingBox();
+    expect(names?.width).toBeGreaterThan(110);
     expect(await seriousFindings(page)).toEqual([]);
     await page.emulateMedia({ colorScheme: "light" });
     await page.setViewportSize({ width: 1440, height: 900 });

@@ -45,12 +45,16 @@ const CHARTS: readonly Chart[] = [
   },
   {
     title: "Health of this agent",
-    hint: "0 is good, 7 the worst",
-    lines: [{ figure: "health", label: "health score", colour: "accent" }],
+    hint: "0 is best",
+    lines: [{ figure: "health", label: "of 7", colour: "accent" }],
   },
 ];
 
 const HEIGHT_PX = 120;
+/** Steps of the time axis. They are close together, so that a narrow chart still has several labels. */
+const TIME_STEPS_S = [
+  1, 2, 5, 10, 20, 30, 60, 120, 180, 300, 600, 900, 1_800, 3_600, 7_200, 21_600,
+];
 
 export function ChartsPanel({ model }: { readonly model: ClusterModel }): ComponentChild {
   return (
@@ -149,7 +153,8 @@ function drawChart(element: HTMLElement, { lines }: Chart, data: uPlot.AlignedDa
           ...axis,
           grid: { show: false },
           size: 24,
-          space: 90,
+          space: 70,
+          incrs: TIME_STEPS_S,
           values: (_, seconds) => seconds.map((second) => clockText(second * 1_000).slice(11)),
         },
         { ...axis, size: 42, space: 30, incrs: [1, 2, 5, 10, 20, 50, 100, 200, 500, 1_000, 2_000] },

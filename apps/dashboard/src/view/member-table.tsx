@@ -141,10 +141,11 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
   );
 }
 
+/** Stands for rows out of sight. It spans one column: more would bring back those that a phone hides. */
 function Space({ rows }: { readonly rows: number }): ComponentChild {
   return (
     <tr class="space" aria-hidden="true">
-      <td colSpan={COLUMNS.length} style={{ height: `${rows * ROW_PX}px` }} />
+      <td style={{ height: `${rows * ROW_PX}px` }} />
     </tr>
   );
 }
