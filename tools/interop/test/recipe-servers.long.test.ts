@@ -88,7 +88,10 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
   }
 
   beforeAll(async () => {
-    agents = await startCluster(group, programs, await startWeb(["web-1", "web-2", "web-3"]));
+    const web = await startWeb(["web-1", "web-2", "web-3"]);
+    // Its wrong tag must not stop the updates.
+    const typo = { node: "typo", flags: ["-tag=role=web", "-tag=port=http"] };
+    agents = await startCluster(group, programs, [...web, typo]);
     const [agent] = agents;
     if (agent === undefined || haproxy === undefined || nginx === undefined) return;
     writeFileSync(reloads, "");
@@ -125,7 +128,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     );
     proxies.start(nginx, ["-p", folder, "-c", config, "-g", "daemon off;"]);
     const nginxReload = `echo nginx >> ${reloads}; ${nginx} -p ${folder} -c ${config} -s reload`;
-    await follow(`${template}:${nginxReload}`);
+    await follow(`${template}:${nginxReload}`, "-check=! grep -q down {}");
   });
   afterAll(async () => {
     proxies.close();
