@@ -43,7 +43,12 @@ export const agentFlags: readonly FlagSpec[] = [
     "spec",
     "Script to run on events: [FILTER=]SCRIPT. May be repeated.",
   ),
-  valueFlag("list", "join", "addr", "Member to join at start. May be repeated."),
+  valueFlag(
+    "list",
+    "join",
+    "addr",
+    "Member to join at start; without a port, that of -bind. May be repeated.",
+  ),
   { name: "replay", kind: "boolean", help: "Deliver user events from before the join." },
   valueFlag("text", "log-level", "level", "Lowest level to log.", {
     shownDefault: "INFO",

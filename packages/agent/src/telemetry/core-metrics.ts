@@ -36,6 +36,7 @@ export class CoreMetrics {
     events: new Map<string, Recorder>(),
     queries: new Map<string, Recorder>(),
   };
+  readonly #gossipMs: Recorder;
   #gossipBegunMs = 0;
   #healthScore = 0;
 
@@ -45,6 +46,7 @@ export class CoreMetrics {
   constructor(metrics: Metrics, nowMs: () => number) {
     this.#metrics = metrics;
     this.#nowMs = nowMs;
+    this.#gossipMs = metrics.recorder("sample", ["memberlist", "gossip"]);
   }
 
   /** Receives a number from a core. The subject is the name of an event or a query. */
@@ -54,7 +56,7 @@ export class CoreMetrics {
         this.#gossipBegunMs = this.#nowMs();
         return;
       case "gossip-ended":
-        this.#metrics.sample(["memberlist", "gossip"], this.#nowMs() - this.#gossipBegunMs);
+        this.#gossipMs(this.#nowMs() - this.#gossipBegunMs);
         return;
       case "user-event":
         return this.#countSubject("events", subject);
