@@ -68,8 +68,8 @@ export interface SwimOptions {
   /** Each piece of news is sent `retransmitMultiplier · ceil(log10(n + 1))` times, 1 to 1000. */
   readonly retransmitMultiplier: number;
   /**
-   * Send new news at once instead of in the next gossip round. It is not sent more often, only sooner. If
-   * it is off, news waits for a round at each hop, as in the reference.
+   * Send new news at once instead of in the next gossip round. If this is off, news waits for a round at
+   * each hop, as in the reference.
    */
   readonly eagerGossip: boolean;
   /** Most datagrams per second that eager gossip may send, 1 to 100,000. */

@@ -6,7 +6,7 @@
  * Source: behaviour specification §3.1 (versions), §13 (networks), §19.1, §19.9 to §19.12.
  */
 import { NetworkList } from "../network-list.ts";
-import { LAST_INCARNATION } from "./refutation.ts";
+import { LAST_INCARNATION } from "./incarnation.ts";
 import type { SwimOptions } from "../swim-options.ts";
 import type { ClaimRefusal } from "../swim-report.ts";
 import { hasControlCharacter, META_LIMIT_BYTES } from "../member-limits.ts";

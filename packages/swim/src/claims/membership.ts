@@ -14,7 +14,7 @@ import type { MemberDescription, NameKey } from "../members/member-record.ts";
 import { judgeAlive, judgeDead, judgeSuspect, type Standing } from "./override-rules.ts";
 import type { ProbeOrder } from "../members/probe-order.ts";
 import type { Endpoint } from "../endpoint.ts";
-import { Incarnation } from "./refutation.ts";
+import { Incarnation } from "./incarnation.ts";
 import { Reminders } from "./reminders.ts";
 import { Repetitions } from "./repetitions.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
@@ -34,12 +34,12 @@ export interface ClaimOrigin {
   readonly encoded?: Uint8Array;
   readonly source?: Endpoint;
   /**
-   * Others do not need this from us: they know it already, or must find out for themselves.
+   * Do not forward this alive or dead claim: others know it already, or must find out for themselves.
    *
    * Deviation: a new member of the reference forwards all that it learns when it joins, and its own arrival
    * waits behind.
    */
-  readonly isPrivate?: boolean;
+  readonly skipsGossip?: boolean;
 }
 
 /** How others hear of a claim. */
@@ -79,8 +79,8 @@ export class Membership {
     this.repetitions = new Repetitions(context);
     this.#suspicions = new SuspicionTable(context, checks, (row, isUnconfirmed, nowMs) => {
       const claim = { ...this.accusation(row), kind: "dead" } as const;
-      // The others do not agree. Perhaps they do not hear us: if they did now, they would believe us.
-      this.handleDead(claim, { isPrivate: isUnconfirmed }, nowMs);
+      // If nobody confirmed, the fault may be ours. Others would accept the death without a check.
+      this.handleDead(claim, { skipsGossip: isUnconfirmed }, nowMs);
       if (isUnconfirmed) this.#reminders.remind(row, nowMs);
     });
   }
@@ -123,7 +123,7 @@ export class Membership {
     const isSelf = claim.node === options.name;
     if (isSelf && this.#isLeaving) return;
     const known = table.find(claim.node);
-    if (known !== undefined && this.repetitions.isPlain(known, claim)) {
+    if (known !== undefined && this.repetitions.isOldOrRepeated(known, claim)) {
       return this.#remind(known, nowMs);
     }
     const refusal =
@@ -187,7 +187,7 @@ export class Membership {
     table.setIncarnation(row, claim.incarnation);
     table.setState(row, verdict, nowMs);
     this.#context.measure("dead-accepted", 1);
-    if (origin.isPrivate !== true) {
+    if (origin.skipsGossip !== true) {
       this.#announce(row, claim, { encoded: origin.encoded, finished }, nowMs);
     }
     this.#publish({ kind: "member-left", member: table.member(row) }, nowMs);
@@ -292,7 +292,7 @@ export class Membership {
     table.setIncarnation(row, claim.incarnation);
     if (previous?.state !== "alive") table.setState(row, "alive", nowMs);
     this.#context.measure("alive-accepted", 1);
-    if (origin.isPrivate !== true) {
+    if (origin.skipsGossip !== true) {
       const encoded = hasVersions ? origin.encoded : undefined;
       const corrected = isMetaChanged ? undefined : previous?.state;
       this.#announce(row, told, { encoded, corrected, finished: origin.finished }, nowMs);

@@ -3,7 +3,7 @@
  *
  * These functions only decide; `membership.ts` carries the decision out. An alive claim wins with a
  * greater incarnation; a suspect or dead claim also with an equal one. Only the member itself raises its
- * incarnation. So claims may arrive in any order and any number of times, and the result is the same.
+ * incarnation. So a claim that is repeated, or has an older incarnation, changes nothing.
  *
  * Source: SWIM (Das, Gupta, Motivala 2002) §4.2; behaviour specification §3.1 to §3.4.
  */

@@ -36,7 +36,7 @@ export class Repetitions {
   }
 
   /** Whether an alive claim is old or repeats what we know. Most claims in a push/pull do; this is quick. */
-  isPlain(row: number, claim: AliveMessage): boolean {
+  isOldOrRepeated(row: number, claim: AliveMessage): boolean {
     const { options, table } = this.#context;
     if (claim.incarnation > table.incarnation(row) || claim.node === options.name) return false;
     const record = table.record(row);

@@ -107,7 +107,7 @@ export class MergeQueue {
       return;
     }
     const { incarnation, name: node } = entry;
-    const origin = { source: endpoint, isPrivate: merge.isOldNews };
+    const origin = { source: endpoint, skipsGossip: merge.isOldNews };
     switch (entry.state) {
       case WireState.alive: {
         const { address, meta, versions } = entry;

@@ -5,8 +5,7 @@
  * arrived together with accusations still comes in time.
  *
  * Deviation: the reference handles the newest message of each queue first, which reverses the order of user
- * messages. Here each queue keeps the order of arrival. For claims the order does not matter, because they
- * have incarnations.
+ * messages. Here each queue keeps the order of arrival.
  *
  * Source: behaviour specification §14.
  */

@@ -71,15 +71,27 @@ export class SpreadRing {
   /**
    * @param transmissionCount - the most targets.
    * @param reach - only members that are fewer places ahead than this.
-   * @returns rows of live members, each with the nearest before those that it would have to serve.
+   * @returns rows of live members: first our own targets, nearest first, then those of plain targets.
    */
   targets(transmissionCount: number, nowMs: number, reach: number = Infinity): number[] {
     this.#update(nowMs);
     if (this.#ownPlace < 0 || this.#places.length < 2) return [];
     const distances = ringDistances(this.#places.length, transmissionCount);
     const rows: number[] = [];
-    this.#addTargets(rows, distances, 0, reach);
-    return rows.slice(0, transmissionCount);
+    // Ourselves, and each plain member in whose place we send. The list grows while it is read.
+    const senders = [{ ahead: 0, reach }];
+    for (const sender of senders) {
+      for (const distance of distances) {
+        if (distance >= sender.reach) break;
+        const ahead = sender.ahead + distance;
+        const row = this.#rowAt(ahead);
+        if (row === undefined || !this.#table.isLive(row)) continue;
+        rows.push(row);
+        if (rows.length === transmissionCount) return rows;
+        if (this.#isPlain(row)) senders.push({ ahead, reach: this.#servedFrom(distance) });
+      }
+    }
+    return rows;
   }
 
   /**
@@ -113,18 +125,6 @@ export class SpreadRing {
   /** How many places a member serves, itself included, if its news came from `distance` places back. */
   #servedFrom(distance: number): number {
     return Math.min(distance, this.#places.length - distance);
-  }
-
-  /** Adds the targets of the member `ahead` places after us, which has to serve `reach` places. */
-  #addTargets(rows: number[], distances: readonly number[], ahead: number, reach: number): void {
-    for (const distance of distances) {
-      if (distance >= reach) return;
-      const row = this.#rowAt(ahead + distance);
-      if (row === undefined || !this.#table.isLive(row)) continue;
-      rows.push(row);
-      if (!this.#isPlain(row)) continue;
-      this.#addTargets(rows, distances, ahead + distance, this.#servedFrom(distance));
-    }
   }
 
   /** The last step, longer than `least`, on the way from `source` to the member `behind` places before us. */

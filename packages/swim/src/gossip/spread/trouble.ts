@@ -11,8 +11,8 @@
 import type { Topic } from "../news-queue.ts";
 import { NewsRate } from "./news-rate.ts";
 
-/** One crash causes three suspicions: the first one and two confirmations. */
-const FEW = 3;
+/** One incident causes at most this much news: a suspicion, two confirmations and a refutation. */
+const FEW = 4;
 const HALF_LIFE_MS = 10_000;
 /** With t transmissions, rounds miss a share e⁻ᵗ of the members. With fewer than this, the ring is needed. */
 const LEAST_TRANSMISSIONS = 8;

@@ -76,18 +76,18 @@ describe("during trouble", () => {
     core.advance(100);
     return core.takeSent().length > 0;
   }
-  const suspectFour = (core: LoneCore): boolean[] =>
-    ["m2", "m3", "m4", "m5"].map((node) => isSentAtOnce(core, "suspect", node));
+  const suspectFive = (core: LoneCore): boolean[] =>
+    ["m2", "m3", "m4", "m5", "m8"].map((node) => isSentAtOnce(core, "suspect", node));
 
   it("further suspicions wait for regular rounds, but the first failure does not", () => {
     const core = calmCore(20, EAGER);
 
-    expect(suspectFour(core)).toEqual([true, true, true, false]);
+    expect(suspectFive(core)).toEqual([true, true, true, true, false]);
     expect(isSentAtOnce(core, "dead", "m6")).toBe(true);
   });
 
   it("nothing waits in a small cluster, where regular rounds miss members too often", () => {
-    expect(suspectFour(calmCore(7, EAGER))).toEqual([true, true, true, true]);
+    expect(suspectFive(calmCore(7, EAGER))).toEqual([true, true, true, true, true]);
   });
 });
 

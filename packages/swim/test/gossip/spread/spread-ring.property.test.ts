@@ -262,6 +262,17 @@ describe("SpreadRing", () => {
     expect(ringOf(tableOf([]), "m3").reachAfter(stranger, 8, 0)).toBe(Infinity);
   });
 
+  it("keeps all of its own targets, however many of them are plain", () => {
+    const many = Array.from({ length: 1_000 }, (_, index) => `m${index}`);
+    const table = tableOf(many);
+    const own = ringOf(table, "m3").targets(16, 0);
+
+    const targets = ringOf(table, "m3", many).targets(16, 0);
+
+    expect(targets).toHaveLength(16);
+    expect(targets.slice(0, 10)).toEqual(own);
+  });
+
   it("keeps a place for a member that is leaving", () => {
     const table = tableOf(names);
     const before = ringOf(table, "m3").targets(8, 0);

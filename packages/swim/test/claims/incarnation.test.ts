@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { Incarnation, LAST_INCARNATION } from "../../src/claims/refutation.ts";
+import { Incarnation, LAST_INCARNATION } from "../../src/claims/incarnation.ts";
 
 describe("Incarnation", () => {
   it("announces itself with 1 first (behaviour specification §2)", () => {
