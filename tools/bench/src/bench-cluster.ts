@@ -23,6 +23,10 @@ export interface ClusterOptions {
 }
 
 const startsAtOnce = 8;
+/** If a hundred Node processes join at once on two cores, the last ones wait for 10 s and give up. */
+const JOINS_AT_ONCE = 40;
+/** After the first of these groups, the members that are there need most of the processors. */
+const LATER_JOINS_AT_ONCE = 15;
 
 export class BenchCluster {
   readonly members: readonly BenchMember[];
@@ -38,7 +42,7 @@ export class BenchCluster {
     this.#patienceMs = patienceMs;
   }
 
-  /** Starts the agents. All others join the first one, at the same time. */
+  /** Starts the agents. All others join the first one, up to 40 at the same time. */
   static async start(options: ClusterOptions): Promise<BenchCluster> {
     const group = new AgentGroup();
     try {
@@ -91,9 +95,11 @@ export class BenchCluster {
     this.#cpuBeforeJoinMs = this.#cpuMs();
     const startMs = performance.now();
     const { length } = this.members;
-    await Promise.all(
-      this.members.slice(1).map(({ client }) => client.join([this.first.agent.bind])),
-    );
+    const joining = this.members.slice(1);
+    for (let count = JOINS_AT_ONCE; joining.length > 0; count = LATER_JOINS_AT_ONCE) {
+      const group = joining.splice(0, count);
+      await Promise.all(group.map(({ client }) => client.join([this.first.agent.bind])));
+    }
     // A member that has seen all others need not be asked again.
     const waiting = new Set(this.members);
     await until(
