@@ -81,13 +81,13 @@ export class PingAnswers {
       outbox.report({ kind: "ping-misaddressed", source, name: message.node });
       return;
     }
-    const target = this.#answerTarget(message, source, nowMs);
+    const row = this.#senderRow(message, source);
+    const target = this.#answerTarget(message, source, row, nowMs);
     if (target === undefined) return;
     const payload = delegate.ackPayload?.() ?? NO_PAYLOAD;
     const { sequenceNumber } = message;
     const ack = encodeMessage({ kind: "ack", sequenceNumber, payload });
     this.#dissemination.sendFilled(target, ack);
-    const row = this.#senderRow(message, source);
     if (row === undefined) return;
     this.#spread.pingReceived(row, sequenceNumber, nowMs);
     if (table.state(row) !== "left") this.#reminders.remind(row, nowMs);
@@ -112,7 +112,7 @@ export class PingAnswers {
     if (this.#hasIndirectPing) return this.#withhold(source, "one-per-datagram");
     this.#hasIndirectPing = true;
     if (this.#relayCount >= options.relayLimit) return this.#withhold(source, "relay-limit");
-    const requester = this.#answerTarget(message, source, nowMs);
+    const requester = this.#answerTarget(message, source, this.#senderRow(message, source), nowMs);
     if (requester === undefined) return;
     const port = effectivePort(message.port, options);
     const known = this.#memberEndpoint(message.node, message.target, port);
@@ -152,21 +152,23 @@ export class PingAnswers {
   }
 
   /** @returns where the answer goes, or `undefined` if it may not be sent. */
-  #answerTarget(message: SourceFields, source: Endpoint, nowMs: number): Endpoint | undefined {
+  #answerTarget(
+    message: SourceFields,
+    source: Endpoint,
+    senderRow: number | undefined,
+    nowMs: number,
+  ): Endpoint | undefined {
     const { sourceAddress, sourceNode = "", sourcePort = 0 } = message;
-    if (this.#context.options.requireNames && sourceNode === "") {
+    const { options, table } = this.#context;
+    if (options.requireNames && sourceNode === "") {
       this.#withhold(source, "name-required");
       return undefined;
     }
     // A member bound to all addresses may name none, or one that cannot be reached, such as 0.0.0.0.
     const isNamed =
       sourceAddress !== undefined && sourcePort !== 0 && isMemberAddress(sourceAddress);
-    if (!isNamed) {
-      const isMember = this.#senderRow(message, source) !== undefined;
-      return isMember ? source : this.#answerSender(source, nowMs);
-    }
-    const known = this.#memberEndpoint(sourceNode, sourceAddress, sourcePort);
-    if (known !== undefined) return known;
+    if (senderRow !== undefined) return isNamed ? table.record(senderRow).endpoint : source;
+    if (!isNamed) return this.#answerSender(source, nowMs);
     const claimed = { address: addressText(sourceAddress), port: sourcePort };
     const isSender = claimed.address === source.address && claimed.port === source.port;
     if (isSender) return this.#answerSender(source, nowMs);
