@@ -62,3 +62,31 @@ describe("steady user events among 16 members", () => {
     },
   );
 });
+
+describe("a sudden stream of 5,000 user events per second", () => {
+  it.each(["m0", "m1"])("loses none on the way from %s to the other member", (sender) => {
+    let heardCount = 0;
+    const cluster = new Cluster({
+      seed: 3,
+      layer: "serf",
+      digest: false,
+      onEvent: (name, event) => {
+        if (event.kind === "user" && name !== sender) heardCount += 1;
+      },
+    });
+    cluster.addMany(2);
+    cluster.join("m1", "m0");
+    cluster.simulation.runFor(5_000);
+
+    for (let index = 0; index < 5_000; index += 1) {
+      cluster.simulation.call(sender, (core, nowMs) => {
+        if (core instanceof Serf)
+          core.userEvent(`e${index}`, undefined, { coalesce: false }, nowMs);
+      });
+      cluster.simulation.runFor(0.2);
+    }
+    cluster.simulation.runFor(1_000);
+
+    expect(heardCount).toBe(5_000);
+  });
+});

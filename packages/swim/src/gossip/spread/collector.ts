@@ -4,7 +4,7 @@
  * A single event goes along the ring at once, which takes one datagram for each member. At a hundred events
  * per second that would be five times the traffic of the plain protocol. So from about sixteen a second on,
  * each member sends its events only to the first member in the ring. That one gathers them for a moment and
- * sends them along the ring together. The more there are, the longer it gathers.
+ * sends them along the ring together. The more there are, the longer it gathers, up to a limit.
  *
  * If the collector is in trouble, the ring becomes silent. Then regular rounds bring the events, as in the
  * plain protocol, until the collector is suspected and the next member in the ring takes over.
@@ -22,6 +22,11 @@ const COLLECTED_EVENTS = 9;
 const PAUSE_MS = 50;
 /** … and one millisecond more for each piece that arrived recently, but at most after this time. */
 const LONGEST_PAUSE_MS = 200;
+/**
+ * This many events are sent without a further wait. More would save no packets. And the newest are
+ * sent first, so receivers would drop the others as too old: Serf remembers only 512 Lamport times.
+ */
+const MOST_GATHERED = 64;
 /** Above this rate, about three events per second, the ring takes the place of regular rounds. */
 const SOME_EVENTS = 2;
 
@@ -29,10 +34,22 @@ const SOME_EVENTS = 2;
 export class Collector {
   readonly #rate = new NewsRate(MANY_EVENTS);
   #ringMs = -Infinity;
+  #gatheredCount = 0;
 
   /** Counts new events. */
   note(count: number, nowMs: number): void {
     this.#rate.note(nowMs, count);
+  }
+
+  /** Counts events that wait for a fast round. @returns whether they are too many to wait any longer. */
+  isFullWith(count: number): boolean {
+    this.#gatheredCount += count;
+    return this.#gatheredCount >= MOST_GATHERED;
+  }
+
+  /** A fast round sends the events that have waited. */
+  noteRound(): void {
+    this.#gatheredCount = 0;
   }
 
   /** The ring has brought events, or we have sent some along it. */

@@ -103,13 +103,14 @@ export class FastSpread implements SpreadPolicy {
     const isCollector = this.#isCollector(nowMs);
     const gathers = isCollector && collector.gathers(nowMs);
     if (!gathers && received !== undefined && this.#passOn(received, nowMs)) return;
+    const pauseMs = collector.isFullWith(count) ? PAUSE_MS : collector.pauseMs(nowMs);
     if (!isCollector && collector.isUsed(nowMs)) {
       this.#tellsCollector = true;
-      return this.#requestRound(nowMs, collector.pauseMs(nowMs) / 4);
+      return this.#requestRound(nowMs, Math.max(PAUSE_MS, pauseMs / 4));
     }
     collector.noteRing(nowMs);
     this.#goesAlongRing = true;
-    this.#requestRound(nowMs, gathers ? collector.pauseMs(nowMs) : PAUSE_MS);
+    this.#requestRound(nowMs, gathers ? pauseMs : PAUSE_MS);
   }
 
   roundBegins(nowMs: number): boolean {
@@ -200,6 +201,7 @@ export class FastSpread implements SpreadPolicy {
     this.#timer = timers.set(dueMs, (tickMs) => {
       this.#timer = undefined;
       this.#lastRoundMs = tickMs;
+      this.#collector.noteRound();
       measureGossip(this.#context.measure, () => this.#sendRound(tickMs));
     });
   }
