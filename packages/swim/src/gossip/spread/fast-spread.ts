@@ -10,8 +10,8 @@
  * wait a little and share packets: events at the collector (`collector.ts`), suspicions and failures in
  * regular rounds (`trouble.ts`), joins and leaves here.
  *
- * Benefit, in a simulation with 16 members and 10 events per second: all have an event after 3 ms instead of
- * 350, with 683 datagrams per member and minute instead of 1,021. When 300 members join within 0.3 s, all agree
+ * Benefit, in a simulation with 16 members and 10 events per second: all have an event after 4 ms instead of
+ * 335, with 695 datagrams per member and minute instead of 1,009. When 300 members join within 0.3 s, all agree
  * after 0.4 s instead of 7 s. Without the longer pause this would take three times as many datagrams.
  *
  * Deviation: in the reference every hop waits for a round.
