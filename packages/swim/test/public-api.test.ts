@@ -85,6 +85,7 @@ describe("@x/swim", () => {
       "list",
       "mapOf",
       "maxCompoundParts",
+      "nameByteLength",
       "openPacket",
       "optional",
       "packetOverheadBytes",

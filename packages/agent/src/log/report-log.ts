@@ -92,13 +92,15 @@ export class ReportLog {
     nowMs: number,
     name: string,
   ): boolean {
-    // Both layers report name conflicts, each with its own text.
-    const shared = `${component} ${kind}`;
-    const own = `${shared} ${name}`;
-    const key =
-      this.#limits.has(own) || this.#limits.kindCount < SEPARATE_NAME_LIMIT ? own : shared;
+    const key = kind === "name-conflict" ? this.#conflictKey(component, name) : kind;
     return this.#limits.allows(key, nowMs, (count) => {
       this.#write(level, component, `${count} more lines of this kind: ${kind}`);
     });
+  }
+
+  /** Both layers report name conflicts, each with its own text. */
+  #conflictKey(component: LogComponent, name: string): string {
+    const own = `${component} ${name}`;
+    return this.#limits.has(own) || this.#limits.kindCount < SEPARATE_NAME_LIMIT ? own : component;
   }
 }

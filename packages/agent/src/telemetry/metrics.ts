@@ -125,26 +125,27 @@ export class Metrics {
     const name = metricName([SERVICE, ...parts]);
     const group = kind === "counter" ? "counters" : "samples";
     let total: MetricSeries | undefined;
-    let interval: MetricTables | undefined;
+    let startMs = Infinity;
     let recent: MetricSeries | undefined;
     return (value) => {
       const nowMs = this.#now();
-      const current = this.#current(nowMs);
-      if (current !== interval) {
-        interval = current;
+      if (nowMs < startMs || nowMs >= startMs + METRIC_INTERVAL_MS) {
+        const current = this.#current(nowMs);
+        startMs = current.startMs;
         recent = seriesOf(current[group], name);
         total ??= seriesOf(this.#total[group], name);
       }
       total?.add(value, nowMs);
       recent?.add(value, nowMs);
+      if (this.#sinks.length === 0) return;
       for (const sink of this.#sinks) sink.write(kind, name, value);
     };
   }
 
   gauge(parts: readonly string[], value: number): void {
-    const host = this.#sinks.length > 0 ? [this.#host] : [];
-    const name = metricName([SERVICE, ...host, ...parts]);
-    set(this.#total.gauges, metricName([SERVICE, ...parts]), value);
+    const plain = metricName([SERVICE, ...parts]);
+    const name = this.hasSinks ? metricName([SERVICE, this.#host, ...parts]) : plain;
+    set(this.#total.gauges, plain, value);
     set(this.#current(this.#now()).gauges, name, value);
     for (const sink of this.#sinks) sink.write("gauge", name, value);
   }

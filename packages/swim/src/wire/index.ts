@@ -72,5 +72,5 @@ export {
   StreamReader,
   type EncodeStreamOptions,
 } from "./stream-frame.ts";
-export { decodeName, encodeName } from "./utf8.ts";
+export { decodeName, encodeName, nameByteLength } from "./utf8.ts";
 export { defaultWireLimits, type WireLimits } from "./wire-limits.ts";

@@ -8,7 +8,14 @@
  *
  * Source: RPC specification §2.
  */
-import { encodeName, MsgpackFields, MsgpackReader, MsgpackWriter } from "@x/swim/wire";
+import {
+  encodeName,
+  MsgpackFields,
+  MsgpackReader,
+  MsgpackWriter,
+  nameByteLength,
+} from "@x/swim/wire";
+import { joinFrames } from "./frame-codec.ts";
 
 /** Reads and writes one kind of value. */
 export interface Codec<T> {
@@ -18,6 +25,8 @@ export interface Codec<T> {
 }
 
 const NIL = Uint8Array.of(0xc0);
+/** Up to this size the writer needs no new memory. It would copy longer values twice. */
+const APPENDED_BYTES_LIMIT = 1_024;
 const sharedWriter = new MsgpackWriter();
 
 /** @throws {WireError} if the bytes are not a valid value. */
@@ -30,10 +39,14 @@ export function zeroValue<T>(codec: Codec<T>): T {
   return decodeValue(codec, NIL);
 }
 
-export function encodeValue<T>(codec: Codec<T>, value: T): Uint8Array {
+/** @param next - an encoded value to append. */
+export function encodeValue<T>(codec: Codec<T>, value: T, next?: Uint8Array): Uint8Array {
   // After an error, a part of the last value may be left.
   sharedWriter.reset();
   codec.write(value, sharedWriter);
+  if (next === undefined) return sharedWriter.finish();
+  if (next.length > APPENDED_BYTES_LIMIT) return joinFrames([sharedWriter.finish(), next]);
+  sharedWriter.writeBytes(next);
   return sharedWriter.finish();
 }
 
@@ -68,13 +81,11 @@ export const float64: Codec<number> = {
 export const text: Codec<string> = {
   read: (reader) => reader.readString(),
   write(value, writer) {
-    // A character has at most three bytes, so these texts have the same form as between members.
-    if (value.length <= 10) return writer.writeString(value);
-    const encoded = encodeName(value);
-    if (encoded.length < 32 || encoded.length > 0xff) return writer.writeRaw(encoded);
+    const length = nameByteLength(value);
+    if (length < 32 || length > 0xff) return writer.writeString(value);
     writer.writeByte(0xd9);
-    writer.writeByte(encoded.length);
-    writer.writeBytes(encoded);
+    writer.writeByte(length);
+    writer.writeBytes(encodeName(value));
   },
 };
 
@@ -147,7 +158,8 @@ export function record<T extends object>(
       reader.readRecord(layout, (index) => {
         value[names[index] ?? ""] = codecs[index]?.read(reader);
       });
-      for (const [index, name] of names.entries()) {
+      for (let index = 0; index < names.length; index += 1) {
+        const name = names[index] ?? "";
         if (value[name] === undefined) value[name] = codecs[index]?.read(new MsgpackReader(NIL));
       }
       // The object has exactly the fields of T, since both come from the same description.
@@ -156,7 +168,8 @@ export function record<T extends object>(
     write(value, writer) {
       const { keys, indexes } = layout.sorted;
       writer.writeMapHeader(keys.length);
-      for (const [position, index] of indexes.entries()) {
+      for (let position = 0; position < keys.length; position += 1) {
+        const index = indexes[position] ?? 0;
         writer.writeBytes(keys[position] ?? NIL);
         codecs[index]?.write((value as Record<string, unknown>)[names[index] ?? ""], writer);
       }

@@ -36,11 +36,12 @@ export function agentStats(serf: RunningSerf, handlers: readonly HandlerSpec[]):
     `${filter.event}:${filter.name}`,
     script,
   ]);
+  const { name, tags } = serf.localMember;
   return {
-    agent: { name: serf.localMember.name },
+    agent: { name },
     runtime: (machine ??= machineFacts()),
     serf: serf.stats(),
-    tags: serf.localMember.tags,
+    tags,
     event_handlers: Object.fromEntries(scripts),
   };
 }

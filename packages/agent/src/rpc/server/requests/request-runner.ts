@@ -10,6 +10,7 @@ import { encodeValue, zeroValue } from "../../codec/record-codec.ts";
 import type { Codec } from "../../codec/record-codec.ts";
 import { compileMembersFilter } from "./members-filter.ts";
 import type { MembersBody } from "./members-body.ts";
+import type { StatsBody } from "./stats-body.ts";
 import type { RpcBackend } from "../backend/rpc-backend.ts";
 import { toWireCoordinate, toWireKeys, toWireMember } from "./wire-records.ts";
 
@@ -31,6 +32,7 @@ export interface RequestOutcome {
 export interface RequestPorts {
   readonly backend: RpcBackend;
   readonly membersBody: MembersBody;
+  readonly statsBody: StatsBody;
   /** Runs the graceful leave. All clients that ask for it share one. */
   readonly leave: () => Promise<void>;
   /** How many records were dropped so far for slow readers. */
@@ -99,8 +101,10 @@ function carryOut(ports: RequestPorts, request: AgentRequest): Answer | Promise<
       return backend.keys.remove(request.body.Key).then(toKeysAnswer);
     case "list-keys":
       return backend.keys.list().then(toKeyListAnswer);
-    case "stats":
-      return { body: withDropCount(backend.stats(), ports.droppedRecordCount()) };
+    case "stats": {
+      const stats = withDropCount(backend.stats(), ports.droppedRecordCount());
+      return { encoded: ports.statsBody.encoded(stats) };
+    }
     case "get-coordinate":
       return { body: toWireCoordinate(backend.coordinate(request.body.Node)) };
   }

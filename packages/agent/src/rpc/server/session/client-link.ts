@@ -182,31 +182,28 @@ export class ClientLink {
     if (this.#isSettling || this.#isClosed) return;
     this.#isSettling = true;
     this.#publishedCount = 0;
-    let isBusy = true;
-    while (isBusy) {
-      this.#performSome();
-      // The answers to many commands are sent in one write, since a write costs more than most
-      // commands.
-      const hasSent = this.#pump();
-      this.#connection.advance(this.#now());
+    for (let isBusy = true; isBusy;) {
+      const nowMs = this.#now();
+      this.#performSome(nowMs);
+      // Many answers share one write, since a write costs more than most commands.
+      const hasSent = this.#pump(nowMs);
+      this.#connection.advance(nowMs);
       isBusy = hasSent || this.#connection.hasDirectives;
     }
     this.#isSettling = false;
     if (this.#isEnding && !this.#connection.hasUnsentReplies) this.#endSocket();
     this.#steerInput();
-    for (const check of this.#waiting) {
-      if (check()) this.#waiting.delete(check);
-    }
+    for (const check of this.#waiting) if (check()) this.#waiting.delete(check);
     this.#armTimer();
   }
 
   /** Reads and answers commands until a limit is reached or the answers should be written. */
-  #performSome(): void {
+  #performSome(nowMs: number): void {
     for (let count = 0; count < COMMANDS_A_WRITE; count += 1) {
       const directives = this.#connection.takeDirectives();
       if (directives.length === 0) return;
       for (const directive of directives) this.#perform(directive);
-      this.#connection.advance(this.#now());
+      this.#connection.advance(nowMs);
     }
   }
 
@@ -300,11 +297,11 @@ export class ClientLink {
   }
 
   /** Writes waiting frames. @returns whether anything was written. */
-  #pump(): boolean {
+  #pump(nowMs: number): boolean {
     let hasSent = false;
     while (this.#socket.writable) {
       const roomBytes = SOCKET_BYTES_LIMIT - this.#socket.writableLength;
-      const frames = this.#takeFrames(roomBytes);
+      const frames = this.#takeFrames(roomBytes, nowMs);
       if (frames.length === 0) break;
       this.#write(joinFrames(frames));
       hasSent = true;
@@ -313,10 +310,10 @@ export class ClientLink {
   }
 
   /** Takes frames while there is room for at least one byte. The last frame may be longer. */
-  #takeFrames(roomBytes: number): Uint8Array[] {
+  #takeFrames(roomBytes: number, nowMs: number): Uint8Array[] {
     const frames: Uint8Array[] = [];
     for (let left = roomBytes; left > 0; left -= frames.at(-1)?.length ?? 0) {
-      const frame = this.#connection.takeFrame(this.#now());
+      const frame = this.#connection.takeFrame(nowMs);
       if (frame === undefined) break;
       frames.push(frame);
     }
@@ -327,9 +324,11 @@ export class ClientLink {
     if (this.#socket.writableLength === 0) this.#lastProgressMs = this.#now();
     for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
       this.#socket.write(bytes.subarray(at, at + PIECE_BYTES), () => {
+        if (isTakenAtOnce) return;
         this.#lastProgressMs = this.#now();
         this.#settle();
       });
+      const isTakenAtOnce = this.#socket.writableLength === 0;
     }
   }
 

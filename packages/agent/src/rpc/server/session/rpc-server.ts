@@ -9,6 +9,7 @@ import type { AddressInfo, Server, Socket } from "node:net";
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
 import { AuthGate } from "./auth-gate.ts";
 import { ClientLink } from "./client-link.ts";
+import { StatsBody } from "../requests/stats-body.ts";
 import { MembersBody } from "../requests/members-body.ts";
 import { defaultConnectionLimits } from "../streams/connection-limits.ts";
 import type { ConnectionLimits } from "../streams/connection-limits.ts";
@@ -165,6 +166,7 @@ export class RpcServer implements AsyncDisposable {
     socket.setKeepAlive(true, KEEP_ALIVE_MS);
     const ports: RequestPorts = {
       backend: this.#backend,
+      statsBody: new StatsBody(),
       membersBody: this.#membersBody,
       leave: () => this.#leave(link),
       droppedRecordCount: () => this.counters.droppedRecordCount,

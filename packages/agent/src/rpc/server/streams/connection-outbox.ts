@@ -32,8 +32,7 @@ export class ConnectionOutbox {
   }
 
   addReply(seq: bigint, error: string, body?: Uint8Array): void {
-    const header = encodeValue(recordCodecs.responseHeader, { Seq: seq, Error: error });
-    const frame = body === undefined ? header : joinFrames([header, body]);
+    const frame = encodeValue(recordCodecs.responseHeader, { Seq: seq, Error: error }, body);
     this.#replies.push(frame);
     this.#replyBytes += frame.length;
   }
