@@ -108,12 +108,14 @@ export class BroadcastQueues {
 
   /** Whether anything waits. O(1). */
   get hasAny(): boolean {
-    return this.#urgent.size > 0 || this.#turns.some((queue) => queue.size > 0);
+    const { event, intent, query } = this.#queues;
+    return this.#urgent.size + event.size + intent.size + query.size > 0;
   }
 
   /** Whether something waits that was in no packet yet. O(1). */
   get hasFresh(): boolean {
-    return this.#urgent.freshSize > 0 || this.#turns.some((queue) => queue.freshSize > 0);
+    const { event, intent, query } = this.#queues;
+    return this.#urgent.freshSize + event.freshSize + intent.freshSize + query.freshSize > 0;
   }
 
   /** @returns the number of messages queued since the last call. If any, gossip at once. */

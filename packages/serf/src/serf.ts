@@ -57,7 +57,7 @@ import { serfStatistics } from "./statistics.ts";
 import { swimHooks, type HookParts } from "./inbound/swim-hooks.ts";
 import { UserEvents } from "./events/user-event.ts";
 
-/** How often the member clock is recorded in the snapshot. Source: Serf specification §14. */
+/** How soon a new time of the member clock is recorded in the snapshot. Source: Serf specification §14. */
 const SNAPSHOT_CLOCK_INTERVAL_MS = 500;
 
 /** One member of a cluster. The head of this file describes it. */
@@ -75,6 +75,8 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   readonly #reaper: Reaper;
   readonly #reconnector: Reconnector;
   readonly #rejoiner: Rejoiner;
+  /** The member clock as the snapshot has it; `undefined` while a timer waits to record it. */
+  #recordedTime: bigint | undefined = 0n;
   /** Installs, uses, removes and lists keys on all members. */
   readonly keys: KeyManager;
 
@@ -133,7 +135,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     const context = this.#enter(nowMs);
     const { clocks, environment, options } = context;
     for (const clock of [clocks.member, clocks.event, clocks.query]) clock.increment();
-    const { recovered, snapshot } = environment;
+    const { recovered } = environment;
     if (recovered !== undefined) {
       clocks.member.restore(recovered.lamportTime);
       clocks.event.restore(recovered.eventLamportTime);
@@ -152,9 +154,6 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     }
     if (options.reconnectIntervalMs > 0) {
       this.#every(options.reconnectIntervalMs, (atMs) => this.#reconnector.attempt(atMs));
-    }
-    if (snapshot !== undefined) {
-      this.#every(SNAPSHOT_CLOCK_INTERVAL_MS, () => snapshot.recordClock(clocks.member.time));
     }
     if (recovered !== undefined) this.#rejoiner.start(recovered, nowMs);
   }
@@ -340,6 +339,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
       const newsCount = queues.takeNewsCount();
       if (newsCount > 0) this.#swim.requestGossip(nowMs, false, newsCount);
       if (queues.takeNewJoin()) this.#swim.requestGossip(nowMs, true);
+      this.#recordClockSoon();
     }
     const directives: SerfDirective[] = outbox.take();
     for (const directive of this.#swim.takeDirectives()) {
@@ -352,6 +352,18 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   #enter(nowMs: number): SerfContext {
     this.#context.nowMs = nowMs;
     return this.#context;
+  }
+
+  /** Sets a timer only if the clock has moved, so that an idle member does not wake up for it. */
+  #recordClockSoon(): void {
+    const { clocks, environment, nowMs, timers } = this.#context;
+    if (environment.snapshot === undefined || this.#recordedTime === undefined) return;
+    if (this.#recordedTime === clocks.member.time) return;
+    this.#recordedTime = undefined;
+    timers.set(nowMs + SNAPSHOT_CLOCK_INTERVAL_MS, () => {
+      this.#recordedTime = clocks.member.time;
+      environment.snapshot?.recordClock(clocks.member.time);
+    });
   }
 
   #every(intervalMs: number, action: (nowMs: number) => void): void {

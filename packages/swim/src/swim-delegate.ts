@@ -13,6 +13,12 @@ export interface SwimDelegate {
   /** Each user message, from a datagram or a stream. */
   handleUserMessage?(payload: Uint8Array, nowMs: number): void;
   /**
+   * Called for each user message of a compound packet, which lies in `packet` from `start` to before `end`.
+   *
+   * @returns true if it repeats an earlier one. Then it is neither passed to `handleUserMessage` nor emitted.
+   */
+  skipsUserMessage?(packet: Uint8Array, start: number, end: number): boolean;
+  /**
    * Called when a packet has room left. The sum of (length + `overheadBytes`) of all returned messages must
    * not exceed `limitBytes`. Messages that do not fit are dropped and reported.
    */

@@ -1,25 +1,18 @@
 /**
  * The state machine of one member: it passes every input to the part that handles it.
  *
- * It decides nothing itself. `wire/` decodes a datagram. Pings and their answers are handled at once
- * (`ping-answers.ts`, `ack-table.ts`); all other messages wait in `inbound-queue.ts` for
- * `membership.ts`. Timers of the parts start everything periodic. Read next: `membership.ts`, `probe.ts`,
- * `dissemination.ts`, `push-pull.ts`.
+ * It decides nothing itself. Timers of the parts start everything periodic. Read next:
+ * `inbound-datagrams.ts`, `membership.ts`, `probe.ts`, `dissemination.ts`, `push-pull.ts`.
  */
 import { AckTable } from "./detector/ack-table.ts";
 import { META_LIMIT_BYTES } from "./member-limits.ts";
-import {
-  createContext,
-  effectivePort,
-  type CoreContext,
-  type SwimEnvironment,
-} from "./core-context.ts";
+import { createContext, type CoreContext, type SwimEnvironment } from "./core-context.ts";
 import type { Directive } from "./core/directive.ts";
 import { DirectMessages, type PingOutcome, type Recipient } from "./calls/direct-messages.ts";
 import type { Dissemination } from "./gossip/dissemination.ts";
 import { createGossip } from "./gossip/spread/create-gossip.ts";
 import { InvariantError, SwimError } from "./errors.ts";
-import { InboundQueue, type InboundItem, type QueuedMessage } from "./inbound/inbound-queue.ts";
+import { InboundDatagrams } from "./inbound/inbound-datagrams.ts";
 import { InboundStream } from "./inbound/inbound-streams.ts";
 import { joinCluster, type JoinOutcome, type JoinTarget } from "./exchange/join.ts";
 import type { Keyring } from "./keyring.ts";
@@ -29,7 +22,6 @@ import { Membership } from "./claims/membership.ts";
 import { PingAnswers } from "./detector/ping-answers.ts";
 import { Prober } from "./detector/probe.ts";
 import { ProbeOrder } from "./members/probe-order.ts";
-import type { Endpoint } from "./endpoint.ts";
 import type { Datagram, DatagramFailure, ProtocolCore, StreamEvent } from "./core/protocol-core.ts";
 import { PushPull } from "./exchange/push-pull.ts";
 import { Reaper } from "./exchange/reaper.ts";
@@ -38,25 +30,13 @@ import type { SwimDelegate } from "./swim-delegate.ts";
 import type { SwimEvent } from "./swim-event.ts";
 import type { SwimOptions } from "./swim-options.ts";
 import type { SwimReport } from "./swim-report.ts";
-import type { Timer } from "./core/timer-table.ts";
-import {
-  addressBytes,
-  compoundPartOverheadBytes,
-  openPacket,
-  packetOverheadBytes,
-  type DatagramMessage,
-  type PacketSink,
-} from "./wire/index.ts";
-
-/** How many waiting messages are handled before the driver can do something else. */
-const DRAIN_SLICE = 256;
+import { compoundPartOverheadBytes, packetOverheadBytes } from "./wire/index.ts";
 
 /** One member of a cluster: SWIM with Lifeguard, without any I/O. */
 export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   readonly #context: CoreContext;
-  readonly #inbound: InboundQueue;
+  readonly #inbound: InboundDatagrams;
   readonly #acks: AckTable;
-  readonly #answers: PingAnswers;
   readonly #dissemination: Dissemination;
   readonly #membership: Membership;
   readonly #streams: StreamTable;
@@ -65,31 +45,23 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   readonly #reaper: Reaper;
   readonly #own: OwnAnnouncements;
   readonly #direct: DirectMessages;
-  readonly #sink: PacketSink;
   #phase: "new" | "running" | "shut-down" = "new";
-  #drainTimer: Timer | undefined;
-  /** The last datagram's sender and user messages. Forgotten when the directives are taken. */
-  #received: { readonly source: Endpoint; readonly messages: Uint8Array[] } | undefined;
-  /** Who sent the datagram that is being decoded. */
-  #source: Endpoint = { address: "0.0.0.0", port: 0 };
-  #nowMs = 0;
 
   /** @param options - from `resolveSwimOptions`. @throws {TypeError} for a keyring without an `aead`. */
   constructor(options: SwimOptions, environment: SwimEnvironment, delegate: SwimDelegate = {}) {
     const context = createContext(options, environment, delegate);
     const order = new ProbeOrder(context.random);
     this.#context = context;
-    this.#inbound = new InboundQueue(options.inboundQueueLimit);
     this.#dissemination = createGossip(context, (nowMs) => this.#pushPull.catchUpSoon(nowMs));
     const { spread } = this.#dissemination;
     this.#acks = new AckTable(context, spread.pingMark);
-    this.#answers = new PingAnswers(context, this.#dissemination, this.#acks, spread);
+    const answers = new PingAnswers(context, this.#dissemination, this.#acks, spread);
     this.#membership = new Membership(context, this.#dissemination, order, () => this.#prober);
     this.#streams = new StreamTable(context, (streamId, remote, nowMs) => {
       const parts = {
         streams: this.#streams,
         pushPull: this.#pushPull,
-        handleUserMessage: this.#handleUserMessage.bind(this),
+        handleUserMessage: this.#inbound.handleUserMessage.bind(this.#inbound),
       };
       return new InboundStream(context, parts, streamId, remote, nowMs);
     });
@@ -105,12 +77,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#reaper = new Reaper(context, this.#membership, this.#pushPull);
     this.#own = new OwnAnnouncements(context, this.#membership);
     this.#direct = new DirectMessages(context, this.#dissemination, this.#acks, this.#streams);
-    this.#sink = {
-      handleMessage: (message, encoded) => this.#dispatch(message, encoded),
-      passOver: (...part) => this.#membership.repetitions.isRepeated(...part),
-      handleRejected: ({ code, message }) =>
-        context.outbox.report({ kind: "packet-rejected", source: this.#source, code, message }),
-    };
+    this.#inbound = new InboundDatagrams(context, this.#membership, answers, this.#acks);
   }
 
   /** Adds this member to its own table and starts the timers. @throws {SwimError} `not-started` if it did. */
@@ -196,7 +163,11 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   /** The layer above has news, `count` pieces. It is sent at once, or in the next round if it `canWait`. */
   requestGossip(nowMs: number, canWait: boolean = false, count: number = 1): void {
     if (this.#phase !== "running") return;
-    this.#dissemination.requestGossip(canWait ? "next-round" : this.#received, count, nowMs);
+    this.#dissemination.requestGossip(
+      canWait ? "next-round" : this.#inbound.received,
+      count,
+      nowMs,
+    );
   }
 
   /** Stops at once. Without a `leave` before, others will find this member dead. */
@@ -275,13 +246,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
 
   handleDatagram(datagram: Datagram, nowMs: number): void {
     if (this.#phase !== "running") return;
-    this.#source = datagram.source;
-    this.#received = { source: datagram.source, messages: [] };
-    this.#nowMs = nowMs;
     this.#context.outbox.setTime(nowMs);
-    this.#answers.beginDatagram();
-    openPacket(datagram.bytes, this.#context.settings, this.#sink);
-    this.#drain(nowMs);
+    this.#inbound.handle(datagram, nowMs);
   }
 
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void {
@@ -307,81 +273,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   takeDirectives(): readonly Directive<SwimEvent, SwimReport>[] {
-    this.#received = undefined;
+    this.#inbound.received = undefined;
     return this.#context.outbox.take();
-  }
-
-  #dispatch(message: DatagramMessage, encoded: Uint8Array): void {
-    const source = this.#source;
-    switch (message.kind) {
-      case "ping":
-        return this.#answers.handlePing(message, source, this.#nowMs);
-      case "indirect-ping":
-        return this.#answers.handleIndirectPing(message, source, this.#nowMs);
-      case "ack":
-        return this.#acks.handleAck(message, source, this.#nowMs);
-      case "nack":
-        return this.#acks.handleNack(message.sequenceNumber, source, this.#nowMs);
-      case "alive":
-        if (this.#allowsSource(source)) this.#queue(message, encoded, source);
-        return;
-      case "suspect":
-      case "dead":
-      case "user":
-        return this.#queue(message, encoded, source);
-    }
-  }
-
-  #queue(message: QueuedMessage, encoded: Uint8Array, source: Endpoint): void {
-    if (this.#inbound.offer({ message, encoded, source })) return;
-    const { outbox } = this.#context;
-    outbox.report({ kind: "inbound-queue-full", source, messageKind: message.kind });
-  }
-
-  /** An alive message must come from an allowed network. Source: behaviour specification §13. */
-  #allowsSource(source: Endpoint): boolean {
-    const { options, outbox } = this.#context;
-    if (options.allowedNetworks.length === 0) return true;
-    if (this.#membership.allowsAddress(addressBytes(source.address))) return true;
-    const message = "an alive message from outside the allowed networks";
-    outbox.report({ kind: "packet-rejected", source, code: "not-allowed", message });
-    return false;
-  }
-
-  #drain(nowMs: number): void {
-    for (let count = 0; count < DRAIN_SLICE; count += 1) {
-      const item = this.#inbound.take();
-      if (item === undefined) return;
-      this.#handleQueued(item, nowMs);
-    }
-    if (this.#inbound.size === 0 || this.#drainTimer?.isWaiting === true) return;
-    this.#drainTimer = this.#context.timers.set(nowMs, (dueMs) => this.#drain(dueMs));
-  }
-
-  #handleQueued({ encoded, message, source }: InboundItem, nowMs: number): void {
-    const origin = { encoded, source };
-    switch (message.kind) {
-      case "alive": {
-        const port = effectivePort(message.port, this.#context.options);
-        // The claim that we forward must have a port that others can use.
-        const isSame = port === message.port;
-        const claim = isSame ? message : { ...message, port };
-        return this.#membership.handleAlive(claim, isSame ? origin : { source }, nowMs);
-      }
-      case "suspect":
-        return this.#membership.handleSuspect(message, origin, nowMs);
-      case "dead":
-        return this.#membership.handleDead(message, origin, nowMs);
-      case "user":
-        this.#received?.messages.push(encoded);
-        return this.#handleUserMessage(message.payload, nowMs);
-    }
-  }
-
-  #handleUserMessage(payload: Uint8Array, nowMs: number): void {
-    const { delegate, outbox } = this.#context;
-    delegate.handleUserMessage?.(payload, nowMs);
-    outbox.emit({ kind: "user-message", payload });
   }
 
   #selfRow(): number {

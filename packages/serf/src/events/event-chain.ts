@@ -25,6 +25,7 @@ export class EventChain {
   raise(event: SerfEvent, nowMs: number): void {
     const { clocks, environment } = this.#context;
     environment.snapshot?.record(event, clocks.member.time);
+    if (this.#coalescers.length === 0) return this.#context.outbox.emit(event);
     let passing: readonly SerfEvent[] = [event];
     for (const coalescer of this.#coalescers) {
       passing = passing.flatMap((each) => coalescer.handle(each, nowMs));
@@ -39,6 +40,7 @@ export class EventChain {
   }
 
   nextDeadlineMs(): number {
+    if (this.#coalescers.length === 0) return Infinity;
     return Math.min(...this.#coalescers.map((coalescer) => coalescer.nextDeadlineMs()));
   }
 

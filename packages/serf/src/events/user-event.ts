@@ -3,7 +3,7 @@
  *
  * Source: Serf specification §9.
  */
-import { encodeName } from "@x/swim/wire";
+import { nameByteLength } from "@x/swim/wire";
 import {
   createUserEventWindow,
   userEventKey,
@@ -14,7 +14,6 @@ import { SerfError } from "../errors.ts";
 import { argumentKinds, checkArgument, payloadBytes, type Payload } from "../core/arguments.ts";
 import type { EventChain } from "./event-chain.ts";
 import { LargeEvents } from "./large-events.ts";
-import { ownedBytes } from "../core/owned-bytes.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { RecentUserEvent, UserEventMessage } from "../wire/message.ts";
@@ -59,7 +58,7 @@ export class UserEvents {
     if (state === "shutdown") {
       throw new SerfError("not-alive", "user event after shutdown: start a new member");
     }
-    const bytes = encodeName(name).length + (payload?.length ?? 0);
+    const bytes = nameByteLength(name) + (payload?.length ?? 0);
     const limit = options.userEventSizeLimit;
     if (bytes > limit) {
       throw tooLarge(`user event exceeds configured limit of ${limit} bytes before encoding`);
@@ -68,7 +67,8 @@ export class UserEvents {
       kind: "user-event",
       lamportTime: clocks.event.time,
       name,
-      payload: payload?.slice(),
+      // Not `slice`: of a Node `Buffer` that is a view, which the caller could change.
+      payload: payload && new Uint8Array(payload),
       coalesce,
     };
     const encoded = encodeSerfMessage(message);
@@ -78,37 +78,34 @@ export class UserEvents {
       );
     }
     clocks.event.increment();
-    // `asItIs`, since the payload was copied above. `ownedBytes` would have to look at the size of
-    // its buffer, which costs more than the rest of this call.
-    if (this.#admit(message, asItIs, nowMs) !== "new") return;
+    if (this.#admit(message, nowMs) !== "new") return;
     if (encoded.length <= queues.payloadBytesLimit) {
       queues.queueNews("event", encoded, broadcastKey(message));
     } else this.#large.queue(message.lamportTime, message, encoded.length, nowMs);
   }
 
-  /** @param encoded - as received. It is passed on unchanged, so that unknown fields survive. */
-  handle(message: UserEventMessage, encoded: Uint8Array, nowMs: number): void {
+  /**
+   * @param encoded - a copy of the received bytes. It is passed on unchanged, so that unknown fields survive.
+   * @returns the key of the event in the queue; `undefined` if the event was refused.
+   */
+  handle(message: UserEventMessage, encoded: Uint8Array, nowMs: number): string | undefined {
     const { queues } = this.#context;
-    const verdict = this.#admit(message, ownedBytes, nowMs);
-    if (verdict === "new") queues.queueNews("event", ownedBytes(encoded), broadcastKey(message));
-    else if (verdict === "duplicate" && queues.mayOverhear("event")) {
-      queues.overhear("event", broadcastKey(message));
-    }
+    const verdict = this.#admit(message, nowMs);
+    if (verdict !== "new" && verdict !== "duplicate") return undefined;
+    const key = broadcastKey(message);
+    if (verdict === "new") queues.queueNews("event", encoded, key);
+    else queues.overhear("event", key);
+    return key;
   }
 
   /** An event from another member's push/pull state: delivered if new, but not passed on. */
-  replay(lamportTime: LamportTime, event: RecentUserEvent, nowMs: number): void {
-    this.#admit({ kind: "user-event", lamportTime, ...event, coalesce: false }, ownedBytes, nowMs);
+  replay(lamportTime: LamportTime, { name, payload }: RecentUserEvent, nowMs: number): void {
+    this.#admit({ kind: "user-event", lamportTime, name, payload, coalesce: false }, nowMs);
   }
 
-  /** @param keep - copies the payload if it would keep its packet in memory. */
-  #admit(
-    message: UserEventMessage,
-    keep: (payload: Uint8Array) => Uint8Array,
-    nowMs: number,
-  ): DedupVerdict | "refused" {
-    const { lamportTime, name, coalesce } = message;
-    const payload = message.payload === undefined ? undefined : keep(message.payload);
+  /** Keeps the payload, which the decoder or `send` has copied. */
+  #admit(message: UserEventMessage, nowMs: number): DedupVerdict | "refused" {
+    const { lamportTime, name, payload, coalesce } = message;
     const outcome = this.#context.admit("event", this.#window, message, { name, payload });
     if (outcome !== "new") return outcome;
     this.#context.measure("user-event", 1, name);
@@ -123,10 +120,6 @@ export class UserEvents {
 /** The key of an event in the queue. Events that are delivered separately have different keys. */
 function broadcastKey(message: UserEventMessage): string {
   return `${message.lamportTime}:${userEventKey(message)}`;
-}
-
-function asItIs(payload: Uint8Array): Uint8Array {
-  return payload;
 }
 
 function tooLarge(message: string): SerfError {

@@ -11,6 +11,8 @@ import type { QueryResponder } from "../queries/query-responder.ts";
 import type { Queries } from "../queries/query.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { UserEvents } from "../events/user-event.ts";
+import type { JoinIntentMessage } from "../wire/message.ts";
+import { RecentMessages, type Repeat } from "./recent-messages.ts";
 import { attempt, decodeArrivingMessage, type ArrivingMessage } from "../wire/message-codec.ts";
 
 /** The handler of each kind of message. */
@@ -26,10 +28,18 @@ export interface IntakeHandlers {
 export class MessageIntake {
   readonly #context: SerfContext;
   readonly #handlers: IntakeHandlers;
+  readonly #recent = new RecentMessages();
 
   constructor(context: SerfContext, handlers: IntakeHandlers) {
     this.#context = context;
     this.#handlers = handlers;
+  }
+
+  /** Handles a part of a packet without decoding it, if it repeats a recent one. @returns whether it did. */
+  handleRepeated(packet: Uint8Array, start: number, end: number): boolean {
+    if (!this.#recent.handle(packet, start, end)) return false;
+    this.#context.measure("message-received-bytes", end - start);
+    return true;
   }
 
   /** Never throws, whatever the bytes contain. */
@@ -50,20 +60,25 @@ export class MessageIntake {
 
   #dispatch(message: ArrivingMessage, bytes: Uint8Array, nowMs: number): void {
     const { membership, userEvents, responder, queries, courier } = this.#handlers;
-    const { queues } = this.#context;
+    const { queues, registry } = this.#context;
     switch (message.kind) {
       case "leave":
         if (membership.handleLeaveIntent(message, nowMs)) {
           queues.queueIntent(message, ownedBytes(bytes));
         }
         return;
-      case "join":
-        if (membership.handleJoinIntent(message, nowMs)) {
-          membership.forwardJoinIntent(message, ownedBytes(bytes));
-        }
+      case "join": {
+        const owned = ownedBytes(bytes);
+        if (membership.handleJoinIntent(message, nowMs))
+          membership.forwardJoinIntent(message, owned);
+        return this.#recent.remember(owned, repeatedJoin(registry, message));
+      }
+      case "user-event": {
+        const owned = ownedBytes(bytes);
+        const key = userEvents.handle(message, owned, nowMs);
+        if (key !== undefined) this.#recent.remember(owned, repeatedEvent(queues, key));
         return;
-      case "user-event":
-        return userEvents.handle(message, bytes, nowMs);
+      }
       case "query":
         return responder.handle(message, bytes, nowMs);
       case "query-response":
@@ -72,4 +87,19 @@ export class MessageIntake {
         return courier.passOn(message, nowMs);
     }
   }
+}
+
+/** A join is news again if the member was forgotten in between. */
+function repeatedJoin(
+  registry: SerfContext["registry"],
+  { lamportTime, node }: JoinIntentMessage,
+): Repeat {
+  return () => lamportTime <= (registry.find(node)?.statusTime ?? -1n);
+}
+
+function repeatedEvent(queues: SerfContext["queues"], key: string): Repeat {
+  return () => {
+    queues.overhear("event", key);
+    return true;
+  };
 }

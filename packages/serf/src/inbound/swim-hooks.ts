@@ -42,6 +42,7 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
       entered?.context.measure("message-received-bytes", payload.length);
       entered?.intake.handle(payload, nowMs);
     },
+    skipsUserMessage: (packet, start, end) => parts().intake.handleRepeated(packet, start, end),
     takeBroadcasts(overheadBytes, limitBytes) {
       const { context } = parts();
       const taken = context.queues.take(overheadBytes, limitBytes);

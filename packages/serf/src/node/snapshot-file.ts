@@ -130,7 +130,7 @@ export class SnapshotFile {
     this.#note((nowMs) => this.#log.record(event, memberTime, nowMs));
   }
 
-  /** Records the member clock. The owner of the clock calls this every 500 ms. */
+  /** Records the member clock. The owner of the clock calls this soon after it has moved. */
   recordClock(memberTime: LamportTime): void {
     this.#note((nowMs) => this.#log.recordClock(memberTime, nowMs));
   }

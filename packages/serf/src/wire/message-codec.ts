@@ -280,7 +280,7 @@ export function decodeMessageOf<Kind extends SerfMessage["kind"]>(
 }
 
 function kindOf(encoded: Uint8Array): SerfMessage["kind"] {
-  const [type] = encoded;
+  const type = encoded[0];
   if (type === undefined) throw new WireError("empty", "a Serf message has at least a type byte");
   const kind = KINDS[type];
   if (kind === undefined) {

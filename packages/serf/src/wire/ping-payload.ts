@@ -39,7 +39,7 @@ export function encodePingPayload(coordinate: Coordinate): Uint8Array {
 
 /** It may have any float, which the client checks. @throws {WireError} `unknown-type`, … */
 export function decodePingPayload(bytes: Uint8Array): Coordinate {
-  const [version] = bytes;
+  const version = bytes[0];
   if (version === undefined) throw new WireError("empty", "a ping payload without a version");
   if (version !== PING_VERSION) {
     throw new WireError("unknown-type", `ping version ${version} is unknown`);

@@ -56,7 +56,8 @@ export function checkOptions(
   kinds: Readonly<Record<string, ArgumentKind>>,
 ): void {
   checkArgument(`argument "options" of ${call}`, options, argumentKinds.record);
-  for (const [name, value] of Object.entries(options as object)) {
+  for (const name of Object.keys(options as object)) {
+    const value = (options as Record<string, unknown>)[name];
     const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;
     if (kind === undefined) {
       const meant = Object.keys(kinds).find((known) => lettersOf(known) === lettersOf(name));

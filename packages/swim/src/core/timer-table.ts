@@ -93,6 +93,7 @@ export class TimerTable {
    * call, even if it is due already. So the work of one call is limited.
    */
   runDue(nowMs: number): void {
+    if (this.nextDueMs > nowMs) return;
     const due: Timer[] = [];
     this.#due = due;
     for (;;) {

@@ -81,14 +81,14 @@ export class Dissemination {
 
   /** Sends one encoded message, and piggybacks as much news as fits. */
   sendFilled(target: Endpoint, message: Uint8Array): void {
+    if (!this.#news.hasAny) return this.sendAlone(target, message);
     const free =
       this.#context.options.datagramBytes -
       packetOverheadBytes(this.#context.settings) -
       message.length -
       compoundPartOverheadBytes;
     const extras = this.#news.take(free, this.#choice);
-    const isAlone = extras.length === 0;
-    this.#sender.send(target, isAlone ? [message] : [message, ...extras], false);
+    this.#sender.send(target, [message, ...extras], false);
   }
 
   /** Sends these encoded messages to a member, without any news. */
@@ -116,9 +116,9 @@ export class Dissemination {
     if (!this.#isStarted || intervalMs === 0 || options.gossipFanout === 0) return;
     if (this.#roundTimer?.isWaiting === true) return;
     const timer: Timer = timers.set(nowMs + random() * intervalMs, (tickMs) => {
-      measureGossip(this.#context.measure, () => {
-        if (this.spread.roundBegins(tickMs)) this.#gossip(tickMs);
-      });
+      if (this.spread.roundBegins(tickMs)) {
+        measureGossip(this.#context.measure, () => this.#gossip(tickMs));
+      }
       if (this.#news.hasAny) timers.move(timer, Math.max(timer.dueMs + intervalMs, tickMs));
     });
     this.#roundTimer = timer;

@@ -71,6 +71,7 @@ class Fifo {
 
   shift(): InboundItem | undefined {
     if (this.#ready.length === 0) {
+      if (this.#arrived.length <= 1) return this.#arrived.pop();
       const emptied = this.#ready;
       this.#ready = this.#arrived.reverse();
       this.#arrived = emptied;

@@ -8,6 +8,8 @@
 import { WireError } from "./errors.ts";
 import { MessageType } from "./message.ts";
 
+const NO_LABEL = new Uint8Array(0);
+
 /** The most bytes of a label. Source: wire specification §3. */
 export const MAX_LABEL_BYTES = 255;
 
@@ -29,7 +31,7 @@ export function writeLabelHeader(label: Uint8Array, target: Uint8Array): void {
 
 /** @returns a view, empty without a header. @throws {WireError} `truncated`, `label-invalid`. */
 export function readLabel(bytes: Uint8Array): Uint8Array {
-  if (bytes[0] !== MessageType.labelHeader) return bytes.subarray(0, 0);
+  if (bytes[0] !== MessageType.labelHeader) return NO_LABEL;
   const length = bytes[1];
   if (length === 0) throw new WireError("label-invalid", "a label header holds no label");
   if (length === undefined || bytes.length < 2 + length) {

@@ -209,7 +209,7 @@ export function decodeMessage(
 
 /** The first step of `decodeMessage`: decodes as the reference does. */
 export function decodeBody(bytes: Uint8Array): DatagramMessage {
-  const [type] = bytes;
+  const type = bytes[0];
   if (type === undefined) throw new WireError("empty", "missing message type byte");
   if (type === MessageType.alive && layout.readAlive(bytes, 1, bytes.length)) {
     return aliveOf(layout);

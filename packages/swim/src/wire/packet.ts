@@ -107,7 +107,7 @@ export function sealPacket(
   settings: PacketSettings,
   options: SealPacketOptions,
 ): Uint8Array {
-  const [first] = parts;
+  const first = parts[0];
   if (first === undefined) throw new RangeError("a packet has at least one part, not 0");
   let body = joined(parts, first, options);
   const key = sealingKey(settings);
@@ -201,7 +201,10 @@ function unwrap(bytes: Uint8Array, settings: PacketSettings): Uint8Array {
   if (bytes.length === 0) throw new WireError("empty", "the datagram is empty");
   const label = readLabel(bytes);
   checkLabel(label, settings.label, { isCheckedElsewhere: settings.skipInboundLabelCheck });
-  const body = decrypt(bytes.subarray(labelHeaderBytes(label)), settings);
+  const body = decrypt(
+    label.length === 0 ? bytes : bytes.subarray(labelHeaderBytes(label)),
+    settings,
+  );
   if (body[0] !== MessageType.hasChecksum || body.length < CHECKSUM_HEADER_BYTES) return body;
   const expected =
     (((body[1] ?? 0) << 24) | ((body[2] ?? 0) << 16) | ((body[3] ?? 0) << 8) | (body[4] ?? 0)) >>>
@@ -277,7 +280,7 @@ class PacketWalk {
   }
 
   #decode(part: Uint8Array): DatagramMessage {
-    const [type] = part;
+    const type = part[0];
     if (type !== undefined && isMisplaced(type)) {
       throw new WireError("misplaced-type", `msg type (${type}) not supported`);
     }

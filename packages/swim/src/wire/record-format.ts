@@ -28,7 +28,7 @@ export const text: Format<string> = {
 /** A copy, so that a few kept bytes do not keep the whole packet in memory. */
 export const bytes: Format<Uint8Array> = {
   write: (writer, value) => writer.writeRaw(value),
-  read: (reader) => reader.readRaw().slice(),
+  read: (reader) => reader.readRawCopy(),
 };
 
 export const flag: Format<boolean> = {
@@ -92,7 +92,9 @@ export function list<Item>(
     },
     read(reader) {
       const length = checkedCount(reader.readArrayHeader(), limit, items);
-      return Array.from({ length }, () => item.read(reader));
+      const values: Item[] = [];
+      while (values.length < length) values.push(item.read(reader));
+      return values;
     },
   };
 }
