@@ -21,18 +21,22 @@ const re2 = { name: "re2.cjs", entry: "re2js" };
  * may take longer.
  */
 const gateway = { name: "gateway.cjs", entry: "apps/agent/src/gateway.ts", keepsCode: false };
+/** Loaded by agents with `-discover`. */
+const mdns = { name: "mdns.cjs", entry: "packages/agent/src/discovery/mdns.ts", keepsCode: false };
 /**
  * In the order in which they are made: the commands are needed to run the agent's typical tasks.
  */
 export const serfBundles = [
   re2,
   gateway,
+  mdns,
   { name: "serf.cjs", entry: "apps/cli/src/main.ts" },
   { name: "agent.cjs", entry: "apps/cli/src/agent-bundle.ts" },
 ];
 export const agentBundles = [
   re2,
   gateway,
+  mdns,
   { name: "serf-agent.cjs", entry: "apps/agent/src/main.ts" },
 ];
 
@@ -98,6 +102,7 @@ function laterBundles(own) {
       };
       if (own === "serf.cjs") leaveTo("agent.cjs", /^@x\/agent-app$/);
       leaveTo(gateway.name, /^(\.\/gateway\.ts|@x\/gateway)$/);
+      leaveTo(mdns.name, /^\.\/discovery\/mdns\.ts$/);
       if (own === re2.name) return;
       build.onResolve({ filter: /^re2js$/ }, () => ({ path: "re2js", namespace: "later" }));
       build.onLoad({ filter: /.*/, namespace: "later" }, () => ({

@@ -7,21 +7,39 @@
  * itself. See docs/decisions/0002-two-bundles.md.
  */
 "use strict";
-const { readFileSync } = require("node:fs");
+const { closeSync, fstatSync, openSync, readFileSync, readSync } = require("node:fs");
 const { dirname, join } = require("node:path");
 const { Script } = require("node:vm");
 
 const head = "(function (exports, require, module, __filename, __dirname) { ";
+const tail = "\n})";
 const loaded = new Map();
 
 /**
  * @returns the compiled bundle. `script.cachedDataRejected` shows whether the stored code was used.
  */
 function compileBundle(file, cachedData) {
-  // The bundler's output is ASCII. Latin-1 is the fastest way to read it, and needs one byte per
-  // character.
-  const source = `${head}${readFileSync(file, "latin1")}\n})`;
-  return new Script(source, { filename: file, cachedData });
+  return new Script(readWrapped(file), { filename: file, cachedData });
+}
+
+/** Wraps the bytes, not the text: a second string of this size would cause a garbage collection. */
+function readWrapped(file) {
+  const descriptor = openSync(file);
+  try {
+    const end = head.length + fstatSync(descriptor).size;
+    const bytes = Buffer.allocUnsafe(end + tail.length);
+    bytes.write(head);
+    for (let at = head.length; at < end;) {
+      const count = readSync(descriptor, bytes, at, end - at);
+      if (count === 0) throw new Error(`${file} was changed while it was read`);
+      at += count;
+    }
+    bytes.write(tail, end);
+    // The bundler's output is ASCII. Latin-1 is the fastest way to read it.
+    return bytes.toString("latin1");
+  } finally {
+    closeSync(descriptor);
+  }
 }
 
 /** Runs a compiled bundle. @returns its exports. */

@@ -1,5 +1,7 @@
 /** The command `serf agent`. */
-import { type Command, exitFailure, usage } from "@x/cli";
+import type { Command } from "@x/cli";
+// Not from the index, which would make the bundle of the agent prepare for all other commands.
+import { usage } from "@x/cli/usage";
 import { agentFlags, hideSecrets, readEncryptWord } from "@x/agent/flags";
 import type { processWorld, runAgentProgram } from "@x/agent-app";
 
@@ -27,7 +29,7 @@ export function agentCommand(load: () => AgentApp | Promise<AgentApp>): Command 
         words = await readEncryptWord(given);
       } catch (error) {
         terminal.writeOut(`==> Error reading the encryption key: ${(error as Error).message}\n`);
-        return exitFailure;
+        return 1;
       }
       const { processWorld, runAgentProgram } = await load();
       const world = processWorld(() => usage(command));

@@ -1,6 +1,5 @@
 /** Connects the commands to this process. */
 import { fstatSync, readFileSync, statSync } from "node:fs";
-import { devNull } from "node:os";
 import { hideSecrets, readInputFile } from "@x/agent/flags";
 import { encodeText } from "@x/agent/rpc-client";
 import type { Terminal } from "@x/cli";
@@ -42,7 +41,7 @@ export function processTerminal(): ProcessTerminal {
     },
     get isErrDiscarded(): boolean {
       const { rdev } = fstatSync(2);
-      return rdev !== 0 && rdev === statSync(devNull).rdev;
+      return rdev !== 0 && rdev === statSync(process.getBuiltinModule("node:os").devNull).rdev;
     },
     // Read each time, since the size of the window may change.
     get columns(): number {

@@ -3,7 +3,8 @@
  *
  * Source: agent specification §4; RFC 6890 for public addresses.
  */
-import { BlockList, isIPv4 } from "node:net";
+import { NetworkList } from "@x/swim";
+import { addressBytes } from "@x/swim/wire";
 
 /** The addresses where an agent can be reached. */
 export interface Exposure {
@@ -42,13 +43,11 @@ export function isPublicAddress(address: string): boolean {
   return !contains(SPECIAL_NETWORKS, address);
 }
 
-/** An IPv4 address that is written as IPv6 counts as IPv4. */
+/** An IPv4 address that is written as IPv6 counts as IPv4. Node's `BlockList` would delay each start. */
 function contains(networks: string, address: string): boolean {
-  const plain = (address.split("%")[0] ?? "").replace(/^::ffff:(?=[\d.]+$)/i, "");
-  const list = new BlockList();
-  for (const network of networks.trim().split(/\s+/)) {
-    const [first = "", bits] = network.split("/");
-    list.addSubnet(first, Number(bits), isIPv4(first) ? "ipv4" : "ipv6");
-  }
-  return list.check(plain, isIPv4(plain) ? "ipv4" : "ipv6");
+  const bytes = addressBytes(address);
+  return networks
+    .trim()
+    .split(/\s+/)
+    .some((network) => new NetworkList([network]).allows(bytes));
 }

@@ -34,6 +34,7 @@ export type {
 } from "./core/protocol-core.ts";
 export type { PingOutcome, Recipient } from "./calls/direct-messages.ts";
 export { MemberRecordPool } from "./members/member-record.ts";
+export { NetworkList } from "./network-list.ts";
 export { Swim } from "./swim.ts";
 export type { SwimDelegate } from "./swim-delegate.ts";
 export type { SwimEvent } from "./swim-event.ts";
