@@ -134,7 +134,7 @@ const SERF_TEXTS: Texts<SerfReport> = {
   "member-flapped": (report) =>
     `${report.member.name} is back soon after it failed: its network may be unstable`,
   "flap-held": (report) =>
-    `${report.member.name} has failed ${report.failureCount} times in a row: it counts as failed until it has been well for ${Math.round(report.stableMs / 1000)}s`,
+    `${report.member.name} has failed ${report.failureCount === 1 ? "after several suspicions" : `${report.failureCount} times in a row`}: it counts as failed until it has been well for ${Math.round(report.stableMs / 1000)}s`,
   "partition-detected": (report) =>
     `${report.members.length} members failed together, ${report.presentCount} are left: the network may be split`,
   "partition-healed": (report) =>

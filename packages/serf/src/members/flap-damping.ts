@@ -11,7 +11,8 @@
  *
  * This is local: nothing changes on the wire, and SWIM treats the member as always. If a third of
  * the others flap, the cause is the network or this member itself, and no member is held. Nor do
- * members flap that a partition has cut off (`partition-watch.ts`).
+ * members flap that a partition has cut off (`partition-watch.ts`). And if a third of the others were
+ * suspected by mistake, suspicions say nothing about a member, and do not count for a while.
  *
  * Deviation: the reference shows every change.
  *
@@ -53,6 +54,9 @@ export class FlapDamping {
   readonly #held = new Set<string>();
   /** How many of the streaks belong to flapping members. */
   #flappingCount = 0;
+  /** How many of the streaks have suspicions. */
+  #suspectedCount = 0;
+  #ignoresSuspicionsUntilMs = -Infinity;
 
   /** @param released - called when a held member counts as alive again. */
   constructor(context: SerfContext, released: (name: string, nowMs: number) => void) {
@@ -116,8 +120,17 @@ export class FlapDamping {
   noteRefuted(name: string, nowMs: number): void {
     const streak = this.#troubled(name, nowMs);
     if (streak === undefined) return;
-    streak.suspicionCount += 1;
+    if (nowMs >= this.#ignoresSuspicionsUntilMs) this.#countSuspicion(streak, nowMs);
     if (streak.isHeld) this.#awaitStable(name, streak, nowMs);
+  }
+
+  #countSuspicion(streak: Streak, nowMs: number): void {
+    if (streak.suspicionCount === 0) this.#suspectedCount += 1;
+    streak.suspicionCount += 1;
+    if (this.#isShareSmall(this.#suspectedCount)) return;
+    for (const each of this.#streaks.values()) each.suspicionCount = 0;
+    this.#suspectedCount = 0;
+    this.#ignoresSuspicionsUntilMs = nowMs + this.#context.options.flapWindowMs;
   }
 
   /** From now on it must stay stable. */
@@ -189,6 +202,7 @@ export class FlapDamping {
   #remove(name: string, streak: Streak): void {
     this.#streaks.delete(name);
     if (streak.isFlapping) this.#flappingCount -= 1;
+    if (streak.suspicionCount > 0) this.#suspectedCount -= 1;
   }
 
   #weigh(streak: Streak): void {
@@ -199,9 +213,9 @@ export class FlapDamping {
     this.#flappingCount += 1;
   }
 
-  #isShareSmall(): boolean {
+  #isShareSmall(count: number = this.#flappingCount): boolean {
     const otherCount = this.#context.registry.size - 1;
-    return this.#flappingCount <= Math.floor(otherCount * HELD_SHARE);
+    return count <= Math.floor(otherCount * HELD_SHARE);
   }
 
   #releaseAll(nowMs: number): void {

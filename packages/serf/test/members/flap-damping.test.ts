@@ -491,3 +491,27 @@ describe("what is remembered of failures", () => {
     expect(parts.advance(60_000).story()).toEqual(told);
   });
 });
+
+describe("after many members were suspected by mistake", () => {
+  function suspectTwice(parts: SerfParts, names: readonly string[]): SerfParts {
+    for (const name of [...names, ...names]) refuted(suspected(parts, name), name);
+    return parts;
+  }
+
+  it.each([
+    ["a third of the others", "failed", ["bar", "a"]],
+    ["more", "alive", ["bar", "a", "b"]],
+  ])("with %s, a member that returns from its first failure is %s", (_what, status, names) => {
+    expect(flap(suspectTwice(crowd(), names)).status("bar")).toBe(status);
+  });
+
+  it("failures still count", () => {
+    expect(flap(suspectTwice(crowd(), CROWD), "bar", 2).status("bar")).toBe("failed");
+  });
+
+  it("suspicions count again two minutes later", () => {
+    const parts = suspectTwice(crowd(), CROWD).advance(120_000);
+
+    expect(flap(suspectTwice(parts, ["bar"])).status("bar")).toBe("failed");
+  });
+});
