@@ -109,7 +109,7 @@ export class PushPull {
     nowMs: number,
     settled: Settled,
   ): void {
-    const { options, outbox } = this.#context;
+    const { options, outbox, table, timers } = this.#context;
     const { endpoint, name } = partner;
     const isJoin = purpose === "join";
     outbox.report({ kind: "push-pull-started", name, endpoint, isJoin });
@@ -142,6 +142,10 @@ export class PushPull {
         const merged = (mergedMs: number): void => {
           this.#context.measure("push-pull-ms", mergedMs - nowMs);
           if (mustCatchUp) this.catchUpSoon(mergedMs);
+          if (isJoin && table.size <= UNSCALED_MEMBERS) {
+            // We may be among the first of many, so look at the size again.
+            timers.set(mergedMs + CATCH_UP_WITHIN_MS, (dueMs) => this.catchUpSoon(dueMs));
+          }
           settled(undefined, mergedMs);
         };
         this.#merges.add({ message: reply, endpoint, ...checked, merged, purpose }, repliedMs);
