@@ -17,7 +17,7 @@ import { restart } from "./measure/restart.ts";
 import { spread } from "./measure/spread.ts";
 import { start } from "./measure/start.ts";
 import { statsCalls } from "./measure/stats-calls.ts";
-import { steadyEvents } from "./measure/steady-events.ts";
+import { laterEvents, steadyEvents } from "./measure/steady-events.ts";
 import { upkeep } from "./measure/upkeep.ts";
 
 const spread16 = spread({ memberCount: 16, events: 60, queries: 60, tagUpdates: 12 });
@@ -42,6 +42,7 @@ const plain: readonly Measurement[] = [
   memberCalls,
   statsCalls,
   steadyEvents,
+  laterEvents,
   upkeep(16),
   upkeep(40),
   knownMembers,
