@@ -14,7 +14,7 @@
  * Deviation: with eager gossip, a copy of an event or query that comes back from another member
  * counts as one transmission of our own, except the first copy. News goes along a ring that reaches
  * every member, so a copy that comes back shows that the news is spreading. Where packets are lost,
- * few copies come back, and this member sends all of its own.
+ * few copies come back, and this member sends all of its own. Copies of a join count likewise.
  *
  * Source: Serf specification §7, §8.3, §15; its weaknesses 10 to 12.
  */
@@ -175,6 +175,11 @@ export class BroadcastQueues {
     }
     if (overheard.size >= OVERHEARD_LIMIT) overheard.clear();
     overheard.add(key);
+  }
+
+  /** Another member sent us a copy of the newest intent about this member, which is a join. */
+  overhearJoin(intent: IntentSubject): void {
+    if (this.#options.isOverhearing) this.#queues.intent.overhear(keyOf(intent), 1, 1);
   }
 
   /** Fills one packet. The head of this file describes the order. */

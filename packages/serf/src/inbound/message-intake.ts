@@ -60,7 +60,7 @@ export class MessageIntake {
 
   #dispatch(message: ArrivingMessage, bytes: Uint8Array, nowMs: number): void {
     const { membership, userEvents, responder, queries, courier } = this.#handlers;
-    const { queues, registry } = this.#context;
+    const { queues } = this.#context;
     switch (message.kind) {
       case "leave":
         if (membership.handleLeaveIntent(message, nowMs)) {
@@ -71,7 +71,7 @@ export class MessageIntake {
         const owned = ownedBytes(bytes);
         if (membership.handleJoinIntent(message, nowMs))
           membership.forwardJoinIntent(message, owned);
-        return this.#recent.remember(owned, repeatedJoin(registry, message));
+        return this.#recent.remember(owned, repeatedJoin(this.#context, message));
       }
       case "user-event": {
         const owned = ownedBytes(bytes);
@@ -89,12 +89,13 @@ export class MessageIntake {
   }
 }
 
-/** A join is news again if the member was forgotten in between. */
-function repeatedJoin(
-  registry: SerfContext["registry"],
-  { lamportTime, node }: JoinIntentMessage,
-): Repeat {
-  return () => lamportTime <= (registry.find(node)?.statusTime ?? -1n);
+/** Only while it is the last intent about its member, which may have left or been forgotten since. */
+function repeatedJoin({ queues, registry }: SerfContext, join: JoinIntentMessage): Repeat {
+  return () => {
+    if (registry.find(join.node)?.statusTime !== join.lamportTime) return false;
+    queues.overhearJoin(join);
+    return true;
+  };
 }
 
 function repeatedEvent(queues: SerfContext["queues"], key: string): Repeat {

@@ -3,6 +3,8 @@
  *
  * Gossip brings each event and each join about eight times. A message that is not recognised here is decoded,
  * with the same result.
+ *
+ * Deviation: the reference writes a DEBUG line for every copy.
  */
 
 /** How many messages are remembered at most; a power of two. A new one replaces the one in its slot. */

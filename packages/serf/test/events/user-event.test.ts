@@ -56,6 +56,16 @@ describe("UserEvents, sending (Serf specification §9)", () => {
     expect(parts.packet()).toEqual([]);
   });
 
+  it("keeps the payload although the caller changes its Buffer", () => {
+    const parts = new SerfParts();
+    const payload = Buffer.from([1]);
+
+    parts.userEvents.send("deploy", payload, false, 0);
+    payload[0] = 2;
+
+    expect(parts.settle().events.at(-1)).toMatchObject({ payload: Uint8Array.of(1) });
+  });
+
   it("sends what just fits a packet", () => {
     const parts = new SerfParts({ options: { userEventSizeLimit: 9_216 } }).joined("bar");
     const largest = parts.context.queues.payloadBytesLimit;

@@ -194,8 +194,8 @@ export class Membership {
   }
 
   /** The suspect's machine refused our TCP connection. */
-  noteRefusal(key: NameKey): void {
-    this.#suspicions.noteRefusal(key);
+  noteConnectionRefused(key: NameKey): void {
+    this.#suspicions.noteConnectionRefused(key);
   }
 
   /** Forgets a member completely. */

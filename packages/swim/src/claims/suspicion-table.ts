@@ -85,10 +85,10 @@ export class SuspicionTable {
   }
 
   /** The suspect's machine refused our TCP connection. */
-  noteRefusal(key: NameKey): void {
+  noteConnectionRefused(key: NameKey): void {
     const running = this.#running.get(key.number);
     if (running === undefined) return;
-    running.suspicion.noteRefusal();
+    running.suspicion.noteConnectionRefused();
     this.#arm(running);
   }
 

@@ -164,7 +164,7 @@ export class Suspicion {
    *
    * Deviation: the reference does not use this evidence.
    */
-  noteRefusal(): void {
+  noteConnectionRefused(): void {
     this.#wasRefused = true;
   }
 

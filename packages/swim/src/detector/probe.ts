@@ -61,10 +61,10 @@ export interface ProbeParts {
 export class Prober implements SuspectChecks {
   readonly #context: CoreContext;
   readonly #parts: ProbeParts;
-  #round: ProbeRound | undefined;
+  #round: Probe | undefined;
   #hasMissedTick = false;
   /** Running checks, by the number of the suspect's name. */
-  readonly #checks = new Map<number, ProbeRound>();
+  readonly #checks = new Map<number, Probe>();
 
   constructor(context: CoreContext, parts: ProbeParts) {
     this.#context = context;
@@ -90,7 +90,7 @@ export class Prober implements SuspectChecks {
     const { key } = table.record(row);
     if (this.#checks.has(key.number) || this.#checks.size >= CHECK_LIMIT) return;
     if (random() * (table.liveCount - 2) >= CHECKERS_WANTED) return;
-    const round = new ProbeRound(this.#context, this.#parts, { row, accuser }, nowMs, () =>
+    const round = new Probe(this.#context, this.#parts, { row, accuser }, nowMs, () =>
       this.#checks.delete(key.number),
     );
     this.#checks.set(key.number, round);
@@ -119,7 +119,7 @@ export class Prober implements SuspectChecks {
       (candidate) => table.isLive(candidate) && table.record(candidate).name !== options.name,
     );
     if (row === undefined) return;
-    this.#round = new ProbeRound(this.#context, this.#parts, { row }, nowMs, (endedMs) => {
+    this.#round = new Probe(this.#context, this.#parts, { row }, nowMs, (endedMs) => {
       this.#round = undefined;
       if (!this.#hasMissedTick) return;
       this.#hasMissedTick = false;
@@ -130,7 +130,7 @@ export class Prober implements SuspectChecks {
 }
 
 /** The probe of one member, from the ping to the result. */
-class ProbeRound implements AckWaiter {
+class Probe implements AckWaiter {
   readonly #context: CoreContext;
   readonly #parts: ProbeParts;
   readonly #ended: (nowMs: number) => void;
@@ -340,7 +340,7 @@ class ProbeRound implements AckWaiter {
     }
     const claim = { incarnation: this.#incarnation, node: name, from: options.name };
     this.#parts.membership.handleSuspect({ kind: "suspect", ...claim }, {}, nowMs);
-    if (this.#wasRefused) this.#parts.membership.noteRefusal(this.#key);
+    if (this.#wasRefused) this.#parts.membership.noteConnectionRefused(this.#key);
     this.#end(nowMs);
   }
 

@@ -18,6 +18,8 @@ export function checksChecksums({ protocolMax }: MemberRecord): boolean {
 
 /** Sends all datagrams of one core. */
 export class PacketSender {
+  /** The spread policy may switch compression off for a while. */
+  mayCompress = true;
   readonly #context: CoreContext;
 
   constructor(context: CoreContext) {
@@ -54,7 +56,10 @@ export class PacketSender {
 
   #seal(parts: readonly Uint8Array[], checksum: boolean): Uint8Array {
     const { options, settings } = this.#context;
-    return sealPacket(parts, settings, { compress: options.compress, checksum });
+    return sealPacket(parts, settings, {
+      compress: options.compress && this.mayCompress,
+      checksum,
+    });
   }
 }
 

@@ -84,7 +84,7 @@ describe("Suspicion", () => {
       "a",
       10_000,
     );
-    suspicion.noteRefusal();
+    suspicion.noteConnectionRefused();
     const deadlines = [suspicion.deadlineMs];
     for (const name of ["b", "c"]) {
       suspicion.confirm(name);

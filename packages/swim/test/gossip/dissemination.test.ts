@@ -418,7 +418,7 @@ describe("gossip in a mass join", () => {
       for (let number = 0; number < 10; number += 1) core.receive(newcomer(wave * 10 + number));
       core.advance(5);
     }
-    core.advance(200);
+    core.advance(800);
     core.takeSent();
     return core;
   }

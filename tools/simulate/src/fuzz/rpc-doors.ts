@@ -6,6 +6,7 @@ import { decodeValue, type Codec } from "../../../../packages/agent/src/rpc/code
 import { AuthGate } from "../../../../packages/agent/src/rpc/server/session/auth-gate.ts";
 import { defaultConnectionLimits } from "../../../../packages/agent/src/rpc/server/streams/connection-limits.ts";
 import { MembersBody } from "../../../../packages/agent/src/rpc/server/requests/members-body.ts";
+import { StatsBody } from "../../../../packages/agent/src/rpc/server/requests/stats-body.ts";
 import {
   runRequest,
   startQuery,
@@ -28,6 +29,7 @@ export function rpcRequestDoor(): Door {
   backend.memberList = [member("m1", { tags: { role: "web" } }), member("m2")];
   const ports = {
     backend,
+    statsBody: new StatsBody(),
     membersBody: new MembersBody(backend),
     leave: () => Promise.resolve(),
     droppedRecordCount: () => 0,

@@ -8,11 +8,11 @@
  *
  * The first piece of news after a quiet time leaves at once. When there is much of it, the following pieces
  * wait a little and share packets: events at the collector (`collector.ts`), suspicions and failures in
- * regular rounds (`trouble.ts`), joins and leaves here.
+ * regular rounds (`trouble.ts`), joins and leaves in a pause (`many-changes.ts`).
  *
  * Benefit, in a simulation with 16 members and 10 events per second: all have an event after 4 ms instead of
  * 335, with 695 datagrams per member and minute instead of 1,009. When 300 members join within 0.3 s, all agree
- * after 0.4 s instead of 7 s. Without the longer pause this would take three times as many datagrams.
+ * after 1 s instead of 7 s.
  *
  * Deviation: in the reference every hop waits for a round.
  *
@@ -29,19 +29,15 @@ import { sizeOf, type Announcement, type NewsQueue } from "../news-queue.ts";
 import type { PacketSender } from "../packet-sender.ts";
 import type { ReceivedNews, SpreadPolicy, StatePurpose } from "../spread-policy.ts";
 import { Collector } from "./collector.ts";
-import { NewsRate } from "./news-rate.ts";
+import { ManyChanges } from "./many-changes.ts";
 import { isOldNews } from "./old-news.ts";
 import { PROMPT_BIT, PromptMembers } from "./prompt-members.ts";
 import { SpreadRing } from "./spread-ring.ts";
 import { Trouble } from "./trouble.ts";
 import { packetOverheadBytes, type PushPullMessage } from "../../wire/index.ts";
 
-/** Many members join or leave while there is more news about them than this (`news-rate.ts`). */
-const MANY_CHANGES = 6;
 /** The time between two fast rounds. All news that arrives in between is sent together. */
 const PAUSE_MS = 5;
-/** The same for news about members while many join or leave. */
-const LONG_PAUSE_MS = 80;
 /** In clusters above this size, members catch up after a mass join (`exchange/catch-up.ts`). */
 const GAP_MEMBERS = 32;
 /** The most packets for one target in one round. */
@@ -55,7 +51,7 @@ export class FastSpread implements SpreadPolicy {
   readonly #sender: PacketSender;
   readonly #manyChangesBegin: (nowMs: number) => void;
   readonly #ring: SpreadRing;
-  readonly #changes = new NewsRate(MANY_CHANGES);
+  readonly #changes = new ManyChanges();
   readonly #trouble = new Trouble();
   readonly #collector: Collector;
   readonly #tokens: TokenBucket;
@@ -115,6 +111,10 @@ export class FastSpread implements SpreadPolicy {
 
   roundBegins(nowMs: number): boolean {
     const { gossipIntervalMs } = this.#context.options;
+    this.#sender.mayCompress = this.#changes.allowsCompression(nowMs);
+    // Our own refutation must not wait.
+    const mayWait = this.#news.own.size === 0;
+    if (mayWait && this.#trouble.skipsRound(this.#transmissionLimit, nowMs)) return false;
     return this.#news.depth > 0 || !this.#collector.skipsRound(gossipIntervalMs, nowMs);
   }
 
@@ -128,7 +128,7 @@ export class FastSpread implements SpreadPolicy {
   }
 
   get manyChangesMs(): number {
-    return this.#changes.highMs;
+    return this.#changes.rate.highMs;
   }
 
   pingReceived(row: number, sequenceNumber: number, nowMs: number): void {
@@ -179,14 +179,14 @@ export class FastSpread implements SpreadPolicy {
 
   #noteChange(nowMs: number): void {
     const couldLeaveGaps = this.#mayLeaveGaps;
-    this.#changes.note(nowMs);
-    this.#mayLeaveGaps = this.#context.table.size > GAP_MEMBERS && this.#changes.isHigh(nowMs);
+    this.#changes.note(this.#context.table.size, nowMs);
+    this.#mayLeaveGaps = this.#context.table.size > GAP_MEMBERS && this.#changes.rate.isHigh(nowMs);
     if (this.#mayLeaveGaps && !couldLeaveGaps) this.#manyChangesBegin(nowMs);
   }
 
   /** The pause between fast rounds for news about members. */
   #pauseMs(nowMs: number): number {
-    return this.#changes.isHigh(nowMs) ? LONG_PAUSE_MS : PAUSE_MS;
+    return Math.max(PAUSE_MS, this.#changes.pauseMs(nowMs));
   }
 
   #requestRound(nowMs: number, pauseMs: number): void {
@@ -208,7 +208,8 @@ export class FastSpread implements SpreadPolicy {
 
   /** Sends news to our targets in the ring, or events to the collector. */
   #sendRound(nowMs: number): void {
-    const hasManyChanges = this.#changes.isHigh(nowMs);
+    this.#sender.mayCompress = this.#changes.allowsCompression(nowMs);
+    const hasManyChanges = this.#changes.rate.isHigh(nowMs);
     // In a mass join members see different rings. So half of the transmissions are left to regular rounds.
     const limit = Math.ceil(this.#transmissionLimit / (hasManyChanges ? 2 : 1));
     const rows = this.#goesAlongRing ? this.#ring.targets(limit, nowMs) : [];

@@ -6,7 +6,12 @@
  * need its own packets on a network that already loses some. So suspicions and failures then wait for regular
  * rounds, where many share a packet. Suspects still have seconds to refute. Events, joins and leaves do not wait.
  *
- * Benefit, in a simulation of 24 members with 40 % loss: 900 datagrams per member and minute instead of 1,650.
+ * Every second round is left out then, because the many indirect pings and their answers carry news as well.
+ * Each piece of news is still sent equally often.
+ *
+ * Benefit, in a simulation of 24 members with 40 % loss: 720 datagrams per member and minute instead of 1,650.
+ *
+ * Deviation: in the reference the rate of rounds never changes.
  */
 import type { Topic } from "../news-queue.ts";
 import { NewsRate } from "./news-rate.ts";
@@ -23,11 +28,19 @@ export class Trouble {
     suspicion: new NewsRate(FEW, HALF_LIFE_MS),
     failure: new NewsRate(FEW, HALF_LIFE_MS),
   };
+  #hasSkipped = false;
 
   /** Counts a piece of news. @returns whether it waits for a regular round. */
   delays(topic: Topic, transmissionLimit: number, nowMs: number): boolean {
     if (topic === "change" || transmissionLimit < LEAST_TRANSMISSIONS) return false;
     this.#rates[topic].note(nowMs);
     return this.#rates[topic].isHigh(nowMs);
+  }
+
+  /** Whether to leave out this regular round. */
+  skipsRound(transmissionLimit: number, nowMs: number): boolean {
+    const isHigh = this.#rates.suspicion.isHigh(nowMs) || this.#rates.failure.isHigh(nowMs);
+    this.#hasSkipped = isHigh && transmissionLimit >= LEAST_TRANSMISSIONS && !this.#hasSkipped;
+    return this.#hasSkipped;
   }
 }

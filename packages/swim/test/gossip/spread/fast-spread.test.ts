@@ -101,12 +101,12 @@ describe("while many members come or leave", () => {
     return core;
   }
 
-  it("news waits 80 ms for more, and half of its transmissions are left to regular rounds", () => {
+  it("eleven pieces of news wait 22 ms for more, and half of its transmissions are left to regular rounds", () => {
     const core = busyCore();
 
-    core.advance(79);
+    core.advance(21);
     expect(core.takeSent()).toEqual([]);
-    core.advance(1);
+    core.advance(1.1);
 
     expect(toldCounts(core).get("m12")).toBe(4);
   });

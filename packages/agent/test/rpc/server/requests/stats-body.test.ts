@@ -1,0 +1,24 @@
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { commandCodecs } from "../../../../src/rpc/codec/command.ts";
+import { encodeValue } from "../../../../src/rpc/codec/record-codec.ts";
+import { StatsBody } from "../../../../src/rpc/server/requests/stats-body.ts";
+
+describe("StatsBody", () => {
+  it("encodes equal statistics once", () => {
+    const body = new StatsBody();
+
+    expect(body.encoded({ serf: { members: "2" } })).toBe(body.encoded({ serf: { members: "2" } }));
+  });
+
+  it("follows every change", () => {
+    const tags = fc.dictionary(fc.constantFrom("a", "b", "constructor"), fc.constantFrom("", "1"));
+    const body = new StatsBody();
+
+    fc.assert(
+      fc.property(fc.dictionary(fc.constantFrom("serf", "tags"), tags), (stats) => {
+        expect(body.encoded(stats)).toEqual(encodeValue(commandCodecs.stats.response, stats));
+      }),
+    );
+  });
+});

@@ -1,0 +1,52 @@
+/**
+ * *Many changes*: members join, leave or change their metadata several times a second.
+ *
+ * Fast rounds then pause, so that much news shares a packet. Packets are also not compressed, because a mass
+ * join waits for processors, not for the network.
+ *
+ * Benefit: without the pause, 300 members that join within 0.3 s need three times as many datagrams. With a
+ * pause that does not grow, some of 100 agents that join at once on two cores give up after 10 s.
+ *
+ * Deviation: the reference always tries to compress.
+ */
+import { NewsRate } from "./news-rate.ts";
+
+/** There are many above this rate (`news-rate.ts`): about eight per second. */
+const MANY_CHANGES = 6;
+/** The pause is this long for each recent piece of news, … */
+const PAUSE_PER_CHANGE_MS = 2;
+/** … but at most this long. While many join, it is at least this long, … */
+const LONG_PAUSE_MS = 80;
+/** … and grows with the cluster, so that the member that they join gets time to answer them. */
+const PAUSE_PER_MEMBER_MS = 5;
+const LONGEST_PAUSE_MS = 400;
+/** For this time after many changes, packets are not compressed. */
+const UNCOMPRESSED_MS = 1_000;
+
+/** Measures the rate of news about members. */
+export class ManyChanges {
+  readonly rate: NewsRate = new NewsRate(MANY_CHANGES);
+  #memberCount = 0;
+  #grownMs = -Infinity;
+
+  /** Counts a piece of news. */
+  note(memberCount: number, nowMs: number): void {
+    this.rate.note(nowMs);
+    if (memberCount > this.#memberCount) this.#grownMs = nowMs;
+    this.#memberCount = memberCount;
+  }
+
+  /** The pause between two fast rounds; 0 if there are few changes. */
+  pauseMs(nowMs: number): number {
+    if (!this.rate.isHigh(nowMs)) return 0;
+    if (nowMs - this.#grownMs > LONGEST_PAUSE_MS) {
+      return Math.min(PAUSE_PER_CHANGE_MS * this.rate.amount(nowMs), LONG_PAUSE_MS);
+    }
+    const pauseMs = Math.max(LONG_PAUSE_MS, PAUSE_PER_MEMBER_MS * this.#memberCount);
+    return Math.min(pauseMs, LONGEST_PAUSE_MS);
+  }
+
+  allowsCompression(nowMs: number): boolean {
+    return nowMs - this.rate.highMs > UNCOMPRESSED_MS;
+  }
+}
