@@ -214,7 +214,7 @@ export class Queries {
       relayFactor,
       timeoutNs: nanoseconds(timeoutMs),
       name,
-      payload: payload?.slice(),
+      payload: payload && new Uint8Array(payload),
     };
   }
 

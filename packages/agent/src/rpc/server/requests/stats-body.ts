@@ -11,7 +11,8 @@ export class StatsBody {
   encoded(stats: BackendStats): Uint8Array {
     if (this.#stats === undefined || !isSame(this.#stats, stats, isSameGroup)) {
       this.#encoded = encodeValue(commandCodecs.stats.response, stats);
-      this.#stats = stats;
+      // A copy, since a backend may return the same object with other values.
+      this.#stats = structuredClone(stats);
     }
     return this.#encoded;
   }
@@ -20,7 +21,7 @@ export class StatsBody {
 type Table<Value> = Readonly<Record<string, Value>>;
 
 function isSameGroup(a: Table<string>, b: Table<string>): boolean {
-  return a === b || isSame(a, b, Object.is);
+  return isSame(a, b, Object.is);
 }
 
 function isSame<Value>(
