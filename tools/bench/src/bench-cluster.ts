@@ -23,7 +23,7 @@ export interface ClusterOptions {
 }
 
 const startsAtOnce = 8;
-/** If a hundred Node processes join at once on two cores, the last ones come close to their limit of 10 s. */
+/** If a hundred Node processes join at once on two cores, the last ones may give up after 10 s. */
 const JOINS_AT_ONCE = 40;
 /** After the first of these groups, the members that are there need most of the processors. */
 const LATER_JOINS_AT_ONCE = 15;
