@@ -58,8 +58,6 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
    */
   #callDepth = 0;
   #isPerforming = false;
-  /** Whether the core, or a listener that can reach it, has run since the directives were taken. */
-  #mayHaveDirectives = false;
   #isClosed = false;
   #timer: NodeJS.Timeout | undefined;
   #immediate: NodeJS.Immediate | undefined;
@@ -127,19 +125,19 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   /** The functions that the transport calls. After `close` they do nothing. */
   #inputs(): TransportHandler {
     const core = this.#core;
+    const input = (timeMs: number, enter: (nowMs: number) => void): void => {
+      if (!this.#isClosed) this.#enter(timeMs, enter);
+    };
     return {
       handleDatagram: (datagram, receivedAtMs) => {
         this.#listener.onMeasure?.("datagram-received-bytes", datagram.bytes.length);
-        if (!this.#isClosed)
-          this.#enter(receivedAtMs, (nowMs) => core.handleDatagram(datagram, nowMs));
+        input(receivedAtMs, (nowMs) => core.handleDatagram(datagram, nowMs));
       },
-      handleDatagramFailure: (failure, timeMs) => {
-        if (!this.#isClosed)
-          this.#enter(timeMs, (nowMs) => core.handleDatagramFailure(failure, nowMs));
-      },
+      handleDatagramFailure: (failure, timeMs) =>
+        input(timeMs, (nowMs) => core.handleDatagramFailure(failure, nowMs)),
       handleStream: (event, timeMs) => {
         if (event.kind === "accepted") this.#listener.onMeasure?.("stream-accepted", 1);
-        if (!this.#isClosed) this.#enter(timeMs, (nowMs) => core.handleStream(event, nowMs));
+        input(timeMs, (nowMs) => core.handleStream(event, nowMs));
       },
       handleTransportReport: (report) => {
         if (!this.#isClosed) this.#notify(() => this.#listener.onTransportReport?.(report));
@@ -165,13 +163,13 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
 
   /** Carries out all directives, also those that listeners cause by calling the core. */
   #settle(): void {
-    this.#mayHaveDirectives = true;
     if (this.#callDepth > 0 || this.#isPerforming) return;
     this.#isPerforming = true;
     try {
-      while (this.#mayHaveDirectives) {
-        this.#mayHaveDirectives = false;
-        for (const directive of this.#core.takeDirectives()) {
+      for (;;) {
+        const directives = this.#core.takeDirectives();
+        if (directives.length === 0) break;
+        for (const directive of directives) {
           if (!this.#isClosed) this.#perform(directive);
         }
       }
@@ -211,7 +209,6 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   }
 
   #notify(callListener: () => void): void {
-    this.#mayHaveDirectives = true;
     try {
       callListener();
     } catch (error) {
