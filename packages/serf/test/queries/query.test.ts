@@ -508,3 +508,14 @@ describe("Queries, expectation", () => {
     expect([asked(2), asked(0), asked(64)]).toEqual([2, 0, 4]);
   });
 });
+
+it("keeps the payload of a query although the caller changes its Buffer", () => {
+  const parts = three();
+  const payload = Buffer.from([1]);
+  const listener = { handleAck() {}, handleResponse() {}, handleEnd() {} };
+
+  parts.queries.ask("load", payload, {}, listener, parts.nowMs);
+  payload[0] = 2;
+
+  expect(parts.settle().events.at(-1)).toMatchObject({ kind: "query", payload: Uint8Array.of(1) });
+});
