@@ -12,7 +12,8 @@
  * This is local: nothing changes on the wire, and SWIM treats the member as always. If a third of
  * the others flap, the cause is the network or this member itself, and no member is held. Nor do
  * members flap that a partition has cut off (`partition-watch.ts`). And if a third of the others were
- * suspected by mistake, suspicions say nothing about a member, and do not count for a while.
+ * suspected by mistake, suspicions say nothing about a member, and do not count for a while. Likewise
+ * failures do not count while a fifth are suspected at once: a short partition ends before many have failed.
  *
  * Deviation: the reference shows every change.
  *
@@ -26,6 +27,11 @@ import type { Timer } from "@x/swim";
 
 /** The greatest share of the other members that may be held. */
 const HELD_SHARE = 1 / 3;
+/** If this share of the others are suspected at once, and at least this many, the network is the cause … */
+const OUTAGE_SHARE = 1 / 5;
+const OUTAGE_MEMBERS = 3;
+/** … of all failures in this many probe intervals. */
+const OUTAGE_PROBES = 20;
 /** This many refuted suspicions count as one failure. */
 const SUSPICIONS_PER_FAILURE = 2;
 
@@ -57,6 +63,9 @@ export class FlapDamping {
   /** How many of the streaks have suspicions. */
   #suspectedCount = 0;
   #ignoresSuspicionsUntilMs = -Infinity;
+  /** Members that are suspected now. */
+  readonly #suspects = new Set<string>();
+  #outageUntilMs = -Infinity;
 
   /** @param released - called when a held member counts as alive again. */
   constructor(context: SerfContext, released: (name: string, nowMs: number) => void) {
@@ -84,11 +93,13 @@ export class FlapDamping {
 
   /** SWIM has declared the member dead. */
   noteFailure(entry: RegistryEntry, nowMs: number): void {
+    this.#suspects.delete(entry.name);
     const streak = this.#troubled(entry.name, nowMs);
     if (streak === undefined) return;
     this.#stopHolding(entry.name, streak);
-    streak.failureCount += 1;
     streak.statusTime = entry.statusTime;
+    if (nowMs < this.#outageUntilMs) return;
+    streak.failureCount += 1;
     this.#weigh(streak);
     if (!this.#isShareSmall()) this.#releaseAll(nowMs);
   }
@@ -112,12 +123,18 @@ export class FlapDamping {
 
   /** Some member suspects it. */
   noteSuspected(name: string): void {
+    const { nowMs, options, registry } = this.#context;
+    const { size } = this.#suspects.add(name);
+    if (size >= Math.max(OUTAGE_MEMBERS, OUTAGE_SHARE * (registry.presentCount - 1))) {
+      this.#outageUntilMs = nowMs + OUTAGE_PROBES * options.swim.probeIntervalMs;
+    }
     const streak = this.#streaks.get(name);
     if (streak !== undefined) this.#stopTimer(streak);
   }
 
   /** It has refuted a suspicion. */
   noteRefuted(name: string, nowMs: number): void {
+    this.#suspects.delete(name);
     const streak = this.#troubled(name, nowMs);
     if (streak === undefined) return;
     if (nowMs >= this.#ignoresSuspicionsUntilMs) this.#countSuspicion(streak, nowMs);
@@ -150,6 +167,7 @@ export class FlapDamping {
 
   /** The member was erased, or has announced its leave. */
   forget(name: string): void {
+    this.#suspects.delete(name);
     const streak = this.#streaks.get(name);
     if (streak === undefined) return;
     this.#stopHolding(name, streak);
