@@ -273,7 +273,7 @@ describe("Rejoiner (Serf specification §6.4)", () => {
     parts.joined(first).joined("c");
     parts.swim.joins[0]?.settled({ joinedCount: 1, failures: [] });
 
-    parts.advance(3_000);
+    parts.advance(320);
     const missing = first === "a" ? "b" : "a";
     expect(names(parts).slice(1)).toEqual([missing]);
     parts.swim.joins[1]?.settled(failed);

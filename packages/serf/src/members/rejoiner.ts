@@ -21,8 +21,12 @@ import { isChosenToTry } from "./seeds.ts";
 
 /** The longest wait between rounds, as a multiple of the first one. */
 const BACKOFF_LIMIT = 64;
+/** The first search comes after this share of the first wait, since the others are starting right now. */
+const FIRST_SEARCH = 1 / 8;
+/** How many members of the cluster search in the first rounds. */
+const LEAST_SEARCHING = 2;
 /**
- * How many members of the cluster search in one round, at most. It begins with two and doubles with
+ * How many members of the cluster search in one round, at most. The number doubles with
  * the wait, so that a member that alone has missed the others need not wait for many rounds.
  */
 const SEARCHING_LIMIT = 16;
@@ -65,15 +69,14 @@ export class Rejoiner {
   #tryFrom(index: number, nowMs: number): void {
     const { registry, state } = this.#context;
     if (state !== "alive") return;
-    if (registry.presentCount > 1) return this.#searchLater(nowMs);
+    if (registry.presentCount > 1) return this.#beginSearch(nowMs);
     const member = this.#members[index];
     if (member === undefined) return this.#retryLater(nowMs);
     this.#try(member, nowMs, (hasAnswered) => {
       if (!hasAnswered) return this.#tryFrom(index + 1, this.#context.nowMs);
       if (this.#context.state !== "alive") return;
       this.#membership.announce(this.#context.clocks.member.time, this.#context.nowMs);
-      this.#backoff = 1;
-      this.#searchLater(this.#context.nowMs);
+      this.#beginSearch(this.#context.nowMs);
     });
   }
 
@@ -97,6 +100,11 @@ export class Rejoiner {
     this.#context.timers.set(nowMs + retryInMs, (atMs) => this.#tryFrom(0, atMs));
   }
 
+  #beginSearch(nowMs: number): void {
+    this.#backoff = FIRST_SEARCH;
+    this.#searchLater(nowMs);
+  }
+
   #searchLater(nowMs: number): void {
     this.#context.timers.set(nowMs + this.#nextWaitMs(), (atMs) => this.#search(atMs));
   }
@@ -114,7 +122,7 @@ export class Rejoiner {
     if (state !== "alive" || nowMs >= this.#endMs) return;
     const member = this.#members[Math.floor(this.#context.random() * this.#members.length)];
     if (member === undefined) return;
-    const searchingMembers = Math.min(SEARCHING_LIMIT, this.#backoff);
+    const searchingMembers = Math.min(SEARCHING_LIMIT, Math.max(LEAST_SEARCHING, this.#backoff));
     this.#searchLater(nowMs);
     if (!isChosenToTry(this.#context, searchingMembers)) return;
     this.#try(member, nowMs, (hasAnswered) => {
