@@ -10,7 +10,7 @@ import type { Clocks, SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { UserEvents } from "../events/user-event.ts";
 import type { PushPullStateMessage } from "../wire/message.ts";
-import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-codec.ts";
+import { attempt, StateCodec } from "../wire/message-codec.ts";
 import { pushPullStateLimits } from "../wire/push-pull-codec.ts";
 
 /** Joins from a received state that have not been merged yet. */
@@ -33,6 +33,7 @@ const WAITING_INTENTS_LIMIT = pushPullStateLimits.memberCount;
 /** Writes the state of this member, and merges that of others. */
 export class PushPullState {
   #waitingIntents = 0;
+  readonly #codec = new StateCodec();
   readonly #context: SerfContext;
   readonly #membership: Membership;
   readonly #userEvents: UserEvents;
@@ -51,7 +52,7 @@ export class PushPullState {
       statusTimes.set(entry.name, entry.statusTime);
       if (entry.status === "left") leftMembers.push(entry.name);
     }
-    return encodeSerfMessage({
+    return this.#codec.encode({
       kind: "push-pull",
       lamportTime: clocks.member.time,
       statusTimes,
@@ -67,7 +68,7 @@ export class PushPullState {
    * the answer to a ping. `skipsOldEvents`: this member is joining and wants no events from before.
    */
   merge(bytes: Uint8Array, skipsOldEvents: boolean, nowMs: number): void {
-    const state = attempt(() => decodeMessageOf("push-pull", bytes));
+    const state = attempt(() => this.#codec.decode(bytes));
     if (state instanceof WireError) {
       this.#context.report({ kind: "remote-state-rejected", message: state.message });
       return;
@@ -78,8 +79,7 @@ export class PushPullState {
     // A minimum far in the future would silence all events for ever.
     if (skipsOldEvents && believesEventTime)
       this.#userEvents.raiseMinimumTime(state.eventLamportTime);
-    for (const slot of state.events ?? []) {
-      if (slot === undefined) continue;
+    for (const slot of state.events?.filter((each) => each !== undefined) ?? []) {
       for (const event of slot.events ?? []) {
         this.#userEvents.replay(slot.lamportTime, event, nowMs);
       }

@@ -41,6 +41,7 @@ import type {
   SerfMessage,
   UserEventMessage,
 } from "./message.ts";
+import { WrittenSlots } from "./event-slots.ts";
 import { pushPullState } from "./push-pull-codec.ts";
 
 /**
@@ -125,7 +126,7 @@ const FORMATS: {
     lamportTime: ["LTime", unsigned64],
     node: ["Node", text],
   }),
-  "push-pull": pushPullState,
+  "push-pull": pushPullState(),
   "user-event": new RecordFormat<UserEventMessage>(
     () => ({ kind: "user-event", lamportTime: 0n, name: "", payload: undefined, coalesce: false }),
     {
@@ -239,9 +240,16 @@ const writer = new MsgpackWriter();
 
 /** @throws {RangeError} for a number that does not fit into its field, a mistake of the caller. */
 export function encodeSerfMessage(message: SerfMessage): Uint8Array {
+  return encodeWith(FORMATS[message.kind] as Format<SerfMessage>, message);
+}
+
+function encodeWith<Message extends SerfMessage>(
+  format: Format<Message>,
+  message: Message,
+): Uint8Array {
   writer.reset();
   writer.writeByte(KINDS.indexOf(message.kind));
-  (FORMATS[message.kind] as Format<SerfMessage>).write(writer, message);
+  format.write(writer, message);
   return writer.finish();
 }
 
@@ -274,8 +282,28 @@ export function decodeMessageOf<Kind extends SerfMessage["kind"]>(
   kind: Kind,
   encoded: Uint8Array,
 ): MessageOf<Kind> {
+  requireKind(kind, encoded);
+  return decodeSerfMessage(encoded) as MessageOf<Kind>;
+}
+
+/** The states that one member sends and receives. Decoded ones lack the events that it has sent itself. */
+export class StateCodec {
+  readonly #format = pushPullState(new WrittenSlots());
+
+  encode(state: MessageOf<"push-pull">): Uint8Array {
+    return encodeWith(this.#format, state);
+  }
+
+  /** @throws {WireError} as `decodeMessageOf`. */
+  decode(encoded: Uint8Array): MessageOf<"push-pull"> {
+    requireKind("push-pull", encoded);
+    return this.#format.read(new MsgpackReader(encoded, 1));
+  }
+}
+
+function requireKind(kind: SerfMessage["kind"], encoded: Uint8Array): void {
   const found = kindOf(encoded);
-  if (found === kind) return decodeSerfMessage(encoded) as MessageOf<Kind>;
+  if (found === kind) return;
   throw new WireError("misplaced-type", `a ${found} stands where a ${kind} must`);
 }
 

@@ -100,6 +100,17 @@ export class MsgpackReader {
     return at - start;
   }
 
+  /** Reads the next bytes if they are exactly these encoded values. @returns whether they were. */
+  takeBytes(encoded: Uint8Array): boolean {
+    const bytes = this.#bytes;
+    const at = this.#at;
+    const { length } = encoded;
+    if (at + length > this.#end) return false;
+    for (let i = 0; i < length; i += 1) if (bytes[at + i] !== encoded[i]) return false;
+    this.#at = at + length;
+    return true;
+  }
+
   /** A byte string in any form; empty for nil. @returns a view, unless it was an array of integers. */
   readRaw(maxBytes: number = Infinity): Uint8Array {
     const first = this.#peek();
@@ -221,7 +232,7 @@ export class MsgpackReader {
   #readFieldKey(keys: readonly Uint8Array[], expected: number): number {
     // Members write their fields sorted, so this is nearly always the expected key.
     const likely = keys[expected];
-    if (likely !== undefined && this.#takeKey(likely)) return expected;
+    if (likely !== undefined && this.takeBytes(likely)) return expected;
     const length = this.#readRawHeader(this.#peek(), Infinity);
     const start = this.#at;
     this.#at += length;
@@ -230,15 +241,6 @@ export class MsgpackReader {
       for (let i = 0; i < length; i += 1) if (key[i + 1] !== this.#bytes[start + i]) return false;
       return true;
     });
-  }
-
-  #takeKey(key: Uint8Array): boolean {
-    const bytes = this.#bytes;
-    const at = this.#at;
-    if (at + key.length > this.#end) return false;
-    for (let i = 0; i < key.length; i += 1) if (bytes[at + i] !== key[i]) return false;
-    this.#at = at + key.length;
-    return true;
   }
 
   /** Reads the header of a string; its bytes are there when this returns. Nil has none. */
