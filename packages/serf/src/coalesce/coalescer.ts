@@ -50,6 +50,11 @@ export class Coalescer {
     this.#periods = periods;
   }
 
+  /** Whether this event would be gathered. */
+  accepts(event: SerfEvent): boolean {
+    return this.#policy.accepts(event);
+  }
+
   /** @returns the events to deliver now, in order. */
   handle(event: SerfEvent, nowMs: number): readonly SerfEvent[] {
     // If the timer is late, the old window is closed first, so that it does not take in this event.

@@ -14,6 +14,8 @@ export class EventChain {
   readonly #context: SerfContext;
   /** Each gathers another kind of event, so their order does not matter. */
   readonly #coalescers: Coalescer[] = [];
+  /** The earliest deadline of the coalescers. It is kept, because the driver asks after every input. */
+  #deadlineMs = Infinity;
 
   constructor(context: SerfContext) {
     this.#context = context;
@@ -25,12 +27,10 @@ export class EventChain {
   raise(event: SerfEvent, nowMs: number): void {
     const { clocks, environment } = this.#context;
     environment.snapshot?.record(event, clocks.member.time);
-    if (this.#coalescers.length === 0) return this.#context.outbox.emit(event);
-    let passing: readonly SerfEvent[] = [event];
-    for (const coalescer of this.#coalescers) {
-      passing = passing.flatMap((each) => coalescer.handle(each, nowMs));
-    }
-    this.#emit(passing);
+    this.handleTimeout(nowMs);
+    const coalescer = this.#coalescers.find((each) => each.accepts(event));
+    if (coalescer === undefined) this.#context.outbox.emit(event);
+    else this.#emit(coalescer.handle(event, nowMs));
   }
 
   /** Internal queries are not shown to the user, but they move the clock in the snapshot too. */
@@ -40,11 +40,11 @@ export class EventChain {
   }
 
   nextDeadlineMs(): number {
-    if (this.#coalescers.length === 0) return Infinity;
-    return Math.min(...this.#coalescers.map((coalescer) => coalescer.nextDeadlineMs()));
+    return this.#deadlineMs;
   }
 
   handleTimeout(nowMs: number): void {
+    if (nowMs < this.#deadlineMs) return;
     for (const coalescer of this.#coalescers) this.#emit(coalescer.takeDue(nowMs));
   }
 
@@ -53,7 +53,9 @@ export class EventChain {
     for (const coalescer of this.#coalescers) this.#emit(coalescer.flush());
   }
 
+  /** Takes the result of each call of a coalescer. */
   #emit(events: readonly SerfEvent[]): void {
+    this.#deadlineMs = Math.min(...this.#coalescers.map((each) => each.nextDeadlineMs()));
     for (const event of events) this.#context.outbox.emit(event);
   }
 }
