@@ -3,15 +3,16 @@
  * that V8 has compiled for them beside it.
  *
  * COMMANDS is the bundle of the commands. It runs one command until it tries to connect, and RE2
- * matches a name. For a bundle with an agent, two agents are started, one joins the other, and some
+ * matches a name. For a bundle with an agent, several agents form a cluster, and some
  * commands are sent to them. Agents then need not compile this code while they join, when all of
  * them are busy.
  */
 "use strict";
 const { execFile, execFileSync } = require("node:child_process");
-const { writeFileSync } = require("node:fs");
+const { mkdtempSync, rmSync, writeFileSync } = require("node:fs");
 const { createServer } = require("node:net");
-const { basename } = require("node:path");
+const { tmpdir } = require("node:os");
+const { basename, join } = require("node:path");
 const { promisify } = require("node:util");
 const { compileBundle, runBundle } = require("./load-bundle.cjs");
 
@@ -58,21 +59,29 @@ function keepCommands() {
 
 async function keepAgent() {
   const { main } = runBundle(script, file);
+  const folder = mkdtempSync(join(tmpdir(), "serf-code-"));
+  process.on("exit", () => rmSync(folder, { recursive: true, force: true }));
   const [first, second] = [await startAgent(main, "one"), await startAgent(main, "two")];
   await command(second, "join", first.bind);
+  const snapshot = join(folder, "snapshot");
+  writeFileSync(snapshot, `alive: one ${first.bind}\nclock: 1\nevent-clock: 1\n`);
+  await Promise.all([
+    startAgent(main, "three", `-snapshot=${snapshot}`),
+    ...["four", "five", "six"].map((name) => startAgent(main, name, `-join=${first.bind}`)),
+  ]);
   await command(first, "event", "warm", "up");
   await command(second, "query", "-timeout=200ms", "warm", "up");
   await command(second, "tags", "-set", "warm=up");
   await new Promise((resolve) => setTimeout(resolve, restMs));
-  await command(first, "members");
+  await command(first, "members", "-status=alive");
   keep();
   process.exit(0);
 }
 
 /** Starts an agent in this process. @returns its addresses, after it has answered. */
-async function startAgent(main, name) {
+async function startAgent(main, name, ...words) {
   const agent = { bind: `127.0.0.1:${await freePort()}`, rpc: `127.0.0.1:${await freePort()}` };
-  main([`-node=${name}`, `-bind=${agent.bind}`, `-rpc-addr=${agent.rpc}`], () => "");
+  main([`-node=${name}`, `-bind=${agent.bind}`, `-rpc-addr=${agent.rpc}`, ...words], () => "");
   const deadlineMs = performance.now() + readyLimitMs;
   for (;;) {
     try {

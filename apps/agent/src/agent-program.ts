@@ -23,7 +23,7 @@ import { agentFlags, flagAdvice, FlagError } from "@x/agent/flags";
 import { longDelay } from "@x/swim/node";
 import type { AgentWorld } from "./agent-world.ts";
 import { banner } from "./banner.ts";
-import { optimizeLate } from "./engine.ts";
+import { tuneEngine } from "./engine.ts";
 import { keepSampling, sampleProcess } from "./process-gauges.ts";
 import type { RunningGateway } from "./gateway.ts";
 import { ServiceNotifier } from "./service-notify.ts";
@@ -177,7 +177,7 @@ class AgentProgram {
     const stopSampling = keepSampling(this.#metrics);
     // First answer programs that wait for the RPC port.
     setImmediate(() => {
-      optimizeLate();
+      tuneEngine();
       this.#agent.prepareEncryption();
     });
     let gate: NodeJS.Timeout | undefined;

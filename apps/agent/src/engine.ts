@@ -1,5 +1,5 @@
 /**
- * Makes V8 optimise functions later.
+ * Adapts V8 to a process that has a small heap and rests most of the time.
  *
  * V8 in Node 20 considers a function for its optimizing compiler after each 66 KiB of bytecode that
  * the function has run. That is too early for an agent, which joins a cluster and then sends two
@@ -15,6 +15,11 @@ import { setFlagsFromString } from "node:v8";
 /** How many bytes of bytecode a function runs before V8 considers it. */
 const INTERRUPT_BUDGET_BYTES = 300_000;
 /**
+ * For a heap of a few megabytes, it costs more to wake helper threads and to plan tasks than to collect the
+ * garbage. And one full collection after the start frees as much as two or three.
+ */
+const COLLECTOR_FLAGS = "--no-parallel-scavenge --no-minor-gc-task --memory-reducer-single-gc";
+/**
  * Later versions count calls instead and start with a cheaper compiler, so they are not changed.
  */
 const MAJOR_WITH_BUDGET = 20;
@@ -22,8 +27,8 @@ const MAJOR_WITH_BUDGET = 20;
 /**
  * Changes the setting of this process. Bun's setting is made when the one-file program is built.
  */
-export function optimizeLate(): void {
+export function tuneEngine(): void {
   if (process.versions["bun"] !== undefined) return;
   if (Number(process.versions.node.split(".")[0]) !== MAJOR_WITH_BUDGET) return;
-  setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES}`);
+  setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES} ${COLLECTOR_FLAGS}`);
 }

@@ -51,12 +51,13 @@ export interface SnapshotFilesystem {
  * reason. Source: Serf specification §14.
  */
 const SNAPSHOT_MODE = 0o644;
+const PIECE_BYTES = 65_536;
 
 /** The file system of this machine. */
 export const nodeSnapshotFilesystem: SnapshotFilesystem = {
   async read(path) {
     try {
-      return (await open(path, "r")).createReadStream();
+      return piecesOf(await open(path, "r"));
     } catch (error) {
       if (hasCode(error, "ENOENT")) return undefined;
       throw error;
@@ -83,6 +84,19 @@ export const nodeSnapshotFilesystem: SnapshotFilesystem = {
   // All of them can be removed, since only one member uses a snapshot at a time.
   removeLeftovers: (path) => removeLeftovers(path, 0),
 };
+
+/** Reads a file and closes it. The first use of a read stream would make the start of an agent slower. */
+async function* piecesOf(file: FileHandle): AsyncIterable<Uint8Array> {
+  try {
+    for (;;) {
+      const { buffer, bytesRead } = await file.read(new Uint8Array(PIECE_BYTES), 0, PIECE_BYTES);
+      if (bytesRead === 0) return;
+      yield buffer.subarray(0, bytesRead);
+    }
+  } finally {
+    await file.close();
+  }
+}
 
 function nodeHandle(file: FileHandle): SnapshotHandle {
   return {
