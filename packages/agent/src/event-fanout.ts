@@ -56,9 +56,13 @@ export class EventFanout {
 
   handle(event: AgentEvent): void {
     if (this.#isClosed) return;
-    if (this.#mayLog(event)) this.#log("INFO", () => `Received event: ${eventText(event)}`);
+    // On a network that loses packets every member hears of many suspicions, and most are wrong.
+    const isSuspicion = event.kind === "member-suspected" || event.kind === "suspicion-refuted";
+    const level = isSuspicion ? "DEBUG" : "INFO";
+    if (this.#mayLog(event)) this.#log(level, () => `Received event: ${eventText(event)}`);
     for (const handler of this.#handlers) handler(event);
   }
+
   /**
    * Members may send user events and queries at any rate, so their lines are limited. Member events
    * are always logged.

@@ -23,6 +23,15 @@ describe("EventFanout (agent specification §4, §5)", () => {
     expect(heard).toEqual(["a member-join", "b member-join", "b user", "b query"]);
   });
 
+  it.each(["member-suspected", "suspicion-refuted"] as const)("logs %s only as DEBUG", (kind) => {
+    const lines: string[] = [];
+    const events = new EventFanout((level, text) => lines.push(`[${level}] ${text()}`));
+
+    events.handle({ kind, members: [member({ name: "x" })] });
+
+    expect(lines).toEqual([`[DEBUG] Received event: ${kind}`]);
+  });
+
   it("passes on and logs nothing after it was closed", () => {
     const lines: string[] = [];
     const heard: string[] = [];
