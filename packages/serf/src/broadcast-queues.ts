@@ -34,6 +34,8 @@ export interface BroadcastQueuesOptions {
   readonly payloadBytesLimit: number;
   /** Whether copies heard from others reduce our own transmissions. Only true with eager gossip. */
   readonly isOverhearing: boolean;
+  /** The time of the current call. */
+  readonly nowMs: () => number;
   readonly report: (report: SerfReport) => void;
   /** Receives the length of each queue at every regular check. */
   readonly measure?: (quantity: SerfQuantity, value: number) => void;
@@ -51,6 +53,10 @@ const URGENT_LIMIT = 1_024;
 
 /** Remembered keys of repeated news. Beyond it all are forgotten, and one more copy is sent. */
 export const OVERHEARD_LIMIT = 1_024;
+
+/** A queue has a *backlog* if this many messages in it have waited to be repeated, for this long. */
+const BACKLOG_COUNT = 64;
+const BACKLOG_MS = 2_000;
 
 const WAITING = {
   intent: "intents-waiting",
@@ -70,6 +76,8 @@ export class BroadcastQueues {
   #hasNewJoin = false;
   /** Keys of waiting events and queries of which a copy came back. */
   readonly #overheard = { event: new Set<string>(), query: new Set<string>() };
+  /** When each queue last had few messages to repeat. */
+  readonly #shortMs = { event: 0, query: 0 };
   readonly #pruned: Record<QueueName, number> = { intent: 0, event: 0, query: 0 };
   /** One callback for all messages of a queue, since there are tens of thousands a second. */
   readonly #finished: Readonly<Record<QueueName, (reason: FinishReason) => void>>;
@@ -155,7 +163,9 @@ export class BroadcastQueues {
 
   /** @param key - identifies this event or query. */
   queueNews(queue: QueueName, payload: Uint8Array, key: string): void {
-    if (this.#queue(queue, payload, key)) this.#newsCount += 1;
+    if (!this.#queue(queue, payload, key)) return;
+    this.#newsCount += 1;
+    if (queue !== "intent" && this.#options.isOverhearing) this.#limitBacklog(queue);
   }
 
   /** Whether `overhear` would have an effect. O(1). */
@@ -204,6 +214,16 @@ export class BroadcastQueues {
     return taken;
   }
 
+  /** As `take`, but only events and queries that were in no packet yet. They count as sent `handOuts` times. */
+  takeFresh(overheadBytes: number, limitBytes: number, handOuts: number): Uint8Array[] {
+    const choice = { isOverheard: false, handOuts };
+    const { event, query } = this.#queues;
+    if (query.freshSize === 0) return event.takeFresh(choice, overheadBytes, limitBytes);
+    const queries = query.takeFresh(choice, overheadBytes, limitBytes);
+    const freeBytes = limitBytes - bytesWith(queries, overheadBytes);
+    return [...queries, ...event.takeFresh(choice, overheadBytes, freeBytes)];
+  }
+
   /** Reports long queues and dropped messages; empties all queues if no other member is left. */
   check(): void {
     for (const name of ["intent", "event", "query"] as const) {
@@ -245,6 +265,20 @@ export class BroadcastQueues {
     const limit = this.#options.depthLimit();
     if (queue.size > limit) queue.prune(limit);
     return true;
+  }
+
+  /**
+   * In a lasting stream, the ring brings news faster than it can be repeated. Old messages would fill the queue
+   * and never get their turn. So each new one then takes the place of the one that was sent most often.
+   */
+  #limitBacklog(name: "event" | "query"): void {
+    const queue = this.#queues[name];
+    const nowMs = this.#options.nowMs();
+    if (queue.size - queue.freshSize < BACKLOG_COUNT) this.#shortMs[name] = nowMs;
+    if (nowMs - this.#shortMs[name] <= BACKLOG_MS) return;
+    queue.prune(queue.size - 1);
+    // It was sent, so it is not reported as dropped.
+    this.#pruned[name] -= 1;
   }
 
   /** Whether there is no other member. */

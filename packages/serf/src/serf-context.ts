@@ -141,6 +141,7 @@ export class SerfContext {
       depthWarning: options.queueDepthWarning,
       payloadBytesLimit: swim.broadcastBytesLimit,
       isOverhearing: options.swim.eagerGossip,
+      nowMs: () => this.nowMs,
       report: (report) => this.report(report),
       measure: (quantity, value) => this.measure(quantity, value),
     });

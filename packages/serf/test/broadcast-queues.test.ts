@@ -8,6 +8,7 @@ function queuesOf(
     depthLimit?: number;
     bytes?: number;
     isOverhearing?: boolean;
+    nowMs?: () => number;
   } = {},
 ): {
   queues: BroadcastQueues;
@@ -23,6 +24,7 @@ function queuesOf(
     depthWarning: 128,
     payloadBytesLimit: overrides.bytes ?? 1_395,
     isOverhearing: overrides.isOverhearing ?? true,
+    nowMs: overrides.nowMs ?? (() => 0),
     report: (report) => reports.push(report),
   });
   return { queues, reports, members };
@@ -258,5 +260,38 @@ describe("BroadcastQueues, limits", () => {
 
     expect(queues.takeNewsCount()).toBe(1);
     expect(queues.takeNewsCount()).toBe(0);
+  });
+});
+
+describe("BroadcastQueues, in a stream of events", () => {
+  it("hands out new events and queries without older ones and without intents", () => {
+    const { queues } = queuesOf();
+    queues.queueNews("event", message("e", 1), "e1");
+    queues.take(3, 1_395);
+    queues.queueIntent({ node: "a" }, message("i", 1));
+    queues.queueNews("event", message("e", 2), "e2");
+    queues.queueNews("query", message("q", 1), "q1");
+
+    expect(queues.takeFresh(3, 1_395, 1)).toEqual([message("q", 1), message("e", 2)]);
+    expect(queues.takeFresh(3, 1_395, 1)).toEqual([]);
+  });
+
+  it.each([
+    { what: "a burst", pauseMs: 1, isSent: true, depth: 300 },
+    { what: "events that were never sent", pauseMs: 100, isSent: false, depth: 300 },
+    { what: "only the end of a lasting stream", pauseMs: 100, isSent: true, depth: 84 },
+  ])("keeps $what", ({ depth, isSent, pauseMs }) => {
+    let nowMs = 0;
+    const { queues, reports } = queuesOf({ nowMs: () => nowMs });
+
+    for (let index = 0; index < 300; index += 1) {
+      nowMs += pauseMs;
+      queues.queueNews("event", message("e", index), `e${index}`);
+      if (isSent) expect(queues.takeFresh(3, 1_395, 1)).toHaveLength(1);
+    }
+    queues.check();
+
+    expect(queues.depth("event")).toBe(depth);
+    expect(reports.map(({ kind }) => kind)).not.toContain("queue-pruned");
   });
 });

@@ -190,7 +190,8 @@ describe("hostile input", () => {
     for (const queue of ["intent", "event", "query"] as const) {
       expect(parts.context.queues.depth(queue)).toBeLessThanOrEqual(50);
     }
-    expect(parts.context.timers.size).toBe(0);
+    // One timer watches all gaps between events.
+    expect(parts.context.timers.size).toBe(1);
   });
 
   it.each([

@@ -23,6 +23,7 @@ const NUMBERS: Readonly<
 > = {
   streamTimeoutMs: [[10_000, 30_000, 1_000], 1, DAY_MS],
   indirectPingCount: [[3, 3, 1], 0, 255],
+  repeatedPingCount: [2, 0, 8],
   retransmitMultiplier: [[4, 4, 2], 1, 1_000],
   suspicionMultiplier: [[4, 6, 3], 1, 1_000],
   pushPullIntervalMs: [[30_000, 60_000, 15_000], 0, DAY_MS],

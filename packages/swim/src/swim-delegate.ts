@@ -30,6 +30,13 @@ export interface SwimDelegate {
   hasBroadcasts?(): boolean;
   /** Whether there is a message that `takeBroadcasts` has never returned. Then one more packet is sent. */
   hasFreshBroadcasts?(): boolean;
+  /**
+   * As `takeBroadcasts`, but only messages that neither hook has returned before. With it, news that is sent at
+   * once needs smaller packets. It may leave some messages to `takeBroadcasts`.
+   *
+   * @param copies - each returned message counts as sent this often.
+   */
+  takeFreshBroadcasts?(overheadBytes: number, limitBytes: number, copies: number): Uint8Array[];
   /** State to send in a push/pull. */
   localState?(isJoin: boolean): Uint8Array;
   /** Called with the state that the other side sent in a push/pull, unless it is empty. */

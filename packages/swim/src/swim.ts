@@ -163,11 +163,13 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   /** The layer above has news, `count` pieces. It is sent at once, or in the next round if it `canWait`. */
   requestGossip(nowMs: number, canWait: boolean = false, count: number = 1): void {
     if (this.#phase !== "running") return;
-    this.#dissemination.requestGossip(
-      canWait ? "next-round" : this.#inbound.received,
-      count,
-      nowMs,
-    );
+    const received = canWait ? "next-round" : this.#inbound.takeReceived();
+    this.#dissemination.requestGossip(received, count, nowMs);
+  }
+
+  /** The layer above has missed something: exchanges state soon, at most three times per regular interval. */
+  requestRepair(nowMs: number): void {
+    if (this.#phase === "running") this.#pushPull.repairSoon(nowMs);
   }
 
   /** Stops at once. Without a `leave` before, others will find this member dead. */
@@ -273,7 +275,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   takeDirectives(): readonly Directive<SwimEvent, SwimReport>[] {
-    this.#inbound.received = undefined;
+    const received = this.#inbound.takeReceived();
+    if (received !== undefined) this.#dissemination.spread.userNewsRepeated(received);
     return this.#context.outbox.take();
   }
 

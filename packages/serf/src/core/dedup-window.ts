@@ -102,6 +102,20 @@ export class DedupWindow<Item> {
     return "new";
   }
 
+  /** Whether a time from `first` to before `end` has no item, although one would be accepted. O(slots). */
+  hasGap(first: LamportTime, end: LamportTime, clockTime: LamportTime): boolean {
+    const limits = [
+      this.#minimumTime,
+      this.#forgottenBelow,
+      clockTime - BigInt(this.#slots.length),
+    ];
+    const oldest = limits.reduce((time, limit) => (limit > time ? limit : time), first);
+    for (let time = oldest; time < end; time += 1n) {
+      if (this.#slots[this.#indexOf(time)]?.lamportTime !== time) return true;
+    }
+    return false;
+  }
+
   /** Forgets times earlier than `lamportTime`, oldest first, until `weight` more fits. */
   #makeRoom(weight: number, lamportTime: LamportTime): boolean {
     while (this.#weight + weight > this.#weightLimit) {

@@ -13,6 +13,7 @@ import {
 import { SerfError } from "../errors.ts";
 import { argumentKinds, checkArgument, payloadBytes, type Payload } from "../core/arguments.ts";
 import type { EventChain } from "./event-chain.ts";
+import { EventGaps } from "./event-gaps.ts";
 import { LargeEvents } from "./large-events.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
@@ -27,11 +28,15 @@ export class UserEvents {
   readonly #chain: EventChain;
   readonly #window: DedupWindow<RecentUserEvent>;
   readonly #large: LargeEvents;
+  readonly #gaps: EventGaps;
 
   constructor(context: SerfContext, chain: EventChain) {
     this.#context = context;
     this.#chain = chain;
     this.#large = new LargeEvents(context);
+    this.#gaps = new EventGaps(context, (first, end) =>
+      this.#window.hasGap(first, end, context.clocks.event.time),
+    );
     this.#window = createUserEventWindow({
       slotCount: context.options.eventBufferSlots,
       weightLimit: context.options.eventBufferBytesLimit,
@@ -89,9 +94,11 @@ export class UserEvents {
    * @returns the key of the event in the queue; `undefined` if the event was refused.
    */
   handle(message: UserEventMessage, encoded: Uint8Array, nowMs: number): string | undefined {
-    const { queues } = this.#context;
+    const { clocks, queues } = this.#context;
+    const expected = clocks.event.time;
     const verdict = this.#admit(message, nowMs);
     if (verdict !== "new" && verdict !== "duplicate") return undefined;
+    this.#gaps.note(expected, message.lamportTime, nowMs);
     const key = broadcastKey(message);
     if (verdict === "new") queues.queueNews("event", encoded, key);
     else queues.overhear("event", key);

@@ -36,6 +36,11 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
     context.nowMs = nowMs;
     return parts();
   };
+  const measured = (taken: Uint8Array[]): Uint8Array[] => {
+    const { context } = parts();
+    for (const { length } of taken) context.measure("message-sent-bytes", length);
+    return taken;
+  };
   return {
     handleUserMessage(payload, nowMs) {
       const entered = enter(nowMs);
@@ -43,12 +48,10 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
       entered?.intake.handle(payload, nowMs);
     },
     skipsUserMessage: (packet, start, end) => parts().intake.handleRepeated(packet, start, end),
-    takeBroadcasts(overheadBytes, limitBytes) {
-      const { context } = parts();
-      const taken = context.queues.take(overheadBytes, limitBytes);
-      for (const { length } of taken) context.measure("message-sent-bytes", length);
-      return taken;
-    },
+    takeBroadcasts: (overheadBytes, limitBytes) =>
+      measured(parts().context.queues.take(overheadBytes, limitBytes)),
+    takeFreshBroadcasts: (overheadBytes, limitBytes, copies) =>
+      measured(parts().context.queues.takeFresh(overheadBytes, limitBytes, copies)),
     hasBroadcasts: () => parts().context.queues.hasAny,
     hasFreshBroadcasts: () => parts().context.queues.hasFresh,
     localState: () => parts().pushPull.encode(),

@@ -54,6 +54,8 @@ export function swimMember(name: string, overrides: Partial<Member> = {}): Membe
 }
 
 export class ScriptedSwim {
+  /** When repairs were requested. */
+  readonly repairs: number[] = [];
   readonly sent: SentMessage[] = [];
   readonly joins: PendingJoin[] = [];
   /** State handed to single members, waiting for their answers. */
@@ -123,5 +125,9 @@ export class ScriptedSwim {
   member(name: string): Member | undefined {
     const state = this.memberStates.get(name);
     return state === undefined ? undefined : swimMember(name, { state });
+  }
+
+  requestRepair(nowMs: number): void {
+    this.repairs.push(nowMs);
   }
 }

@@ -328,6 +328,7 @@ export class Membership {
     const corrected = about.claim === "alive" ? undefined : about.claim;
     this.#announce(row, refutation, { corrected }, nowMs);
     this.#reminders.refute(about.from, refutation);
+    if (corrected !== undefined) this.#checks().handleRefuted(nowMs);
   }
 
   /** An old accusation of ourselves: its sender has missed our refutation. */

@@ -1,8 +1,8 @@
 /**
  * Finds failed members with one probe per interval.
  *
- * A probe is a ping. If there is no answer, other members ping the target as well, and this one tries
- * TCP. If nothing answers, the target becomes a suspect.
+ * A probe is a ping. Without an answer it is repeated (`repeated-pings.ts`). Then other members ping the
+ * target as well, and this one tries TCP. If nothing answers, the target becomes a suspect.
  *
  * Probe rounds never overlap. If one takes longer than the interval, the next one starts right after it.
  *
@@ -24,6 +24,7 @@ import type { Endpoint } from "../endpoint.ts";
 import type { DatagramFailure } from "../core/protocol-core.ts";
 import type { PushPull } from "../exchange/push-pull.ts";
 import { chooseRows } from "../core/random-choice.ts";
+import { RepeatedPings, type PingingProbe } from "./repeated-pings.ts";
 import { StreamExchange } from "../streams/stream-exchange.ts";
 import type { StreamTable } from "../streams/stream-table.ts";
 import type { SuspectChecks } from "../claims/suspicion-table.ts";
@@ -108,6 +109,10 @@ export class Prober implements SuspectChecks {
     if (isFirst) pushPull.exchange(record, false, nowMs, () => {});
   }
 
+  handleRefuted(nowMs: number): void {
+    this.#parts.pushPull.repairSoon(nowMs);
+  }
+
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void {
     this.#round?.handleDatagramFailure(failure, nowMs);
     for (const check of this.#checks.values()) check.handleDatagramFailure(failure, nowMs);
@@ -130,7 +135,9 @@ export class Prober implements SuspectChecks {
 }
 
 /** The probe of one member, from the ping to the result. */
-class Probe implements AckWaiter {
+class Probe implements AckWaiter, PingingProbe {
+  readonly indirectMs: number;
+  readonly deadlineMs: number;
   readonly #context: CoreContext;
   readonly #parts: ProbeParts;
   readonly #ended: (nowMs: number) => void;
@@ -138,10 +145,10 @@ class Probe implements AckWaiter {
   readonly #record: MemberRecord;
   readonly #incarnation: number;
   readonly #sentMs: number;
-  readonly #deadlineMs: number;
   readonly #sequenceNumber: number;
   /** In a check: the member that suspects the target. */
   readonly #accuser: string | undefined;
+  #repeats: RepeatedPings | undefined;
   #indirectTimer: Timer | undefined;
   /** Runs after TCP was refused: until it ends, an answer by UDP still counts. */
   #refusedTimer: Timer | undefined;
@@ -172,22 +179,30 @@ class Probe implements AckWaiter {
     this.#key = this.#record.key;
     this.#incarnation = table.incarnation(row);
     this.#sentMs = nowMs;
-    this.#deadlineMs = nowMs + health.scale(options.probeIntervalMs);
+    this.deadlineMs = nowMs + health.scale(options.probeIntervalMs);
     // Its timer must be set before the one in `expect`: if both are due at once, it must run first.
-    const directMs = Math.min(nowMs + options.probeTimeoutMs, this.#deadlineMs);
-    this.#indirectTimer = context.timers.set(directMs, (firedMs) => {
+    this.indirectMs = Math.min(nowMs + options.probeTimeoutMs, this.deadlineMs);
+    this.#indirectTimer = context.timers.set(this.indirectMs, (firedMs) => {
       const { endpoint, name } = this.#record;
       context.outbox.report({ kind: "ping-timed-out", name, endpoint });
       this.#probeIndirectly(firedMs);
     });
-    this.#sequenceNumber = parts.acks.expect(this, this.#deadlineMs);
+    this.#sequenceNumber = parts.acks.expect(this, this.deadlineMs);
   }
 
   begin(nowMs: number): void {
+    this.ping(this.#sequenceNumber);
+    if (this.deadlineMs <= nowMs) this.handleExpired(nowMs);
+    // In a check something is already wrong, so we try TCP without waiting for the ping to time out.
+    else if (this.#accuser !== undefined) this.#pingByStream(nowMs);
+    else this.#repeats = new RepeatedPings(this.#context, this.#parts.acks, this, nowMs);
+  }
+
+  ping(sequenceNumber: number): void {
     const { table } = this.#context;
     const { dissemination, membership } = this.#parts;
     const node = this.#record.name;
-    const fields = { sequenceNumber: this.#sequenceNumber, node, ...this.#context.sourceFields };
+    const fields = { sequenceNumber, node, ...this.#context.sourceFields };
     const ping = encodeMessage({ kind: "ping", ...fields });
     const row = table.row(this.#key);
     if (row !== undefined && table.state(row) === "suspect") {
@@ -195,12 +210,12 @@ class Probe implements AckWaiter {
       // also answers the accuser directly, so in a check we must name the original accuser.
       const accusation = encodeMessage(membership.accusation(row, this.#accuser));
       dissemination.sendExactly(this.#record, [ping, accusation]);
-    } else {
+    } else if (sequenceNumber === this.#sequenceNumber) {
       dissemination.sendFilled(this.#record.endpoint, ping);
+    } else {
+      // News for a silent member would probably be lost, and still count as sent.
+      dissemination.sendAlone(this.#record.endpoint, ping);
     }
-    if (this.#deadlineMs <= nowMs) this.handleExpired(nowMs);
-    // In a check something is already wrong, so we try TCP without waiting for the ping to time out.
-    else if (this.#accuser !== undefined) this.#pingByStream(nowMs);
   }
 
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void {
@@ -212,6 +227,7 @@ class Probe implements AckWaiter {
     const { message } = failure;
     this.#context.outbox.report({ kind: "probe-send-failed", name, message });
     this.#isPingSent = false;
+    this.#repeats?.cancel();
     this.#context.timers.cancel(this.#indirectTimer);
     this.#probeIndirectly(nowMs);
   }
@@ -225,10 +241,10 @@ class Probe implements AckWaiter {
 
   handleAck(message: AckMessage, _source: Endpoint, nowMs: number): void {
     const { delegate, table } = this.#context;
-    const isDirect = this.#indirectTimer?.isWaiting === true;
+    if (this.#indirectTimer?.isWaiting !== true) return this.succeedLate(nowMs);
     const row = table.row(this.#key);
     this.#succeed(nowMs);
-    if (!isDirect || row === undefined) return;
+    if (row === undefined) return;
     const rttMs = nowMs - this.#sentMs;
     delegate.handlePingCompleted?.(table.member(row), rttMs, message.payload, nowMs);
   }
@@ -247,6 +263,11 @@ class Probe implements AckWaiter {
     const { endpoint, name } = this.#record;
     if (!this.#hasStreamAnswered) return this.#fail(nowMs);
     this.#context.outbox.report({ kind: "udp-unreachable", name, endpoint });
+    this.succeedLate(nowMs);
+  }
+
+  succeedLate(nowMs: number): void {
+    this.#parts.dissemination.spread.pingMissed(nowMs);
     this.#succeed(nowMs);
   }
 
@@ -282,7 +303,7 @@ class Probe implements AckWaiter {
     const { options } = this.#context;
     const { endpoint, name, protocolMax } = this.#record;
     if (options.disableStreamPings || options.disableStreamPingsFor?.(name) === true) return;
-    if (protocolMax < STREAM_PING_PROTOCOL || this.#deadlineMs <= nowMs) return;
+    if (protocolMax < STREAM_PING_PROTOCOL || this.deadlineMs <= nowMs) return;
     const sequenceNumber = this.#sequenceNumber;
     const fields = { sequenceNumber, node: name, ...this.#context.sourceFields };
     this.#streamPing = new StreamExchange(
@@ -291,8 +312,8 @@ class Probe implements AckWaiter {
       {
         target: endpoint,
         message: () => ({ kind: "ping", ...fields }),
-        timeoutMs: this.#deadlineMs - nowMs,
-        deadlineMs: this.#deadlineMs,
+        timeoutMs: this.deadlineMs - nowMs,
+        deadlineMs: this.deadlineMs,
         expectsReply: true,
         completed: (reply) => {
           this.#hasStreamAnswered =
@@ -314,7 +335,7 @@ class Probe implements AckWaiter {
     const { options, timers } = this.#context;
     if (!options.believeRefusals) return;
     this.#wasRefused = true;
-    const verdictMs = Math.min(nowMs + options.probeTimeoutMs / 2, this.#deadlineMs);
+    const verdictMs = Math.min(nowMs + options.probeTimeoutMs / 2, this.deadlineMs);
     this.#refusedTimer = timers.set(verdictMs, (firedMs) => this.#fail(firedMs));
   }
 
@@ -330,6 +351,7 @@ class Probe implements AckWaiter {
     const { health, options, outbox } = this.#context;
     const { endpoint, name } = this.#record;
     outbox.report({ kind: "probe-failed", name, endpoint });
+    this.#parts.pushPull.repair.noteUnreached(name);
     const missingCount = this.#nacksOwed - this.#nackSources.size;
     if (this.#nacksOwed > 0 && missingCount > 0 && !this.#wasRefused) {
       outbox.report({ kind: "nacks-missing", name, missingCount });
@@ -349,6 +371,7 @@ class Probe implements AckWaiter {
     this.#context.timers.cancel(this.#indirectTimer);
     this.#context.timers.cancel(this.#refusedTimer);
     this.#parts.acks.forget(this.#sequenceNumber);
+    this.#repeats?.cancel();
     this.#streamPing?.cancel();
     this.#ended(nowMs);
   }

@@ -22,6 +22,7 @@ import { claimedMember } from "../members/self-description.ts";
 import { StreamExchange, type ExchangeFailure } from "../streams/stream-exchange.ts";
 import type { StreamTable } from "../streams/stream-table.ts";
 import type { Timer } from "../core/timer-table.ts";
+import { Repair } from "./repair.ts";
 import { recordsToSend } from "./sent-records.ts";
 import { agreeOnVersions, type VersionAgreement } from "../claims/version-agreement.ts";
 import type { PushPullMessage, StreamMessage } from "../wire/index.ts";
@@ -66,6 +67,7 @@ export class PushPull {
   readonly #merges: MergeQueue;
   #timer: Timer | undefined;
   readonly #catchUp: CatchUp;
+  readonly repair: Repair;
 
   constructor(
     context: CoreContext,
@@ -75,6 +77,7 @@ export class PushPull {
   ) {
     this.#spread = spread;
     this.#catchUp = new CatchUp(context.random);
+    this.repair = new Repair(context, (partner, nowMs) => this.#exchangeOnceMore(nowMs, partner));
     this.#context = context;
     this.#streams = streams;
     this.#merges = new MergeQueue(context, membership, spread);
@@ -144,7 +147,7 @@ export class PushPull {
           if (mustCatchUp) this.catchUpSoon(mergedMs);
           if (isJoin && table.size <= UNSCALED_MEMBERS) {
             // We may be among the first of many, so look at the size again.
-            timers.set(mergedMs + CATCH_UP_WITHIN_MS, (dueMs) => this.catchUpSoon(dueMs));
+            timers.set(mergedMs + CATCH_UP_WITHIN_MS, (dueMs) => this.#afterJoin(nowMs, dueMs));
           }
           settled(undefined, mergedMs);
         };
@@ -184,9 +187,29 @@ export class PushPull {
   catchUpSoon(nowMs: number): void {
     const { table, timers } = this.#context;
     if (this.#timer === undefined) return;
-    // In small clusters regular exchanges are frequent, and gossip reaches everybody.
+    // In small clusters gossip reaches nearly everybody (`#afterJoin`).
     if (table.size <= UNSCALED_MEMBERS || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
     timers.move(this.#timer, this.#catchUp.request(nowMs));
+  }
+
+  /** Exchanges state once more in a moment, because events are probably missing (`repair.ts`). */
+  repairSoon(nowMs: number): void {
+    this.repair.request(this.#intervalMs, nowMs);
+  }
+
+  #exchangeOnceMore(nowMs: number, partner = this.#choosePartner()): void {
+    // A failure is reported, and the regular exchanges go on.
+    if (partner !== undefined) this.#exchange(partner, "regular", nowMs, () => {});
+  }
+
+  #afterJoin(joinedMs: number, nowMs: number): void {
+    const { random, table, timers } = this.#context;
+    if (table.size > UNSCALED_MEMBERS) return this.catchUpSoon(nowMs);
+    if (this.#spread.manyChangesMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
+    // In a small cluster only lost packets leave gaps, and one more exchange is enough.
+    timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
+      this.#exchangeOnceMore(dueMs),
+    );
   }
 
   /** The time between two regular exchanges in a cluster of this size. */

@@ -75,8 +75,9 @@ export class Dissemination {
     count: number,
     nowMs: number,
   ): void {
+    if (received === "next-round") this.spread.slowNewsQueued(nowMs);
+    else this.spread.userNewsQueued(received, count, nowMs);
     this.#armRounds(nowMs);
-    if (received !== "next-round") this.spread.userNewsQueued(received, count, nowMs);
   }
 
   /** Sends one encoded message, and piggybacks as much news as fits. */
@@ -114,14 +115,25 @@ export class Dissemination {
     const { options, random, timers } = this.#context;
     const intervalMs = options.gossipIntervalMs;
     if (!this.#isStarted || intervalMs === 0 || options.gossipFanout === 0) return;
-    if (this.#roundTimer?.isWaiting === true) return;
-    const timer: Timer = timers.set(nowMs + random() * intervalMs, (tickMs) => {
-      if (this.spread.roundBegins(tickMs)) {
-        measureGossip(this.#context.measure, () => this.#gossip(tickMs));
+    const restUntilMs = this.spread.roundsRestUntilMs(nowMs);
+    const timer = this.#roundTimer;
+    if (timer?.isWaiting === true && timer.dueMs <= Math.max(nowMs + intervalMs, restUntilMs))
+      return;
+    timers.cancel(timer);
+    this.#planRound(Math.max(nowMs + random() * intervalMs, restUntilMs));
+  }
+
+  #planRound(dueMs: number): void {
+    const { measure, options, timers } = this.#context;
+    this.#roundTimer = timers.set(dueMs, (nowMs) => {
+      const restUntilMs = this.spread.roundsRestUntilMs(nowMs);
+      if (restUntilMs <= nowMs && this.spread.roundBegins(nowMs)) {
+        measureGossip(measure, () => this.#gossip(nowMs));
       }
-      if (this.#news.hasAny) timers.move(timer, Math.max(timer.dueMs + intervalMs, tickMs));
+      // A hook that ran during the round may have planned the next one.
+      if (!this.#news.hasAny || this.#roundTimer?.isWaiting === true) return;
+      this.#planRound(Math.max(dueMs + options.gossipIntervalMs, nowMs, restUntilMs));
     });
-    this.#roundTimer = timer;
   }
 
   #gossip(nowMs: number): void {

@@ -104,8 +104,13 @@ export class NewsQueue {
 
   /** Takes news for one packet, which `copies` members get; empty if there is none. */
   takePacket(choice: NewsChoice = ANY_NEWS): Uint8Array[] {
+    return this.take(this.packetBytes, choice);
+  }
+
+  /** The room for messages in one packet. */
+  get packetBytes(): number {
     const { options, settings } = this.#context;
-    return this.take(options.datagramBytes - packetOverheadBytes(settings), choice);
+    return options.datagramBytes - packetOverheadBytes(settings);
   }
 
   /** @returns encoded messages that fit into `freeBytes`, with the overhead of each. */

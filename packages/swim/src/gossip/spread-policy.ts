@@ -22,6 +22,9 @@ export interface ReceivedNews {
   readonly source: Endpoint;
   /** Encoded user messages, with their type bytes. Some may be old. */
   readonly messages: readonly Uint8Array[];
+  /** Whether they rode on a ping or an answer to one. */
+  readonly isProbe: boolean;
+  readonly atMs: number;
 }
 
 /** What the core reports to a policy, and what it asks it. */
@@ -35,6 +38,12 @@ export interface SpreadPolicy {
    * @param count - how many pieces it is.
    */
   userNewsQueued(received: ReceivedNews | undefined, count: number, nowMs: number): void;
+  /** A packet has brought only messages that the layer above knew. */
+  userNewsRepeated(received: ReceivedNews): void;
+  /** The layer above has news that only regular rounds, pings and acks are to send. */
+  slowNewsQueued(nowMs: number): void;
+  /** Until when the waiting news needs no regular round; a time in the past if it needs one. */
+  roundsRestUntilMs(nowMs: number): number;
   /** A regular round is about to begin. @returns false to skip it. */
   roundBegins(nowMs: number): boolean;
   /** Whether rounds, pings and acks must leave out news that was never sent, because the policy sends it. */
@@ -49,6 +58,8 @@ export interface SpreadPolicy {
   readonly pingMark: number;
   /** The member of this row sent us a ping. */
   pingReceived(row: number, sequenceNumber: number, nowMs: number): void;
+  /** One of our pings got no answer in time, although its target lives. */
+  pingMissed(nowMs: number): void;
   /** Whether all live members are known to forward news at once. O(n). */
   readonly isEveryonePrompt: boolean;
 }

@@ -11,6 +11,7 @@ import type { Timer } from "../core/timer-table.ts";
 import type { AckTable } from "../detector/ack-table.ts";
 import type { PingAnswers } from "../detector/ping-answers.ts";
 import type { Endpoint } from "../endpoint.ts";
+import type { ReceivedNews } from "../gossip/spread-policy.ts";
 import {
   addressBytes,
   MessageType,
@@ -26,8 +27,8 @@ const DRAIN_SLICE = 256;
 
 /** Receives all datagrams of one core. */
 export class InboundDatagrams implements PacketSink {
-  /** The last datagram's sender and user messages, until the core forgets them. */
-  received: { readonly source: Endpoint; readonly messages: Uint8Array[] } | undefined;
+  /** The last datagram's sender and user messages, until the core has passed them to the spread policy. */
+  #received: (ReceivedNews & { readonly messages: Uint8Array[]; isProbe: boolean }) | undefined;
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #answers: PingAnswers;
@@ -48,11 +49,18 @@ export class InboundDatagrams implements PacketSink {
 
   handle({ bytes, source }: Datagram, nowMs: number): void {
     this.#source = source;
-    this.received = { source, messages: [] };
+    this.#received = { source, messages: [], isProbe: false, atMs: nowMs };
     this.#nowMs = nowMs;
     this.#answers.beginDatagram();
     openPacket(bytes, this.#context.settings, this);
     this.#drain(nowMs);
+  }
+
+  /** Returns the user messages of the last datagram once, if it had any. */
+  takeReceived(): ReceivedNews | undefined {
+    const received = this.#received;
+    this.#received = undefined;
+    return received?.messages.length === 0 ? undefined : received;
   }
 
   /** Drops the messages that wait. */
@@ -65,7 +73,7 @@ export class InboundDatagrams implements PacketSink {
       return this.#membership.repetitions.isRepeated(bytes, start, end);
     }
     if (this.#context.delegate.skipsUserMessage?.(bytes, start + 1, end) !== true) return false;
-    this.received?.messages.push(bytes.subarray(start, end));
+    this.#received?.messages.push(bytes.subarray(start, end));
     return true;
   }
 
@@ -75,6 +83,7 @@ export class InboundDatagrams implements PacketSink {
 
   handleMessage(message: DatagramMessage, encoded: Uint8Array): void {
     const source = this.#source;
+    if (this.#received !== undefined && "sequenceNumber" in message) this.#received.isProbe = true;
     switch (message.kind) {
       case "ping":
         return this.#answers.handlePing(message, source, this.#nowMs);
@@ -91,7 +100,7 @@ export class InboundDatagrams implements PacketSink {
       case "dead":
         return this.#queue(message, encoded, source);
       case "user":
-        this.received?.messages.push(encoded);
+        this.#received?.messages.push(encoded);
         return this.#queue(message, encoded, source);
     }
   }

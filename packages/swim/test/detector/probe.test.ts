@@ -496,7 +496,7 @@ describe("the health score (behaviour specification §6)", () => {
   });
 
   it("lets a round that lasts longer than the interval delay the next, which then starts at once", () => {
-    const core = probing({ disableStreamPings: true });
+    const core = probing({ disableStreamPings: true, repeatedPingCount: 0 });
     core.receive(aliveOf("a", 2));
     core.receive({ kind: "suspect", incarnation: 1, node: "self", from: "a" });
     const first = nextPing(core);
@@ -507,4 +507,42 @@ describe("the health score (behaviour specification §6)", () => {
 
     expect(core.takeMessages().filter(({ kind }) => kind === "ping").length).toBe(1);
   });
+});
+
+describe("a ping without an answer", () => {
+  it.each([
+    [0, []],
+    [2, [150, 225]],
+  ])("is repeated %i times before relays are asked", (repeatedPingCount, expected) => {
+    const core = probing({ repeatedPingCount });
+    core.receive(aliveOf("a", 2));
+    const { atMs } = nextPing(core);
+
+    const times: number[] = [];
+    while (core.nowMs < atMs + 900) {
+      core.advance(1);
+      if (core.takeMessages().some(({ kind }) => kind === "ping")) times.push(core.nowMs - atMs);
+    }
+
+    expect(times).toEqual(expected);
+  });
+
+  it.each(["first", "second"] as const)(
+    "needs no relays if the %s one is answered then",
+    (answered) => {
+      const core = probing();
+      core.receive([aliveOf("a", 2), aliveOf("b", 3)]);
+      const pings = { first: nextPing(core), second: nextPing(core) };
+
+      core.receive(ack(pings[answered].sequenceNumber), {
+        address: pings.first.target,
+        port: 7_946,
+      });
+
+      expect(pings.second.target).toBe(pings.first.target);
+      expect(pings.second.sequenceNumber).not.toBe(pings.first.sequenceNumber);
+      expect(nextPing(core).atMs - pings.first.atMs).toBe(1_000);
+      expect([...core.reportsOf("ping-timed-out"), ...core.reportsOf("probe-failed")]).toEqual([]);
+    },
+  );
 });

@@ -333,7 +333,7 @@ describe("a join (behaviour specification §9)", () => {
     ]);
   });
 
-  it("is followed by another exchange in a cluster above 32, since others arrive at the same time", () => {
+  it("is followed by another exchange, sooner in a cluster above 32, since others arrive at the same time", () => {
     const exchangesAfter = (entryCount: number, ...pausesMs: readonly number[]): number[] => {
       const core = new LoneCore({ pushPullIntervalMs: 3_600_000 });
       const { streamId } = startJoin(core);
@@ -349,7 +349,8 @@ describe("a join (behaviour specification §9)", () => {
     };
 
     expect(exchangesAfter(32, 799, 802, 1_600, 60_000)).toEqual([1, 2, 2, 2]);
-    expect(exchangesAfter(31, 799, 802, 1_600, 60_000)).toEqual([1, 1, 1, 1]);
+    expect(exchangesAfter(31, 799, 802, 1_600, 60_000)).toEqual([1, 1, 1, 2]);
+    expect(exchangesAfter(3, 799, 802, 1_600, 60_000)).toEqual([1, 1, 1, 1]);
   });
 
   it("is followed by exchanges with only our own record, until two bring no new member", () => {

@@ -303,7 +303,7 @@ describe("eager gossip", () => {
     expect(core.takeSent()[0]?.messages.length).toBeGreaterThanOrEqual(2);
   });
 
-  it("sends enough packets for all new news, up to eight per target", () => {
+  it("sends enough packets for all new news, up to twelve per target", () => {
     let waiting = 40;
     const core = new LoneCore({
       ...EAGER,
@@ -325,7 +325,7 @@ describe("eager gossip", () => {
     core.call(() => core.swim.requestGossip(core.nowMs));
     core.advance(0);
 
-    expect(core.takeSent().length).toBe(8);
+    expect(core.takeSent().length).toBe(12);
     core.advance(6);
     expect(core.takeSent().length).toBeGreaterThan(0);
   });

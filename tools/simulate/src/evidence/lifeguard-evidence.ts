@@ -36,6 +36,7 @@ const CONFIGURATIONS: Readonly<Record<string, SwimKnobs>> = {
     eagerGossip: false,
     checkSuspects: false,
     believeRefusals: false,
+    repeatedPingCount: 0,
   },
   "SWIM, α = 5": { ...NEITHER, suspicionMultiplier: 5 },
   "Lifeguard, α = 5, β = 6 (the paper's)": { suspicionMultiplier: 5 },

@@ -27,6 +27,8 @@ const LONGEST_PAUSE_MS = 200;
  * sent first, so receivers would drop the others as too old: Serf remembers only 512 Lamport times.
  */
 const MOST_GATHERED = 64;
+/** Time for the longest pause and the way along the ring. */
+const RETURN_MS = 1_000;
 /** Above this rate, about three events per second, the ring takes the place of regular rounds. */
 const SOME_EVENTS = 2;
 
@@ -34,6 +36,7 @@ const SOME_EVENTS = 2;
 export class Collector {
   readonly #rate = new NewsRate(MANY_EVENTS);
   #ringMs = -Infinity;
+  #toldMs = -Infinity;
   #gatheredCount = 0;
 
   /** Counts new events. */
@@ -57,6 +60,16 @@ export class Collector {
     this.#ringMs = nowMs;
   }
 
+  /** We have sent events to the collector. */
+  noteTold(nowMs: number): void {
+    this.#toldMs = nowMs;
+  }
+
+  /** Whether these may still come back along the ring. They are not new to us then, but must be forwarded. */
+  mayReturn(nowMs: number): boolean {
+    return nowMs - this.#toldMs <= RETURN_MS;
+  }
+
   /** Whether members leave their events to the collector. */
   isUsed(nowMs: number): boolean {
     return this.#rate.isHigh(nowMs);
@@ -72,8 +85,13 @@ export class Collector {
     return Math.min(PAUSE_MS + this.#rate.amount(nowMs), LONGEST_PAUSE_MS);
   }
 
+  /** Whether several events come per second. */
+  isSteady(nowMs: number): boolean {
+    return this.#rate.amount(nowMs) > SOME_EVENTS;
+  }
+
   /** Whether a regular round that has only events can be skipped, because the ring has brought them. */
   skipsRound(intervalMs: number, nowMs: number): boolean {
-    return this.#rate.amount(nowMs) > SOME_EVENTS && nowMs - this.#ringMs <= intervalMs;
+    return this.isSteady(nowMs) && nowMs - this.#ringMs <= intervalMs;
   }
 }

@@ -2,16 +2,15 @@
  * Sends news at once, along a ring of all members.
  *
  * News does not wait for the next gossip round. A *fast round* sends it along the ring (`spread-ring.ts`).
- * Every member that receives it for the first time does the same. All targets get the same packets, which
- * have room for older news as well. So the next packet repairs much of what a lost one has missed, and regular
- * rounds do the rest.
+ * Every member that receives it for the first time does the same. Pings, acks and regular rounds repair what
+ * the ring has missed. On a healthy network events need no rounds (`round-rest.ts`).
  *
  * The first piece of news after a quiet time leaves at once. When there is much of it, the following pieces
  * wait a little and share packets: events at the collector (`collector.ts`), suspicions and failures in
  * regular rounds (`trouble.ts`), joins and leaves in a pause (`many-changes.ts`).
  *
  * Benefit, in a simulation with 16 members and 10 events per second: all have an event after 4 ms instead of
- * 335, with 695 datagrams per member and minute instead of 1,009. When 300 members join within 0.3 s, all agree
+ * 335, with 685 datagrams per member and minute instead of 1,009. When 300 members join within 0.3 s, all agree
  * after 1 s instead of 7 s.
  *
  * Deviation: in the reference every hop waits for a round.
@@ -32,16 +31,17 @@ import { Collector } from "./collector.ts";
 import { ManyChanges } from "./many-changes.ts";
 import { isOldNews } from "./old-news.ts";
 import { PROMPT_BIT, PromptMembers } from "./prompt-members.ts";
+import { RoundRest } from "./round-rest.ts";
 import { SpreadRing } from "./spread-ring.ts";
 import { Trouble } from "./trouble.ts";
-import { packetOverheadBytes, type PushPullMessage } from "../../wire/index.ts";
+import type { PushPullMessage } from "../../wire/index.ts";
 
 /** The time between two fast rounds. All news that arrives in between is sent together. */
 const PAUSE_MS = 5;
 /** In clusters above this size, members catch up after a mass join (`exchange/catch-up.ts`). */
 const GAP_MEMBERS = 32;
-/** The most packets for one target in one round. */
-const PACKETS_PER_TARGET = 8;
+/** The most packets for one target in one round. About 400 small events, so that receivers still accept all. */
+const PACKETS_PER_TARGET = 12;
 
 /** The default policy. */
 export class FastSpread implements SpreadPolicy {
@@ -51,9 +51,10 @@ export class FastSpread implements SpreadPolicy {
   readonly #sender: PacketSender;
   readonly #manyChangesBegin: (nowMs: number) => void;
   readonly #ring: SpreadRing;
-  readonly #changes = new ManyChanges();
+  readonly #changes: ManyChanges;
   readonly #trouble = new Trouble();
   readonly #collector: Collector;
+  readonly #rest: RoundRest;
   readonly #tokens: TokenBucket;
   readonly #promptMembers: PromptMembers;
   #timer: Timer | undefined;
@@ -80,7 +81,9 @@ export class FastSpread implements SpreadPolicy {
     this.#manyChangesBegin = manyChangesBegin;
     this.#promptMembers = promptMembers;
     this.#ring = new SpreadRing(table, options.name, (row) => promptMembers.isPlain(row));
+    this.#changes = new ManyChanges(context.timers, sender);
     this.#collector = new Collector();
+    this.#rest = new RoundRest(options);
     this.#tokens = new TokenBucket(options.eagerGossipPerSecond);
     this.pingMark = this.#isOn ? PROMPT_BIT : 0;
   }
@@ -96,12 +99,13 @@ export class FastSpread implements SpreadPolicy {
     if (!this.#isOn) return;
     const collector = this.#collector;
     collector.note(count, nowMs);
-    const isCollector = this.#isCollector(nowMs);
-    const gathers = isCollector && collector.gathers(nowMs);
+    const gathers = collector.gathers(nowMs) && this.#isCollector(nowMs);
     if (!gathers && received !== undefined && this.#passOn(received, nowMs)) return;
+    this.#rest.noteOtherNews(this.#transmissionLimit, nowMs);
     const pauseMs = collector.isFullWith(count) ? PAUSE_MS : collector.pauseMs(nowMs);
-    if (!isCollector && collector.isUsed(nowMs)) {
+    if (!gathers && collector.isUsed(nowMs)) {
       this.#tellsCollector = true;
+      collector.noteTold(nowMs);
       return this.#requestRound(nowMs, Math.max(PAUSE_MS, pauseMs / 4));
     }
     collector.noteRing(nowMs);
@@ -109,9 +113,20 @@ export class FastSpread implements SpreadPolicy {
     this.#requestRound(nowMs, gathers ? pauseMs : PAUSE_MS);
   }
 
+  userNewsRepeated(received: ReceivedNews): void {
+    if (this.#collector.mayReturn(received.atMs)) this.#passOn(received, received.atMs);
+  }
+
+  slowNewsQueued(nowMs: number): void {
+    this.#rest.noteOtherNews(this.#transmissionLimit, nowMs);
+  }
+
+  roundsRestUntilMs(nowMs: number): number {
+    return this.#news.depth > 0 ? -Infinity : this.#rest.untilMs(nowMs);
+  }
+
   roundBegins(nowMs: number): boolean {
     const { gossipIntervalMs } = this.#context.options;
-    this.#sender.mayCompress = this.#changes.allowsCompression(nowMs);
     // Our own refutation must not wait.
     const mayWait = this.#news.own.size === 0;
     if (mayWait && this.#trouble.skipsRound(this.#transmissionLimit, nowMs)) return false;
@@ -133,6 +148,11 @@ export class FastSpread implements SpreadPolicy {
 
   pingReceived(row: number, sequenceNumber: number, nowMs: number): void {
     this.#promptMembers.notePing(row, sequenceNumber, nowMs);
+    if (sequenceNumber < PROMPT_BIT) this.#rest.noteDoubt(nowMs);
+  }
+
+  pingMissed(nowMs: number): void {
+    this.#rest.noteDoubt(nowMs);
   }
 
   get isEveryonePrompt(): boolean {
@@ -150,19 +170,26 @@ export class FastSpread implements SpreadPolicy {
    *
    * @returns false if it did not come along the ring.
    */
-  #passOn({ messages, source }: ReceivedNews, nowMs: number): boolean {
-    const { options, settings, table } = this.#context;
+  #passOn({ isProbe, messages, source }: ReceivedNews, nowMs: number): boolean {
+    if (isProbe) return false;
+    const { table } = this.#context;
     const limit = this.#transmissionLimit;
     const reach = this.#ring.reachAfter(source, limit, nowMs);
-    const roomBytes = options.datagramBytes - packetOverheadBytes(settings);
-    if (reach === Infinity || sizeOf(messages) > roomBytes) return false;
+    if (reach === Infinity || sizeOf(messages) > this.#news.packetBytes) return false;
     this.#collector.noteRing(nowMs);
     const rows = this.#ring.targets(limit, nowMs, reach);
     if (!rows.every(() => this.#tokens.take(nowMs))) return false;
+    const areMany = this.#collector.gathers(nowMs);
+    const isSteady = this.#collector.isSteady(nowMs);
+    this.#rest.noteRing(areMany, nowMs);
     const targets = rows.map((row) => table.record(row));
+    // Dead members may still hear, but nobody pings them. One packet replaces the rounds that rest.
+    const tellsDead = table.count("dead") > 0 && !isSteady && this.roundsRestUntilMs(nowMs) > nowMs;
+    if (tellsDead) targets.push(...this.#chooseDead(limit, nowMs).slice(0, 1));
     this.#sender.sendToAll(targets, messages);
+    const copies = isSteady && !areMany ? this.#rest.ringWorth(limit, nowMs) : 1;
     // If a fast round waits, there may be other new events, which it has to send.
-    if (this.#timer === undefined) this.#news.userShare.countAsSent(messages);
+    if (this.#timer === undefined) this.#news.userShare.countAsSent(messages, copies);
     return true;
   }
 
@@ -208,7 +235,6 @@ export class FastSpread implements SpreadPolicy {
 
   /** Sends news to our targets in the ring, or events to the collector. */
   #sendRound(nowMs: number): void {
-    this.#sender.mayCompress = this.#changes.allowsCompression(nowMs);
     const hasManyChanges = this.#changes.rate.isHigh(nowMs);
     // In a mass join members see different rings. So half of the transmissions are left to regular rounds.
     const limit = Math.ceil(this.#transmissionLimit / (hasManyChanges ? 2 : 1));
@@ -222,13 +248,24 @@ export class FastSpread implements SpreadPolicy {
     for (let packet = 0; packet < PACKETS_PER_TARGET; packet += 1) {
       this.#isOverRate = !rows.every(() => this.#tokens.take(nowMs));
       if (this.#isOverRate) return;
-      const parts = this.#news.takePacket({ copies: rows.length, leavesFresh: false });
+      const parts = this.#takePacket(rows.length, nowMs);
       if (parts.length === 0) return;
       this.#sender.sendToAll([...targets, ...this.#chooseDead(rows.length, nowMs)], parts);
       if (!this.#news.hasFresh) return;
     }
     this.#goesAlongRing = true;
     this.#requestRound(nowMs, this.#pauseMs(nowMs));
+  }
+
+  /** Older events come along only if pings and acks may not be enough to repeat them. */
+  #takePacket(copies: number, nowMs: number): Uint8Array[] {
+    const { depth, userShare } = this.#news;
+    const isBusy = depth > 0 || userShare.isCrowded || this.#collector.gathers(nowMs);
+    const fresh =
+      isBusy || !this.#rest.isRingReliable(nowMs)
+        ? []
+        : userShare.takeFresh(this.#news.packetBytes);
+    return fresh.length > 0 ? fresh : this.#news.takePacket({ copies, leavesFresh: false });
   }
 
   /**

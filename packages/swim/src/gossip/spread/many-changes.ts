@@ -9,6 +9,8 @@
  *
  * Deviation: the reference always tries to compress.
  */
+import type { TimerTable } from "../../core/timer-table.ts";
+import type { PacketSender } from "../packet-sender.ts";
 import { NewsRate } from "./news-rate.ts";
 
 /** There are many above this rate (`news-rate.ts`): about eight per second. */
@@ -26,14 +28,22 @@ const UNCOMPRESSED_MS = 1_000;
 /** Measures the rate of news about members. */
 export class ManyChanges {
   readonly rate: NewsRate = new NewsRate(MANY_CHANGES);
+  readonly #timers: TimerTable;
+  readonly #sender: Pick<PacketSender, "mayCompress">;
   #memberCount = 0;
   #grownMs = -Infinity;
+
+  constructor(timers: TimerTable, sender: Pick<PacketSender, "mayCompress">) {
+    this.#timers = timers;
+    this.#sender = sender;
+  }
 
   /** Counts a piece of news. */
   note(memberCount: number, nowMs: number): void {
     this.rate.note(nowMs);
     if (memberCount > this.#memberCount) this.#grownMs = nowMs;
     this.#memberCount = memberCount;
+    if (this.#sender.mayCompress) this.#switchCompression(nowMs);
   }
 
   /** The pause between two fast rounds; 0 if there are few changes. */
@@ -46,7 +56,9 @@ export class ManyChanges {
     return Math.min(pauseMs, LONGEST_PAUSE_MS);
   }
 
-  allowsCompression(nowMs: number): boolean {
-    return nowMs - this.rate.highMs > UNCOMPRESSED_MS;
+  #switchCompression(nowMs: number): void {
+    const againMs = this.rate.highMs + UNCOMPRESSED_MS;
+    this.#sender.mayCompress = nowMs >= againMs;
+    if (nowMs < againMs) this.#timers.set(againMs, (dueMs) => this.#switchCompression(dueMs));
   }
 }

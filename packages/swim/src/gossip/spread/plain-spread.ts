@@ -14,7 +14,14 @@ export class PlainSpread implements SpreadPolicy {
 
   newsQueued(): void {}
   userNewsQueued(): void {}
+  userNewsRepeated(): void {}
+  slowNewsQueued(): void {}
   pingReceived(): void {}
+  pingMissed(): void {}
+
+  roundsRestUntilMs(): number {
+    return -Infinity;
+  }
 
   roundBegins(): boolean {
     return true;

@@ -1,9 +1,16 @@
 import { describe, expect, it } from "vitest";
+import { TimerTable } from "../../../src/core/timer-table.ts";
 import { ManyChanges } from "../../../src/gossip/spread/many-changes.ts";
 
 /** News at the time 0, in a cluster that had `before` members long ago. */
-function changes(count: number, before: number, after: number): ManyChanges {
-  const many = new ManyChanges();
+function changes(
+  count: number,
+  before: number,
+  after: number,
+  timers = new TimerTable(),
+  sender = { mayCompress: true },
+): ManyChanges {
+  const many = new ManyChanges(timers, sender);
   many.note(before, -60_000);
   for (let index = 0; index < count; index += 1) many.note(after, 0);
   return many;
@@ -23,8 +30,14 @@ describe("ManyChanges", () => {
   });
 
   it("switches compression off for a second", () => {
-    expect(changes(1, 9, 10).allowsCompression(0)).toBe(true);
-    expect(changes(9, 1, 10).allowsCompression(1_000)).toBe(false);
-    expect(changes(9, 1, 10).allowsCompression(1_001)).toBe(true);
+    const [timers, sender] = [new TimerTable(), { mayCompress: true }];
+    changes(1, 9, 10, timers, sender);
+    expect(sender.mayCompress).toBe(true);
+
+    changes(9, 1, 10, timers, sender).note(11, 100);
+    timers.runDue(1_099);
+    expect(sender.mayCompress).toBe(false);
+    timers.runDue(1_100);
+    expect(sender.mayCompress).toBe(true);
   });
 });

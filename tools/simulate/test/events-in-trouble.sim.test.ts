@@ -1,0 +1,67 @@
+import { SeededRandom } from "@x/simulator";
+import { describe, expect, it } from "vitest";
+import { TalkingCluster } from "./support/talking-cluster.ts";
+
+describe("events that the ring has missed", () => {
+  it.each([1, 10])("pass crashed members within 5 s: %i per second", (perSecond) => {
+    const talking = new TalkingCluster(16, 1);
+    talking.talk(perSecond, 2, ["m0"]);
+
+    for (const name of talking.names.slice(13)) talking.cluster.crash(name);
+    talking.talk(perSecond, 5, ["m0"]);
+    talking.cluster.simulation.runFor(5_000);
+
+    const longestMs = talking.timesToAll(talking.names.slice(0, 13)).at(-1);
+    expect(longestMs).toBeGreaterThan(20);
+    expect(longestMs).toBeLessThan(5_000);
+  });
+
+  it("get regular rounds while pings are lost, and not afterwards", () => {
+    const talking = new TalkingCluster(16, 1);
+    const { names } = talking;
+    const { simulation } = talking.cluster;
+
+    simulation.impair({ from: names, to: names, lossRatio: 0.15 }).forMs(15_000);
+    simulation.runFor(15_000);
+
+    expect(talking.talk(1, 5)).toBeGreaterThan(350);
+    simulation.runFor(20_000);
+    expect(talking.talk(1, 5)).toBeLessThan(250);
+  });
+
+  it("reach a member that hears, but counts as dead", () => {
+    const talking = new TalkingCluster(16, 1);
+    const others = talking.names.slice(1);
+    talking.cluster.simulation.impair({ from: ["m0"], to: others, lossRatio: 1 });
+    talking.cluster.simulation.runFor(12_000);
+
+    talking.talk(1, 15, others);
+
+    expect(talking.timesToAll().at(-1)).toBeLessThan(1_000);
+  });
+});
+
+describe("after partitions", () => {
+  it.each([1, 2, 3])("all have the events of both sides within 16 s: seed %i", (seed) => {
+    const talking = new TalkingCluster(16, seed);
+    const { simulation } = talking.cluster;
+
+    simulation.partition([talking.names.slice(8)]).forMs(10_000);
+    talking.talk(1, 10);
+    simulation.runFor(16_000);
+
+    expect(talking.timesToAll()).not.toContain(Infinity);
+  });
+
+  it.each([1, 2, 3])("that were short, nobody counts as flapping: seed %i", (seed) => {
+    const { cluster, names } = new TalkingCluster(24, seed);
+    const random = new SeededRandom(seed);
+
+    for (let round = 0; round < 3; round += 1) {
+      cluster.simulation.partition([names.filter(() => random.unit() < 0.5)]).forMs(7_500);
+      cluster.simulation.runFor(12_000);
+    }
+
+    expect(cluster.views.allAgree).toBe(true);
+  });
+});
