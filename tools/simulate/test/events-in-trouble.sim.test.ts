@@ -3,17 +3,18 @@ import { describe, expect, it } from "vitest";
 import { TalkingCluster } from "./support/talking-cluster.ts";
 
 describe("events that the ring has missed", () => {
-  it.each([1, 10])("pass crashed members within 5 s: %i per second", (perSecond) => {
+  // A gap may be watched for 3.2 s, and the repair waits for up to 2 s more.
+  it.each([1, 10])("pass crashed members within 6 s: %i per second", (perSecond) => {
     const talking = new TalkingCluster(16, 1);
     talking.talk(perSecond, 2, ["m0"]);
 
     for (const name of talking.names.slice(13)) talking.cluster.crash(name);
     talking.talk(perSecond, 5, ["m0"]);
-    talking.cluster.simulation.runFor(5_000);
+    talking.cluster.simulation.runFor(6_000);
 
     const longestMs = talking.timesToAll(talking.names.slice(0, 13)).at(-1);
     expect(longestMs).toBeGreaterThan(20);
-    expect(longestMs).toBeLessThan(5_000);
+    expect(longestMs).toBeLessThan(6_000);
   });
 
   it("get regular rounds while pings are lost, and not afterwards", () => {
@@ -62,6 +63,8 @@ describe("after partitions", () => {
       cluster.simulation.runFor(12_000);
     }
 
+    // A member that flaps would stay failed for 30 s.
+    cluster.simulation.runFor(5_000);
     expect(cluster.views.allAgree).toBe(true);
   });
 });
