@@ -18,7 +18,7 @@ const INTERRUPT_BUDGET_BYTES = 300_000;
  * For a heap of a few megabytes, it costs more to wake helper threads and to plan tasks than to collect the
  * garbage. And one full collection after the start frees as much as two or three.
  */
-const COLLECTOR_FLAGS = "--no-parallel-scavenge --no-minor-gc-task --memory-reducer-single-gc";
+const GARBAGE_FLAGS = "--no-parallel-scavenge --no-minor-gc-task --memory-reducer-single-gc";
 /**
  * Later versions count calls instead and start with a cheaper compiler, so they are not changed.
  */
@@ -30,5 +30,5 @@ const MAJOR_WITH_BUDGET = 20;
 export function tuneEngine(): void {
   if (process.versions["bun"] !== undefined) return;
   if (Number(process.versions.node.split(".")[0]) !== MAJOR_WITH_BUDGET) return;
-  setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES} ${COLLECTOR_FLAGS}`);
+  setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES} ${GARBAGE_FLAGS}`);
 }

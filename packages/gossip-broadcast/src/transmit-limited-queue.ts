@@ -210,10 +210,10 @@ export class TransmitLimitedQueue {
     let freeBytes = limitBytes;
     for (const item of tier) {
       if (item.credit > 0 !== isOverheard) continue;
-      const costBytes = item.lengthBytes + overheadBytes;
-      if (costBytes > freeBytes) continue;
-      freeBytes -= costBytes;
+      if (item.lengthBytes + overheadBytes > freeBytes) continue;
+      freeBytes -= item.lengthBytes + overheadBytes;
       taken.push(item);
+      if (freeBytes < overheadBytes) break;
     }
     const limit = retransmitLimit(this.#multiplier, this.#memberCount());
     const enough: QueuedBroadcast[] = [];

@@ -2,8 +2,7 @@
  * The recent user events in a push/pull: one slot for each of the last 512 Lamport times.
  *
  * Both members nearly always have the same events. So a member keeps the bytes of the slots that it has written.
- * It does not encode them again, and does not decode them when another member sends the same bytes. At ten events
- * a second this saves a tenth of an agent's processor time.
+ * It does not encode them again, and does not decode them when another member sends the same bytes.
  *
  * Source: Serf specification §3.3.
  */
@@ -38,7 +37,7 @@ const slot = new RecordFormat<RecentUserEvents>(() => ({ lamportTime: 0n, events
 });
 const slotWriter = new MsgpackWriter();
 
-/** The bytes of the slots that one member wrote last. Its events of one time may only become more. */
+/** The bytes of the slots that one member wrote last. Events are only added to a slot, so time and count identify it. */
 export class WrittenSlots {
   readonly #slots = new Map<
     number,

@@ -20,7 +20,7 @@ import type { Endpoint } from "../endpoint.ts";
 import { chooseRows } from "../core/random-choice.ts";
 import type { ReceivedNews, SpreadPolicy } from "./spread-policy.ts";
 import type { Timer } from "../core/timer-table.ts";
-import { compoundPartOverheadBytes, packetOverheadBytes } from "../wire/index.ts";
+import { compoundPartOverheadBytes } from "../wire/index.ts";
 
 /** The parts of the core that gossip uses. */
 export interface GossipParts {
@@ -83,11 +83,7 @@ export class Dissemination {
   /** Sends one encoded message, and piggybacks as much news as fits. */
   sendFilled(target: Endpoint, message: Uint8Array): void {
     if (!this.#news.hasAny) return this.sendAlone(target, message);
-    const free =
-      this.#context.options.datagramBytes -
-      packetOverheadBytes(this.#context.settings) -
-      message.length -
-      compoundPartOverheadBytes;
+    const free = this.#news.packetBytes - message.length - compoundPartOverheadBytes;
     const extras = this.#news.take(free, this.#choice);
     this.#sender.send(target, [message, ...extras], false);
   }
@@ -109,7 +105,8 @@ export class Dissemination {
 
   /**
    * Starts the rounds, if they are not running. They stop when there is no news, so that an idle process
-   * need not wake up five times a second. The first round comes at a random moment of the interval.
+   * need not wake up five times a second. The first round comes at a random moment of the interval,
+   * or when the policy ends their rest.
    */
   #armRounds(nowMs: number): void {
     const { options, random, timers } = this.#context;

@@ -148,7 +148,7 @@ export class FastSpread implements SpreadPolicy {
 
   pingReceived(row: number, sequenceNumber: number, nowMs: number): void {
     this.#promptMembers.notePing(row, sequenceNumber, nowMs);
-    if (sequenceNumber < PROMPT_BIT) this.#rest.noteDoubt(nowMs);
+    if (this.#promptMembers.isPlain(row)) this.#rest.noteDoubt(nowMs);
   }
 
   pingMissed(nowMs: number): void {
@@ -261,11 +261,11 @@ export class FastSpread implements SpreadPolicy {
   #takePacket(copies: number, nowMs: number): Uint8Array[] {
     const { depth, userShare } = this.#news;
     const isBusy = depth > 0 || userShare.isCrowded || this.#collector.gathers(nowMs);
-    const fresh =
-      isBusy || !this.#rest.isRingReliable(nowMs)
-        ? []
-        : userShare.takeFresh(this.#news.packetBytes);
-    return fresh.length > 0 ? fresh : this.#news.takePacket({ copies, leavesFresh: false });
+    if (!isBusy && this.#rest.isRingReliable(nowMs)) {
+      const fresh = userShare.takeFresh(this.#news.packetBytes);
+      if (fresh.length > 0) return fresh;
+    }
+    return this.#news.takePacket({ copies, leavesFresh: false });
   }
 
   /**
