@@ -9,11 +9,13 @@
  * that at once. A process sends one when it starts or is told to join; a flapping member sends
  * none.
  *
- * This is local: nothing changes on the wire, and SWIM treats the member as always. If a third of
- * the others flap, the cause is the network or this member itself, and no member is held. Nor do
- * members flap that a partition has cut off (`partition-watch.ts`). And if a third of the others were
- * suspected by mistake, suspicions say nothing about a member, and do not count for a while. Likewise
- * failures do not count while a fifth are suspected at once: a short partition ends before many have failed.
+ * This is local: nothing changes on the wire, and SWIM treats the member as always.
+ *
+ * A member is not blamed if the cause is the network, or this member itself:
+ *
+ * - Failures do not count in a partition (`partition-watch.ts`) or an outage (`outage-watch.ts`).
+ * - Suspicions do not count for a while if a third of the others were suspected by mistake.
+ * - Nobody is held if a third of the others flap.
  *
  * Deviation: the reference shows every change.
  *
@@ -21,17 +23,13 @@
  * decay.
  */
 import type { RegistryEntry } from "./member-registry.ts";
+import { OutageWatch } from "./outage-watch.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { Timer } from "@x/swim";
 
 /** The greatest share of the other members that may be held. */
 const HELD_SHARE = 1 / 3;
-/** If this share of the others are suspected at once, and at least this many, the network is the cause … */
-const OUTAGE_SHARE = 1 / 5;
-const OUTAGE_MEMBERS = 3;
-/** … of all failures in this many probe intervals. */
-const OUTAGE_PROBES = 20;
 /** This many refuted suspicions count as one failure. */
 const SUSPICIONS_PER_FAILURE = 2;
 
@@ -63,13 +61,12 @@ export class FlapDamping {
   /** How many of the streaks have suspicions. */
   #suspectedCount = 0;
   #ignoresSuspicionsUntilMs = -Infinity;
-  /** Members that are suspected now. */
-  readonly #suspects = new Set<string>();
-  #outageUntilMs = -Infinity;
+  readonly #outages: OutageWatch;
 
   /** @param released - called when a held member counts as alive again. */
   constructor(context: SerfContext, released: (name: string, nowMs: number) => void) {
     this.#context = context;
+    this.#outages = new OutageWatch(context);
     this.#released = released;
   }
 
@@ -93,12 +90,12 @@ export class FlapDamping {
 
   /** SWIM has declared the member dead. */
   noteFailure(entry: RegistryEntry, nowMs: number): void {
-    this.#suspects.delete(entry.name);
+    this.#outages.endSuspicion(entry.name);
     const streak = this.#troubled(entry.name, nowMs);
     if (streak === undefined) return;
     this.#stopHolding(entry.name, streak);
     streak.statusTime = entry.statusTime;
-    if (nowMs < this.#outageUntilMs) return;
+    if (this.#outages.isOutage(nowMs)) return;
     streak.failureCount += 1;
     this.#weigh(streak);
     if (!this.#isShareSmall()) this.#releaseAll(nowMs);
@@ -123,18 +120,14 @@ export class FlapDamping {
 
   /** Some member suspects it. */
   noteSuspected(name: string): void {
-    const { nowMs, options, registry } = this.#context;
-    const { size } = this.#suspects.add(name);
-    if (size >= Math.max(OUTAGE_MEMBERS, OUTAGE_SHARE * (registry.presentCount - 1))) {
-      this.#outageUntilMs = nowMs + OUTAGE_PROBES * options.swim.probeIntervalMs;
-    }
+    this.#outages.beginSuspicion(name);
     const streak = this.#streaks.get(name);
     if (streak !== undefined) this.#stopTimer(streak);
   }
 
   /** It has refuted a suspicion. */
   noteRefuted(name: string, nowMs: number): void {
-    this.#suspects.delete(name);
+    this.#outages.endSuspicion(name);
     const streak = this.#troubled(name, nowMs);
     if (streak === undefined) return;
     if (nowMs >= this.#ignoresSuspicionsUntilMs) this.#countSuspicion(streak, nowMs);
@@ -167,7 +160,7 @@ export class FlapDamping {
 
   /** The member was erased, or has announced its leave. */
   forget(name: string): void {
-    this.#suspects.delete(name);
+    this.#outages.endSuspicion(name);
     const streak = this.#streaks.get(name);
     if (streak === undefined) return;
     this.#stopHolding(name, streak);

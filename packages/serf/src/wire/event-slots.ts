@@ -24,6 +24,8 @@ import type { RecentUserEvent, RecentUserEvents } from "./message.ts";
 export const SLOT_LIMIT = 65_536;
 /** Events that are accepted in all slots together. */
 export const EVENT_LIMIT = 262_144;
+/** Longer slots are not kept, so that the copies of 512 slots need at most half a MiB. */
+const KEPT_SLOT_BYTES = 1_024;
 
 type Slots = readonly (RecentUserEvents | undefined)[];
 
@@ -52,7 +54,8 @@ export class WrittenSlots {
     slotWriter.reset();
     slot.write(slotWriter, value);
     const encoded = slotWriter.finish();
-    this.#slots.set(index, { lamportTime, count, encoded });
+    if (encoded.length > KEPT_SLOT_BYTES) this.#slots.delete(index);
+    else this.#slots.set(index, { lamportTime, count, encoded });
     return encoded;
   }
 
