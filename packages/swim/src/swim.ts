@@ -56,7 +56,13 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     const { spread } = this.#dissemination;
     this.#acks = new AckTable(context, spread.pingMark);
     const answers = new PingAnswers(context, this.#dissemination, this.#acks, spread);
-    this.#membership = new Membership(context, this.#dissemination, order, () => this.#prober);
+    this.#membership = new Membership(
+      context,
+      this.#dissemination,
+      order,
+      () => this.#prober,
+      (nowMs) => this.#pushPull.repairSoon(nowMs),
+    );
     this.#streams = new StreamTable(context, (streamId, remote, nowMs) => {
       const parts = {
         streams: this.#streams,

@@ -5,6 +5,7 @@
  *
  * Source: behaviour specification §3.1 (versions), §13 (networks), §19.1, §19.9 to §19.12.
  */
+import type { CoreContext } from "../core-context.ts";
 import { NetworkList } from "../network-list.ts";
 import { LAST_INCARNATION } from "./incarnation.ts";
 import type { SwimOptions } from "../swim-options.ts";
@@ -64,6 +65,30 @@ export class Admission {
         ? { reason: "meta-too-large", message: `${claim.meta.length} bytes of metadata` }
         : undefined)
     );
+  }
+
+  /**
+   * Checks the parts of an alive claim that depend on whether we know the name.
+   *
+   * @param known - the row of the member, if it has one.
+   */
+  refuseForTable(
+    { options, table }: CoreContext,
+    known: number | undefined,
+    claim: AliveMessage,
+  ): Refusal | undefined {
+    if (known !== undefined) {
+      const record = table.record(known);
+      const hasMoved = record.port !== claim.port || !record.hasAddress(claim.address);
+      return hasMoved ? this.refuseNetwork(claim.address) : undefined;
+    }
+    if (!hasAllVersions(claim.versions)) {
+      return { reason: "missing-versions", message: "an unknown member without versions" };
+    }
+    if (table.size >= options.memberLimit) {
+      return { reason: "table-full", message: `${table.size} records are held` };
+    }
+    return this.refuseNetwork(claim.address);
   }
 
   /** Checks the address of a new member, or the new address of a known one. */

@@ -9,7 +9,7 @@
 import { Admission, hasAllVersions, type Refusal } from "./admission.ts";
 import type { CoreContext } from "../core-context.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
-import type { MemberState } from "../member.ts";
+import type { Topic } from "../gossip/news-queue.ts";
 import type { MemberDescription, NameKey } from "../members/member-record.ts";
 import { judgeAlive, judgeDead, judgeSuspect, type Standing } from "./override-rules.ts";
 import type { ProbeOrder } from "../members/probe-order.ts";
@@ -20,7 +20,7 @@ import { Repetitions } from "./repetitions.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
 import { SuspicionTable, type SuspectChecks } from "./suspicion-table.ts";
 import type { SwimEvent } from "../swim-event.ts";
-import { topicOf } from "./topic.ts";
+import { topicOfAlive } from "./topic.ts";
 import {
   encodeMessage,
   type AliveMessage,
@@ -45,8 +45,7 @@ export interface ClaimOrigin {
 /** How others hear of a claim. */
 interface Announcing {
   readonly encoded?: Uint8Array | undefined;
-  /** If an alive claim only corrects the state of a member: that state. */
-  readonly corrected?: MemberState | undefined;
+  readonly source?: Endpoint | undefined;
   readonly finished?: (() => void) | undefined;
 }
 
@@ -59,17 +58,23 @@ export class Membership {
   readonly #incarnation = new Incarnation();
   readonly #suspicions: SuspicionTable;
   readonly #checks: () => SuspectChecks;
+  readonly #refuted: (nowMs: number) => void;
   readonly #reminders: Reminders;
   readonly repetitions: Repetitions;
   #isLeaving = false;
 
-  /** @param checks - returns the part that checks suspects; not called before the first suspicion. */
+  /**
+   * @param checks - returns the part that checks suspects; not called before the first suspicion.
+   * @param refuted - called when this member has refuted an accusation.
+   */
   constructor(
     context: CoreContext,
     dissemination: Dissemination,
     order: ProbeOrder,
     checks: () => SuspectChecks,
+    refuted: (nowMs: number) => void,
   ) {
+    this.#refuted = refuted;
     this.#checks = checks;
     this.#context = context;
     this.#dissemination = dissemination;
@@ -128,7 +133,7 @@ export class Membership {
     }
     const refusal =
       this.#admission.refuseAlive(claim) ??
-      this.#refuseForUs(known, claim) ??
+      this.#admission.refuseForTable(this.#context, known, claim) ??
       refuseByVeto(delegate.vetoAlive?.(claimedMember(claim)));
     if (refusal !== undefined) return this.#reportRefusal(claim.node, refusal, origin);
     if (known === undefined) {
@@ -148,13 +153,14 @@ export class Membership {
       isSuspicionRunning: this.#suspicions.has(key),
     });
     if (verdict === "confirm") {
-      if (this.#suspicions.confirm(key, claim.from)) this.#announce(row, claim, origin, nowMs);
+      if (this.#suspicions.confirm(key, claim.from))
+        this.#announce(row, claim, "suspicion", origin, nowMs);
     } else if (verdict === "refute") {
       this.#refute(row, claim.incarnation, { claim: "suspect", from: claim.from }, nowMs);
     } else if (verdict === "stale") {
       this.#refuteAgain(row, claim, nowMs);
     } else if (verdict === "accept") {
-      this.#announce(row, claim, origin, nowMs);
+      this.#announce(row, claim, "suspicion", origin, nowMs);
       this.#context.measure("suspect-accepted", 1);
       table.setIncarnation(row, claim.incarnation);
       table.setState(row, "suspect", nowMs);
@@ -188,7 +194,8 @@ export class Membership {
     table.setState(row, verdict, nowMs);
     this.#context.measure("dead-accepted", 1);
     if (origin.skipsGossip !== true) {
-      this.#announce(row, claim, { encoded: origin.encoded, finished }, nowMs);
+      const topic = claim.from === claim.node ? "change" : "failure";
+      this.#announce(row, claim, topic, { encoded: origin.encoded, finished }, nowMs);
     }
     this.#publish({ kind: "member-left", member: table.member(row) }, nowMs);
   }
@@ -239,23 +246,6 @@ export class Membership {
     }
   }
 
-  /** Steps 4 and 5 of the specification: the checks that depend on whether we know the name. */
-  #refuseForUs(known: number | undefined, claim: AliveMessage): Refusal | undefined {
-    const { options, table } = this.#context;
-    if (known !== undefined) {
-      const record = table.record(known);
-      const hasMoved = record.port !== claim.port || !record.hasAddress(claim.address);
-      return hasMoved ? this.#admission.refuseNetwork(claim.address) : undefined;
-    }
-    if (!hasAllVersions(claim.versions)) {
-      return { reason: "missing-versions", message: "an unknown member without versions" };
-    }
-    if (table.size >= options.memberLimit) {
-      return { reason: "table-full", message: `${table.size} records are held` };
-    }
-    return this.#admission.refuseNetwork(claim.address);
-  }
-
   #isRefusedAccusation(
     row: number,
     claim: SuspectMessage | DeadMessage,
@@ -293,9 +283,8 @@ export class Membership {
     if (previous?.state !== "alive") table.setState(row, "alive", nowMs);
     this.#context.measure("alive-accepted", 1);
     if (origin.skipsGossip !== true) {
-      const encoded = hasVersions ? origin.encoded : undefined;
-      const corrected = isMetaChanged ? undefined : previous?.state;
-      this.#announce(row, told, { encoded, corrected, finished: origin.finished }, nowMs);
+      const topic = topicOfAlive(previous?.state, isMetaChanged);
+      this.#announce(row, told, topic, hasVersions ? origin : { finished: origin.finished }, nowMs);
     }
 
     const member = table.member(row);
@@ -325,10 +314,10 @@ export class Membership {
     health.apply(1);
     outbox.report({ kind: "refuting", ...about, incarnation });
     const refutation = this.#ownClaim(row);
-    const corrected = about.claim === "alive" ? undefined : about.claim;
-    this.#announce(row, refutation, { corrected }, nowMs);
+    const topic = about.claim === "alive" ? "change" : topicOfAlive(about.claim, false);
+    this.#announce(row, refutation, topic, {}, nowMs);
     this.#reminders.refute(about.from, refutation);
-    if (corrected !== undefined) this.#checks().handleRefuted(nowMs);
+    if (about.claim !== "alive") this.#refuted(nowMs);
   }
 
   /** An old accusation of ourselves: its sender has missed our refutation. */
@@ -356,17 +345,15 @@ export class Membership {
   #announce(
     row: number,
     claim: AliveMessage | SuspectMessage | DeadMessage,
-    { corrected, encoded, finished }: Announcing,
+    topic: Topic,
+    { encoded, finished, source }: Announcing,
     nowMs: number,
   ): void {
     // Forward the received bytes, because they may have fields that we do not know. Copy them, so that a
     // small message does not keep the memory of its whole packet.
-    const { options } = this.#context;
     const payload = encoded?.slice() ?? encodeMessage(claim);
-    const isOwn = claim.node === options.name;
-    const topic = topicOf(claim, corrected);
-    const announcement = { row, payload, isOwn, topic, ...(finished && { finished }) };
-    this.#dissemination.announce(announcement, nowMs);
+    const isOwn = claim.node === this.#context.options.name;
+    this.#dissemination.announce({ row, payload, isOwn, topic, source, finished }, nowMs);
   }
 
   #publish(event: SwimEvent, nowMs: number): void {

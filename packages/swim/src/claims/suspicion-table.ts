@@ -36,8 +36,6 @@ export interface SuspectChecks {
   checkSuspect(row: number, accuser: string, nowMs: number): void;
   /** Tell the member of this row that it is suspected. */
   sendAccusation(row: number, isFirst: boolean, nowMs: number): void;
-  /** This member was the suspect, and has refuted. */
-  handleRefuted(nowMs: number): void;
 }
 
 /** Starts, shortens and ends suspicions. There is at most one for each member in the table. */

@@ -109,10 +109,6 @@ export class Prober implements SuspectChecks {
     if (isFirst) pushPull.exchange(record, false, nowMs, () => {});
   }
 
-  handleRefuted(nowMs: number): void {
-    this.#parts.pushPull.repairSoon(nowMs);
-  }
-
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void {
     this.#round?.handleDatagramFailure(failure, nowMs);
     for (const check of this.#checks.values()) check.handleDatagramFailure(failure, nowMs);

@@ -66,6 +66,8 @@ export class PushPull {
   readonly #spread: SpreadPolicy;
   readonly #merges: MergeQueue;
   #timer: Timer | undefined;
+  /** Several joins in a row share one extra exchange. */
+  #afterJoinTimer: Timer | undefined;
   readonly #catchUp: CatchUp;
   readonly repair: Repair;
 
@@ -151,6 +153,7 @@ export class PushPull {
           }
           settled(undefined, mergedMs);
         };
+        if (isJoin) this.#spread.joinAnswered(repliedMs);
         this.#merges.add({ message: reply, endpoint, ...checked, merged, purpose }, repliedMs);
       },
     };
@@ -180,6 +183,9 @@ export class PushPull {
     const reply = isStateAlone(request) ? this.#briefState() : this.#localState(request.isJoin);
     const incoming = { message: request, endpoint: remote, ...checked, merged: () => {} };
     this.#merges.add({ ...incoming, purpose: "served" }, nowMs);
+    // We list ourselves first. The reference may not; then another member of its cluster gets some copies.
+    const newcomer = request.isJoin ? request.nodes[0] : undefined;
+    if (newcomer !== undefined) this.#spread.joinServed(newcomer.name, nowMs);
     return reply;
   }
 
@@ -207,7 +213,8 @@ export class PushPull {
     if (table.size > UNSCALED_MEMBERS) return this.catchUpSoon(nowMs);
     if (this.#spread.manyChangesMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
     // In a small cluster only lost packets leave gaps, and one more exchange is enough.
-    timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
+    if (this.#afterJoinTimer?.isWaiting === true) return;
+    this.#afterJoinTimer = timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
       this.#exchangeOnceMore(dueMs),
     );
   }

@@ -59,8 +59,8 @@ export class Dissemination {
   /** Queues news, in place of older news about the same member. */
   announce(announcement: Announcement, nowMs: number): void {
     this.#news.add(announcement);
-    this.#armRounds(nowMs);
     this.spread.newsQueued(announcement, nowMs);
+    this.#armRounds(nowMs);
   }
 
   /**

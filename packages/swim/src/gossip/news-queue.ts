@@ -12,6 +12,7 @@
  */
 import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 import type { CoreContext } from "../core-context.ts";
+import type { Endpoint } from "../endpoint.ts";
 import { UserShare } from "./user-share.ts";
 import { compoundPartOverheadBytes, packetOverheadBytes } from "../wire/index.ts";
 
@@ -21,11 +22,14 @@ const LARGEST_ENVELOPE_BYTES = 45 + 5 + 2 + compoundPartOverheadBytes;
 const OWN_CLAIM_LIMIT = 8;
 
 /**
- * - `change`: a member joins, leaves or has new metadata.
+ * - `join`: a member is new.
+ * - `update`: an alive member has new metadata.
  * - `suspicion`: a member is suspected, or refutes that.
- * - `failure`: a member is declared dead, or refutes that.
+ * - `failure`: a member is declared dead.
+ * - `return`: it refutes that.
+ * - `change`: anything else, such as a leave.
  */
-export type Topic = "change" | "suspicion" | "failure";
+export type Topic = "join" | "update" | "suspicion" | "failure" | "return" | "change";
 
 /** News about one member. */
 export interface Announcement {
@@ -36,8 +40,10 @@ export interface Announcement {
   /** Whether it is a claim about ourselves. Such claims go first. */
   readonly isOwn: boolean;
   readonly topic: Topic;
+  /** Who has sent it to us. */
+  readonly source?: Endpoint | undefined;
   /** Called when the news was sent often enough, or replaced by newer news. */
-  readonly finished?: () => void;
+  readonly finished?: (() => void) | undefined;
 }
 
 /** Which news goes into a packet. */

@@ -7,7 +7,8 @@
  *
  * The first piece of news after a quiet time leaves at once. When there is much of it, the following pieces
  * wait a little and share packets: events at the collector (`collector.ts`), suspicions and failures in
- * regular rounds (`trouble.ts`), joins and leaves in a pause (`many-changes.ts`).
+ * regular rounds (`trouble.ts`), joins and leaves in a pause (`many-changes.ts`). Members that have just joined
+ * get their news from their seed (`newcomers.ts`).
  *
  * Benefit, in a simulation with 16 members and 10 events per second: all have an event after 4 ms instead of
  * 335, with 685 datagrams per member and minute instead of 1,009. When 300 members join within 0.3 s, all agree
@@ -29,6 +30,7 @@ import type { PacketSender } from "../packet-sender.ts";
 import type { ReceivedNews, SpreadPolicy, StatePurpose } from "../spread-policy.ts";
 import { Collector } from "./collector.ts";
 import { ManyChanges } from "./many-changes.ts";
+import { Newcomers } from "./newcomers.ts";
 import { isOldNews } from "./old-news.ts";
 import { PROMPT_BIT, PromptMembers } from "./prompt-members.ts";
 import { RoundRest } from "./round-rest.ts";
@@ -57,13 +59,14 @@ export class FastSpread implements SpreadPolicy {
   readonly #rest: RoundRest;
   readonly #tokens: TokenBucket;
   readonly #promptMembers: PromptMembers;
+  readonly #newcomers: Newcomers;
   #timer: Timer | undefined;
   #lastRoundMs = -Infinity;
   /** Whether the last fast round was above the rate limit. Then news is left to regular rounds. */
   #isOverRate = false;
   #mayLeaveGaps = false;
-  /** To whom the next round sends. */
-  #goesAlongRing = false;
+  /** To whom the next round sends: members of the ring that are fewer places ahead than this, and the collector. */
+  #reach = 0;
   #tellsCollector = false;
 
   /** @param manyChangesBegin - called when so many members join or leave that some news may get lost. */
@@ -82,21 +85,26 @@ export class FastSpread implements SpreadPolicy {
     this.#promptMembers = promptMembers;
     this.#ring = new SpreadRing(table, options.name, (row) => promptMembers.isPlain(row));
     this.#changes = new ManyChanges(context.timers, sender);
+    this.#newcomers = new Newcomers(table);
     this.#collector = new Collector();
     this.#rest = new RoundRest(options);
     this.#tokens = new TokenBucket(options.eagerGossipPerSecond);
     this.pingMark = this.#isOn ? PROMPT_BIT : 0;
   }
 
-  newsQueued({ isOwn, topic }: Announcement, nowMs: number): void {
+  newsQueued(news: Announcement, nowMs: number): void {
+    const { isOwn, topic } = news;
     if (!isOwn) this.#noteChange(nowMs);
+    if (topic !== "join") this.#newcomers.endWait();
+    if (nowMs < this.#newcomers.waitUntilMs) return;
     if (this.#trouble.delays(topic, this.#transmissionLimit, nowMs)) return;
-    this.#goesAlongRing = true;
+    this.#reach = Math.max(this.#reach, this.#reachOf(news, nowMs));
     this.#requestRound(nowMs, isOwn ? PAUSE_MS : this.#pauseMs(nowMs));
   }
 
   userNewsQueued(received: ReceivedNews | undefined, count: number, nowMs: number): void {
     if (!this.#isOn) return;
+    this.#newcomers.endWait();
     const collector = this.#collector;
     collector.note(count, nowMs);
     const gathers = collector.gathers(nowMs) && this.#isCollector(nowMs);
@@ -109,7 +117,7 @@ export class FastSpread implements SpreadPolicy {
       return this.#requestRound(nowMs, Math.max(PAUSE_MS, pauseMs / 4));
     }
     collector.noteRing(nowMs);
-    this.#goesAlongRing = true;
+    this.#reach = Infinity;
     this.#requestRound(nowMs, gathers ? pauseMs : PAUSE_MS);
   }
 
@@ -122,7 +130,8 @@ export class FastSpread implements SpreadPolicy {
   }
 
   roundsRestUntilMs(nowMs: number): number {
-    return this.#news.depth > 0 ? -Infinity : this.#rest.untilMs(nowMs);
+    const restUntilMs = this.#news.depth > 0 ? -Infinity : this.#rest.untilMs(nowMs);
+    return Math.max(restUntilMs, this.#newcomers.waitUntilMs);
   }
 
   roundBegins(nowMs: number): boolean {
@@ -140,6 +149,14 @@ export class FastSpread implements SpreadPolicy {
   isOldNews(state: PushPullMessage, purpose: StatePurpose): boolean {
     const { options, table } = this.#context;
     return isOldNews(state, purpose, table, options.name);
+  }
+
+  joinServed(name: string, nowMs: number): void {
+    this.#newcomers.add(name, nowMs);
+  }
+
+  joinAnswered(nowMs: number): void {
+    this.#newcomers.noteOwnJoin(nowMs);
   }
 
   get manyChangesMs(): number {
@@ -193,6 +210,13 @@ export class FastSpread implements SpreadPolicy {
     return true;
   }
 
+  /** New metadata needs only our part of the ring, like an event. Other news means that the ring has gaps. */
+  #reachOf({ source, topic }: Announcement, nowMs: number): number {
+    const isCalm = this.#rest.isRingReliable(nowMs) && !this.#changes.rate.isHigh(nowMs);
+    if (topic !== "update" || source === undefined || !isCalm) return Infinity;
+    return this.#ring.reachAfter(source, this.#transmissionLimit, nowMs);
+  }
+
   get #transmissionLimit(): number {
     const { options, table } = this.#context;
     return Math.max(1, retransmitLimit(options.retransmitMultiplier, table.size));
@@ -238,13 +262,15 @@ export class FastSpread implements SpreadPolicy {
     const hasManyChanges = this.#changes.rate.isHigh(nowMs);
     // In a mass join members see different rings. So half of the transmissions are left to regular rounds.
     const limit = Math.ceil(this.#transmissionLimit / (hasManyChanges ? 2 : 1));
-    const rows = this.#goesAlongRing ? this.#ring.targets(limit, nowMs) : [];
+    const rows = this.#ring.targets(limit, nowMs, this.#reach);
     const collector = this.#tellsCollector ? this.#ring.collector(nowMs) : undefined;
     if (collector !== undefined && !rows.includes(collector)) rows.push(collector);
-    this.#goesAlongRing = false;
+    this.#reach = 0;
     this.#tellsCollector = false;
     if (rows.length === 0) return;
-    const targets = rows.map((row) => this.#context.table.record(row));
+    const newcomers = this.#news.others.freshSize > 0 ? this.#newcomers.rows(nowMs) : [];
+    const receivers = [...rows, ...newcomers.filter((row) => !rows.includes(row))];
+    const targets = receivers.map((row) => this.#context.table.record(row));
     for (let packet = 0; packet < PACKETS_PER_TARGET; packet += 1) {
       this.#isOverRate = !rows.every(() => this.#tokens.take(nowMs));
       if (this.#isOverRate) return;
@@ -253,7 +279,7 @@ export class FastSpread implements SpreadPolicy {
       this.#sender.sendToAll([...targets, ...this.#chooseDead(rows.length, nowMs)], parts);
       if (!this.#news.hasFresh) return;
     }
-    this.#goesAlongRing = true;
+    this.#reach = Infinity;
     this.#requestRound(nowMs, this.#pauseMs(nowMs));
   }
 

@@ -16,6 +16,8 @@ export class PlainSpread implements SpreadPolicy {
   userNewsQueued(): void {}
   userNewsRepeated(): void {}
   slowNewsQueued(): void {}
+  joinServed(): void {}
+  joinAnswered(): void {}
   pingReceived(): void {}
   pingMissed(): void {}
 

@@ -22,17 +22,19 @@ const HALF_LIFE_MS = 10_000;
 /** With t transmissions, rounds miss a share e⁻ᵗ of the members. With fewer than this, the ring is needed. */
 const LEAST_TRANSMISSIONS = 8;
 
-/** Counts suspicions and failures separately, so that wrong suspicions do not delay the news of a crash. */
+/** Counts each topic separately, so that wrong suspicions do not delay the news of a crash, nor that of a restart. */
 export class Trouble {
   readonly #rates = {
     suspicion: new NewsRate(FEW, HALF_LIFE_MS),
     failure: new NewsRate(FEW, HALF_LIFE_MS),
+    return: new NewsRate(FEW, HALF_LIFE_MS),
   };
   #hasSkipped = false;
 
   /** Counts a piece of news. @returns whether it waits for a regular round. */
   delays(topic: Topic, transmissionLimit: number, nowMs: number): boolean {
-    if (topic === "change" || transmissionLimit < LEAST_TRANSMISSIONS) return false;
+    if (topic !== "suspicion" && topic !== "failure" && topic !== "return") return false;
+    if (transmissionLimit < LEAST_TRANSMISSIONS) return false;
     this.#rates[topic].note(nowMs);
     return this.#rates[topic].isHigh(nowMs);
   }
