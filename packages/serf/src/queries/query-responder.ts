@@ -227,10 +227,11 @@ export class QueryResponder {
   #repeat(message: QueryMessage, nowMs: number): void {
     const kept = this.#recent.get(keyOf(message));
     if (kept === undefined || nowMs > kept.deadlineMs || kept.repeatsLeft === 0) return;
-    if (kept.ack === undefined && kept.answer === undefined) return;
+    const ack = (message.flags & QueryFlag.ack) === 0 ? undefined : kept.ack;
+    if (ack === undefined && kept.answer === undefined) return;
     kept.repeatsLeft -= 1;
     // The answer goes to the asker of the first copy, whatever address this copy contains.
-    if (kept.ack !== undefined) this.#courier.sendAgain(kept.asker, kept.ack, nowMs);
+    if (ack !== undefined) this.#courier.sendAgain(kept.asker, ack, nowMs);
     if (kept.answer !== undefined) this.#courier.sendAgain(kept.asker, kept.answer, nowMs);
     this.#context.report({ kind: "answer-repeated", id: message.id });
   }

@@ -14,7 +14,6 @@
 import type { Timer } from "@x/swim";
 import { retransmitLimit } from "@x/gossip-broadcast";
 import { SerfError } from "../errors.ts";
-import type { RegistryEntry } from "../members/member-registry.ts";
 import {
   argumentKinds,
   checkArgument,
@@ -269,22 +268,27 @@ export class Queries {
     return expected;
   }
 
-  /** Sends the query again, directly to members whose ack or answer is missing. */
+  /**
+   * Sends the query again, directly to members whose ack or answer is missing.
+   *
+   * Members that have acked may only lack a handler. They come last, and are not asked for another ack.
+   */
   #reask(query: OutstandingQuery, nowMs: number): void {
     const { swim, options, name, registry } = this.#context;
     if (isProbablyUnhandled(query)) return;
-    const silent: RegistryEntry[] = [];
-    for (const candidate of query.expected) {
-      if (silent.length >= options.reaskMemberLimit) break;
-      if (candidate === name || hasDone(query, candidate)) continue;
-      const entry = registry.find(candidate);
-      if (entry?.status === "alive") silent.push(entry);
-    }
+    const { acked, expected, message } = query;
+    const silent = [...expected]
+      .filter((candidate) => candidate !== name && !hasDone(query, candidate))
+      .flatMap((candidate) => registry.find(candidate) ?? [])
+      .filter(({ status }) => status === "alive")
+      .toSorted((a, b) => Number(acked.has(a.name)) - Number(acked.has(b.name)))
+      .slice(0, options.reaskMemberLimit);
     if (silent.length === 0) return;
-    const { message } = query;
     const copy = encodeSerfMessage({ ...message, flags: message.flags | QueryFlag.noBroadcast });
+    const withoutAck = encodeSerfMessage({ ...message, flags: QueryFlag.noBroadcast });
     for (const { name: target, swimMember } of silent) {
-      swim.sendBestEffort({ name: target, endpoint: swimMember.endpoint }, copy, nowMs);
+      const recipient = { name: target, endpoint: swimMember.endpoint };
+      swim.sendBestEffort(recipient, acked.has(target) ? withoutAck : copy, nowMs);
     }
     this.#context.report({
       kind: "query-reasked",

@@ -216,7 +216,7 @@ describe("QueryResponder, answering (Serf specification §10.3)", () => {
 
     member.receive(
       query({
-        flags: QueryFlag.noBroadcast,
+        flags: QueryFlag.ack | QueryFlag.noBroadcast,
         address: new Uint8Array([6, 6, 6, 6]),
         sourceNode: "evil",
       }),
@@ -231,7 +231,9 @@ describe("QueryResponder, answering (Serf specification §10.3)", () => {
     for (const id of [1, 2, 3]) ask(id, QueryFlag.ack);
     member.takeSent();
 
-    const repeats = [1, 2, 3].map((id) => ask(id, QueryFlag.noBroadcast).takeSent().length);
+    const repeats = [1, 2, 3].map(
+      (id) => ask(id, QueryFlag.ack | QueryFlag.noBroadcast).takeSent().length,
+    );
 
     expect(repeats).toEqual([0, 2, 2]);
   });

@@ -445,6 +445,19 @@ describe("Queries, expectation", () => {
     expect(question.parts.takeSent()).toHaveLength(0);
   });
 
+  it("asks members that have acked last, and only for their answer", () => {
+    const parts = three({ options: { reaskMemberLimit: 2 } }).joined("silent");
+    const question = new Question(parts, { ack: true, timeoutMs: 1_000 });
+    question.respond("bar", "ack");
+    question.respond("baz", "ack");
+    parts.takeSent();
+
+    expect(parts.advance(400).takeSent()).toMatchObject([
+      { to: "silent", message: { flags: QueryFlag.ack | QueryFlag.noBroadcast } },
+      { to: "bar", message: { flags: QueryFlag.noBroadcast } },
+    ]);
+  });
+
   it("does not ask members again that have gone, and reports which it asked", () => {
     const parts = three().joined("gone").joined("erased");
     new Question(parts, { ack: true, timeoutMs: 1_000 });

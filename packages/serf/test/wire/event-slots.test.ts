@@ -35,6 +35,15 @@ describe("the states of one member", () => {
     expect(decoded).toEqual(state(undefined, ...different));
   });
 
+  it("keep no copy of a long slot, so that it is decoded again", () => {
+    const codec = new StateCodec();
+    const long = slot(1n, "b".repeat(2_000));
+
+    const bytes = codec.encode(state(slot(0n, "a"), long));
+
+    expect(codec.decode(bytes)).toEqual(state(undefined, long));
+  });
+
   it("are refused if they end too early, also inside a known slot", () => {
     const codec = new StateCodec();
     const bytes = codec.encode(state(slot(0n, "a"), undefined));

@@ -1,0 +1,55 @@
+import { describe, expect, it } from "vitest";
+import { Cluster, type ClusterSetup } from "../src/cluster.ts";
+import { TalkingCluster } from "./support/talking-cluster.ts";
+
+function joinAtOnce(setup: Partial<ClusterSetup> = {}): Cluster {
+  const cluster = new Cluster({ seed: 1, layer: "serf", digest: false, ...setup });
+  cluster.addMany(16);
+  cluster.simulation.runFor(500);
+  for (let index = 1; index < 16; index += 1) cluster.join(`m${index}`, "m0");
+  return cluster;
+}
+
+function timeToAgree({ simulation, views }: Cluster): number {
+  return simulation.runUntil(() => views.allAgree, { withinMs: 60_000, everyMs: 10 });
+}
+
+describe("members that join together", () => {
+  it("learn of each other from their seed, and send nearly nothing meanwhile", () => {
+    const cluster = joinAtOnce();
+    const sent = (name?: string): number => cluster.simulation.traffic(name).datagramsSent;
+
+    expect(timeToAgree(cluster)).toBeLessThanOrEqual(100);
+    expect(sent() - sent("m0")).toBeLessThan(8);
+  });
+
+  it("tell each other if their seed is a plain member", () => {
+    const cluster = joinAtOnce({ swimOf: (name) => ({ eagerGossip: name !== "m0" }) });
+
+    expect(timeToAgree(cluster)).toBeLessThan(1_000);
+  });
+
+  it("send other news without a wait", () => {
+    const updated = new Set<string>();
+    const cluster = joinAtOnce({
+      onEvent: (name, { kind }) => void (kind === "member-update" && updated.add(name)),
+    });
+    timeToAgree(cluster);
+
+    cluster.setTags("m5", { role: "web" });
+    cluster.simulation.runFor(150);
+
+    expect(updated.size).toBe(16);
+  });
+});
+
+it.each([1, 2, 3, 4])("three failed members that restart are back at once: seed %i", (seed) => {
+  const { cluster, names } = new TalkingCluster(24, seed);
+  const victims = names.slice(6, 9);
+  for (const name of victims) cluster.crash(name);
+  timeToAgree(cluster);
+
+  for (const name of victims) cluster.restart(name, { snapshot: "kept", via: "m0" });
+
+  expect(timeToAgree(cluster)).toBeLessThanOrEqual(150);
+});
