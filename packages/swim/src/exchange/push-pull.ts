@@ -185,7 +185,8 @@ export class PushPull {
     this.#merges.add({ ...incoming, purpose: "served" }, nowMs);
     // We list ourselves first. The reference may not; then another member of its cluster gets some copies.
     const newcomer = request.isJoin ? request.nodes[0] : undefined;
-    if (newcomer !== undefined) this.#spread.joinServed(newcomer.name, nowMs);
+    const row = newcomer && this.#context.table.find(newcomer.name);
+    if (row !== undefined) this.#spread.joinServed(row, nowMs);
     return reply;
   }
 

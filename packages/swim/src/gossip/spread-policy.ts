@@ -51,8 +51,8 @@ export interface SpreadPolicy {
 
   /** Whether all others know what is in this state, so that we need not forward it. */
   isOldNews(state: PushPullMessage, purpose: StatePurpose): boolean;
-  /** This member has joined through us. */
-  joinServed(name: string, nowMs: number): void;
+  /** The member of this row has joined through us. */
+  joinServed(row: number, nowMs: number): void;
   /** We have joined another member. Its state is not merged yet. */
   joinAnswered(nowMs: number): void;
   /** When many members last joined or left at the same time; -Infinity if never. */

@@ -151,8 +151,8 @@ export class FastSpread implements SpreadPolicy {
     return isOldNews(state, purpose, table, options.name);
   }
 
-  joinServed(name: string, nowMs: number): void {
-    this.#newcomers.add(name, nowMs);
+  joinServed(row: number, nowMs: number): void {
+    this.#newcomers.add(row, nowMs);
   }
 
   joinAnswered(nowMs: number): void {

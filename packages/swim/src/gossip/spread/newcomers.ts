@@ -31,8 +31,9 @@ export class Newcomers {
     this.#table = table;
   }
 
-  /** This member has joined through us. Our own seed does not know it, so we cannot wait. */
-  add(name: string, nowMs: number): void {
+  /** The member of this row has joined through us. Our own seed does not know it, so we cannot wait. */
+  add(row: number, nowMs: number): void {
+    const { name } = this.#table.record(row);
     const others = this.#joins.filter((join) => join.name !== name);
     this.#joins = [...others, { name, atMs: nowMs }].slice(-MOST_NEWCOMERS);
     this.endWait();
