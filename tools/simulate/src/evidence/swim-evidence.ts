@@ -15,6 +15,7 @@ const PAPER = {
   awarenessMaxMultiplier: 1,
   suspicionMaxTimeoutMultiplier: 1,
   eagerGossip: false,
+  repeatedPingCount: 0,
 } as const;
 
 export function* swimEvidence(): Iterable<EvidenceRow> {
