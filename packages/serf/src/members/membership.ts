@@ -93,12 +93,15 @@ export class Membership {
     if (!this.#context.witness("member", message.lamportTime)) return false;
     const entry = registry.find(message.node);
     if (entry === undefined) return this.#buffer("leave", message, nowMs);
-    if (message.lamportTime <= entry.statusTime) return false;
+    if (message.lamportTime < entry.statusTime) return false;
+    // Deviation: the reference ignores a leave with the time of its own join. But members that got the
+    // leave first ignore the join, and would show this member as leaving for ever.
     if (message.node === this.#context.name && this.#context.state === "alive") {
       this.#context.report({ kind: "leave-refuted", lamportTime: message.lamportTime });
       this.announce(clocks.member.time, nowMs);
       return false;
     }
+    if (message.lamportTime === entry.statusTime) return false;
     const transition = registry.acceptLeave(entry, message.lamportTime, nowMs);
     if (transition === "left") this.#raise("member-leave", entry, nowMs, true);
     if (message.prune) this.#prune(entry, nowMs);
