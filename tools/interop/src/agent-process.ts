@@ -2,41 +2,12 @@
  * Real `serf` processes on loopback, started, talked to and ended by tests.
  */
 import { execFile } from "node:child_process";
-import { createSocket } from "node:dgram";
-import { createServer } from "node:net";
 import { connectRpc } from "@x/agent/rpc-client";
+import { freePort } from "./free-port.ts";
 import type { Program } from "./programs.ts";
 import { cleanEnvironment, patienceMs, RunningProgram, until } from "./running-program.ts";
 
-export { patienceMs, until };
-
-const givenPorts = new Set<number>();
-
-/** A port that is free for TCP and UDP on 127.0.0.1, never given twice by this process. */
-export async function freePort(): Promise<number> {
-  for (let attempt = 0; attempt < 200; attempt += 1) {
-    const port = 20_000 + Math.floor(Math.random() * 12_000);
-    if (!givenPorts.has(port) && (await isFree(port))) {
-      givenPorts.add(port);
-      return port;
-    }
-  }
-  throw new Error("no free port found on 127.0.0.1 in 200 tries");
-}
-
-async function isFree(port: number): Promise<boolean> {
-  const tcp = await new Promise<boolean>((resolve) => {
-    const server = createServer();
-    server.once("error", () => resolve(false));
-    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
-  });
-  if (!tcp) return false;
-  return new Promise<boolean>((resolve) => {
-    const socket = createSocket("udp4");
-    socket.once("error", () => resolve(false));
-    socket.bind(port, "127.0.0.1", () => socket.close(() => resolve(true)));
-  });
-}
+export { freePort, patienceMs, until };
 
 export interface CommandResult {
   readonly exitCode: number;
@@ -120,6 +91,15 @@ export class AgentProcess extends RunningProgram {
 
   get rpc(): string {
     return `127.0.0.1:${this.rpcPort}`;
+  }
+
+  /**
+   * Sends a signal to an agent that has only just started. The reference handles signals from a moment after
+   * its banner on, and dies of earlier ones. Its first event comes a second later.
+   */
+  async signalAfterStart(signal: NodeJS.Signals): Promise<void> {
+    if (this.program.name === "reference") await this.sees("Received event: member-");
+    this.signal(signal);
   }
 
   /** Runs a command of `program` against this agent. */

@@ -156,10 +156,8 @@ describe.each(programs.map((program) => [program.name, program] as const))(
       }
       const agent = await group.start(program, { node: "foo", flags });
 
-      // A second after its log opens: the reference listens for signals a moment later.
-      await agent.sees("Received event: member-join");
       for (const [index, signal] of signals.entries()) {
-        agent.signal(signal);
+        await agent.signalAfterStart(signal);
         if (index + 1 < signals.length) await agent.sees("Gracefully shutting down agent...");
       }
 
@@ -183,7 +181,7 @@ describe.each(programs.map((program) => [program.name, program] as const))(
         }),
       );
 
-      agent.signal("SIGHUP");
+      await agent.signalAfterStart("SIGHUP");
 
       await agent.sees("==> Reloading configuration...");
       await until("the tag is new", async () => {
@@ -224,7 +222,7 @@ describe.each(programs.map((program) => [program.name, program] as const))(
       const flags = ["-profile=local", `-tags-file=${tagsFile}`];
       const first = await group.start(program, { node: "foo", flags });
       await first.command(program, ["tags", "-set", "x=1", "-set", 'y=a"b<c>']);
-      first.signal("SIGINT");
+      await first.signalAfterStart("SIGINT");
       await first.ends();
       expect(readFileSync(tagsFile, "utf8")).toBe(
         '{\n  "x": "1",\n  "y": "a\\"b\\u003cc\\u003e"\n}',

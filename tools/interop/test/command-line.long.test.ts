@@ -25,7 +25,7 @@ class Cluster {
     const join = `-join=${foo.bind}`;
     await this.#group.start(program, { node: "bar", flags: [...flags, join, "-tag=role=db"] });
     const baz = await this.#group.start(program, { node: "baz", flags: [...flags, join] });
-    baz.signal("SIGINT");
+    await baz.signalAfterStart("SIGINT");
     await baz.ends();
     await foo.lists({ foo: "alive", bar: "alive", baz: "left" });
     // Each knows the other's coordinate once it has probed it.

@@ -145,7 +145,7 @@ const returning: Scene = {
       "key retry_join": agent.output.includes("Join completed") && "joins",
       "key rejoin_after_leave": /Ignoring previous leave in snapshot/.exec(agent.output)?.[0],
     };
-    agent.signal("SIGINT");
+    await agent.signalAfterStart("SIGINT");
     return { ...seen, "key skip_leave_on_interrupt": await agent.ends() };
   },
 };
