@@ -241,9 +241,12 @@ describe("startSerf on loopback", () => {
         onReport: ({ kind }) => reports.push(kind as SerfReport["kind"]),
         onEvent: (event) => heard.push(event),
       });
-      await until(() => aliveCount(second) === 3, { withinMs: 40_000 });
+      // Gossip may bring the members before the answer to the join does.
+      await until(() => reports.includes("rejoined") && aliveCount(second) === 3, {
+        withinMs: 40_000,
+      });
 
-      expect(reports).toContain("rejoined");
+      expect(second.members.map(({ name }) => name).toSorted()).toEqual(["late", "n0", "n1"]);
       expect(heard.filter(({ kind }) => kind === "user")).toEqual([]);
     });
   });
