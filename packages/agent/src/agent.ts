@@ -31,6 +31,9 @@ import { memberOptions } from "./member-options.ts";
 import { isPublicAddress, rpcWarnings } from "./security-warnings.ts";
 import { startFault } from "./start-fault.ts";
 
+/** So many members are not all leaving. They are not listed to check that, since it would delay answers to pings. */
+const CROWD_MEMBERS = 500;
+
 /** A running agent. */
 export class Agent {
   readonly backend: AgentBackend;
@@ -235,6 +238,10 @@ export class Agent {
   }
 
   #hasCompany(): boolean {
+    const counts = this.#serf.stats();
+    const presentCount =
+      Number(counts["members"]) - Number(counts["failed"]) - Number(counts["left"]);
+    if (presentCount > CROWD_MEMBERS) return true;
     const { members, localMember } = this.#serf;
     return members.some(({ name, status }) => status === "alive" && name !== localMember.name);
   }

@@ -131,6 +131,8 @@ export class StreamExchange implements StreamSession {
 
 /** A state with more members than this is large. */
 const LARGE_STATE_MEMBERS = 2_000;
+/** Serf's state in a cluster of about that size. An exchange to catch up sends it without the members. */
+const LARGE_USER_STATE_BYTES = 50_000;
 /** The approximate size of one record. */
 const MEMBER_BYTES = 128;
 /** What fits into one TCP segment on nearly all networks. */
@@ -156,7 +158,8 @@ function isLarge(message: PushPullMessage): boolean {
 
 /** Whether to let the driver answer pings before encoding: collecting it took long already. */
 export function isEncodedLater(message: StreamMessage): boolean {
-  return message.kind === "push-pull" && isLarge(message);
+  if (message.kind !== "push-pull") return false;
+  return isLarge(message) || message.userState.length > LARGE_USER_STATE_BYTES;
 }
 
 function rejection(error: WireError): ExchangeFailure {
