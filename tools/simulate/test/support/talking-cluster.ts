@@ -7,12 +7,14 @@ export class TalkingCluster {
   readonly names: readonly string[];
   readonly #events = new Map<string, { sentMs: number; heardMs: Map<string, number> }>();
 
-  constructor(memberCount: number, seed: number) {
+  /** @param isPlain - whether this member forwards news only in rounds, as the reference does. */
+  constructor(memberCount: number, seed: number, isPlain = (_name: string): boolean => false) {
     this.cluster = new Cluster({
       seed,
       layer: "serf",
       digest: false,
       keepEvents: 8,
+      swimOf: (name) => (isPlain(name) ? { eagerGossip: false } : {}),
       onEvent: (name, event, nowMs) => {
         if (event.kind === "user") this.#events.get(event.name)?.heardMs.set(name, nowMs);
       },

@@ -38,6 +38,11 @@ import { SpreadRing } from "./spread-ring.ts";
 import { Trouble } from "./trouble.ts";
 import type { PushPullMessage } from "../../wire/index.ts";
 
+/**
+ * An event goes to this many members at most: our targets, and those that we serve in place of plain ones. So
+ * a single member of ours serves a cluster of this size.
+ */
+const MOST_EVENT_TARGETS = 64;
 /** The time between two fast rounds. All news that arrives in between is sent together. */
 const PAUSE_MS = 5;
 /** In clusters above this size, members catch up after a mass join (`exchange/catch-up.ts`). */
@@ -194,7 +199,7 @@ export class FastSpread implements SpreadPolicy {
     const reach = this.#ring.reachAfter(source, limit, nowMs);
     if (reach === Infinity || sizeOf(messages) > this.#news.packetBytes) return false;
     this.#collector.noteRing(nowMs);
-    const rows = this.#ring.targets(limit, nowMs, reach);
+    const rows = this.#ring.targets(limit, nowMs, reach, MOST_EVENT_TARGETS);
     if (!rows.every(() => this.#tokens.take(nowMs))) return false;
     const areMany = this.#collector.gathers(nowMs);
     const isSteady = this.#collector.isSteady(nowMs);
@@ -262,7 +267,9 @@ export class FastSpread implements SpreadPolicy {
     const hasManyChanges = this.#changes.rate.isHigh(nowMs);
     // In a mass join members see different rings. So half of the transmissions are left to regular rounds.
     const limit = Math.ceil(this.#transmissionLimit / (hasManyChanges ? 2 : 1));
-    const rows = this.#ring.targets(limit, nowMs, this.#reach);
+    // Each member sends news about members to all its targets. So that needs no more of them.
+    const mostTargets = this.#news.depth > 0 ? limit : MOST_EVENT_TARGETS;
+    const rows = this.#ring.targets(limit, nowMs, this.#reach, mostTargets);
     const collector = this.#tellsCollector ? this.#ring.collector(nowMs) : undefined;
     if (collector !== undefined && !rows.includes(collector)) rows.push(collector);
     this.#reach = 0;

@@ -41,6 +41,8 @@ export class NewsRate {
 
   /** How much news arrived recently. At a steady rate this is the news of 1.44 half-lives. */
   amount(nowMs: number): number {
+    // Mostly it is asked right after `note`.
+    if (nowMs === this.#heardMs) return this.#amount;
     return this.#amount * 2 ** ((this.#heardMs - nowMs) / this.#halfLifeMs);
   }
 }

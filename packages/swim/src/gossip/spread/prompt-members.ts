@@ -22,6 +22,7 @@ export class PromptMembers {
   readonly #ownName: string;
   /** The last ping of each member, by the number of its name. */
   readonly #pings = new Map<number, { readonly isPrompt: boolean; readonly atMs: number }>();
+  #hasMetPlain = false;
 
   constructor(table: MemberTable, ownName: string) {
     this.#table = table;
@@ -31,12 +32,14 @@ export class PromptMembers {
   /** The member of this row sent a ping. */
   notePing(row: number, sequenceNumber: number, nowMs: number): void {
     const { number } = this.#table.record(row).key;
-    this.#pings.set(number, { isPrompt: sequenceNumber >= PROMPT_BIT, atMs: nowMs });
+    const isPrompt = sequenceNumber >= PROMPT_BIT;
+    this.#pings.set(number, { isPrompt, atMs: nowMs });
+    this.#hasMetPlain ||= !isPrompt;
   }
 
   /** Whether the member of this row is known to forward news only in its rounds. */
   isPlain(row: number): boolean {
-    return this.#isPrompt(row) === false;
+    return this.#hasMetPlain && this.#isPrompt(row) === false;
   }
 
   /** Whether all live members but this one are known to be prompt. O(n). */

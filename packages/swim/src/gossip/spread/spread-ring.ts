@@ -60,6 +60,8 @@ export class SpreadRing {
   #ownPlace = -1;
   #version = -1;
   #sortedMs = -Infinity;
+  /** The last result of `ringDistances`, with its arguments. */
+  #known = { memberCount: 0, transmissionCount: 0, distances: [] as readonly number[] };
 
   /** @param isPlain - whether the member of this row is known not to forward along the ring. */
   constructor(table: MemberTable, ownName: string, isPlain: (row: number) => boolean) {
@@ -69,25 +71,31 @@ export class SpreadRing {
   }
 
   /**
-   * @param transmissionCount - the most targets.
+   * @param transmissionCount - the most targets of our own.
    * @param reach - only members that are fewer places ahead than this.
+   * @param limit - the most targets, with those of plain targets.
    * @returns rows of live members: first our own targets, nearest first, then those of plain targets.
    */
-  targets(transmissionCount: number, nowMs: number, reach: number = Infinity): number[] {
+  targets(
+    transmissionCount: number,
+    nowMs: number,
+    reach: number = Infinity,
+    limit: number = transmissionCount,
+  ): number[] {
     this.#update(nowMs);
     if (this.#ownPlace < 0 || this.#places.length < 2) return [];
-    const distances = ringDistances(this.#places.length, transmissionCount);
+    const distances = this.#distances(transmissionCount);
     const rows: number[] = [];
     // Ourselves, and each plain member in whose place we send. The list grows while it is read.
     const senders = [{ ahead: 0, reach }];
     for (const sender of senders) {
       for (const distance of distances) {
-        if (distance >= sender.reach) break;
         const ahead = sender.ahead + distance;
+        if (distance >= sender.reach || ahead >= this.#places.length) break;
         const row = this.#rowAt(ahead);
         if (row === undefined || !this.#table.isLive(row)) continue;
         rows.push(row);
-        if (rows.length === transmissionCount) return rows;
+        if (rows.length === limit) return rows;
         if (this.#isPlain(row)) senders.push({ ahead, reach: this.#servedFrom(distance) });
       }
     }
@@ -104,7 +112,7 @@ export class SpreadRing {
     const { length } = this.#places;
     // With fewer transmissions the targets are further apart, and each member must send to all of them.
     if (this.#ownPlace < 0 || transmissionCount < Math.log2(length)) return Infinity;
-    const distance = this.#stepFrom(source, ringDistances(length, transmissionCount), 0, 0);
+    const distance = this.#stepFrom(source, this.#distances(transmissionCount), 0, 0);
     return distance === Infinity ? Infinity : this.#servedFrom(distance);
   }
 
@@ -122,6 +130,16 @@ export class SpreadRing {
     return undefined;
   }
 
+  #distances(transmissionCount: number): readonly number[] {
+    const memberCount = this.#places.length;
+    const known = this.#known;
+    if (known.memberCount !== memberCount || known.transmissionCount !== transmissionCount) {
+      const distances = ringDistances(memberCount, transmissionCount);
+      this.#known = { memberCount, transmissionCount, distances };
+    }
+    return this.#known.distances;
+  }
+
   /** How many places a member serves, itself included, if its news came from `distance` places back. */
   #servedFrom(distance: number): number {
     return Math.min(distance, this.#places.length - distance);
@@ -131,7 +149,9 @@ export class SpreadRing {
   #stepFrom(source: Endpoint, distances: readonly number[], behind: number, least: number): number {
     const { length } = this.#places;
     for (const distance of distances) {
-      const row = distance > least ? this.#rowAt(2 * length - behind - distance) : undefined;
+      // No way goes around the whole ring.
+      if (behind + distance >= length) break;
+      const row = distance > least ? this.#rowAt(length - behind - distance) : undefined;
       if (row === undefined) continue;
       const { address, port } = this.#table.record(row).endpoint;
       if (port === source.port && address === source.address) {

@@ -187,7 +187,7 @@ describe("SpreadRing", () => {
     }
     const told: string[] = [];
     const tell = (name: string, reach: number): void => {
-      for (const row of ringOf(table, name, plain).targets(64, 0, reach)) {
+      for (const row of ringOf(table, name, plain).targets(64, 0, reach, memberCount)) {
         const target = table.record(row).name;
         const isNew = !told.includes(target);
         told.push(target);
@@ -213,7 +213,7 @@ describe("SpreadRing", () => {
     fc.assert(
       fc.property(
         fc.integer({ min: 4, max: 120 }),
-        fc.uniqueArray(fc.nat(119), { maxLength: 6 }),
+        fc.uniqueArray(fc.nat(119), { maxLength: 120, size: "max" }),
         (memberCount, numbers) => {
           const plain = numbers.filter((number) => number !== 3).map((number) => `m${number}`);
 
