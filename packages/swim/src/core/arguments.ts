@@ -55,7 +55,9 @@ export function checkOptions(
   options: unknown,
   kinds: Readonly<Record<string, ArgumentKind>>,
 ): void {
-  checkArgument(`argument "options" of ${call}`, options, argumentKinds.record);
+  if (!isRecord(options)) {
+    checkArgument(`argument "options" of ${call}`, options, argumentKinds.record);
+  }
   for (const name of Object.keys(options as object)) {
     const value = (options as Record<string, unknown>)[name];
     const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;

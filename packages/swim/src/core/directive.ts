@@ -7,7 +7,16 @@ import type { Endpoint, StreamId } from "../endpoint.ts";
 
 export type Directive<Event, Report> =
   /** Send one UDP packet. The bytes are never changed afterwards. */
-  | { readonly kind: "send-datagram"; readonly target: Endpoint; readonly bytes: Uint8Array }
+  | {
+      readonly kind: "send-datagram";
+      readonly target: Endpoint;
+      readonly bytes: Uint8Array;
+      /**
+       * One of the extra copies that make news faster. If it cannot be sent, the driver need not say so: pings
+       * and rounds go to the same members, and their failures are reported.
+       */
+      readonly isCopy?: true;
+    }
   /** Open a TCP connection. The event `opened` or `failed` follows, after `timeoutMs` at the latest. */
   | {
       readonly kind: "open-stream";

@@ -18,6 +18,11 @@ export class Outbox {
     this.#add({ kind: "send-datagram", target, bytes });
   }
 
+  /** As `sendDatagram`, for one of many copies of a packet. */
+  sendCopy(target: Endpoint, bytes: Uint8Array): void {
+    this.#add({ kind: "send-datagram", target, bytes, isCopy: true });
+  }
+
   openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void {
     this.#add({ kind: "open-stream", streamId, target, timeoutMs });
   }

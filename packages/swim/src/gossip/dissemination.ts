@@ -80,12 +80,17 @@ export class Dissemination {
     this.#armRounds(nowMs);
   }
 
-  /** Sends one encoded message, and piggybacks as much news as fits. */
+  /**
+   * Sends a ping or an answer to one, and piggybacks as much news as fits.
+   *
+   * Deviation: the reference compresses these packets too. That saves no packet, and the time for it would count
+   * as round-trip time.
+   */
   sendFilled(target: Endpoint, message: Uint8Array): void {
     if (!this.#news.hasAny) return this.sendAlone(target, message);
     const free = this.#news.packetBytes - message.length - compoundPartOverheadBytes;
     const extras = this.#news.take(free, this.#choice);
-    this.#sender.send(target, [message, ...extras], false);
+    this.#sender.send(target, [message, ...extras], false, false);
   }
 
   /** Sends these encoded messages to a member, without any news. */

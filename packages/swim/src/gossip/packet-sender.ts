@@ -7,6 +7,7 @@ import type { CoreContext } from "../core-context.ts";
 import type { MemberRecord } from "../members/member-record.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { maxCompoundParts, MessageType, sealPacket } from "../wire/index.ts";
+import { packetMemory } from "../wire/packet-memory.ts";
 
 /** Members with this protocol version or later check checksums. Source: behaviour specification §12. */
 const CHECKSUM_PROTOCOL = 5;
@@ -27,11 +28,16 @@ export class PacketSender {
   }
 
   /** Sends one packet, or several if there are more parts than a compound message can hold. */
-  send(target: Endpoint, parts: readonly Uint8Array[], checksum: boolean): void {
+  send(
+    target: Endpoint,
+    parts: readonly Uint8Array[],
+    checksum: boolean,
+    mayCompress: boolean = this.mayCompress,
+  ): void {
     for (let start = 0; start < parts.length; start += maxCompoundParts) {
       const isAll = parts.length <= maxCompoundParts;
       const chunk = isAll ? parts : parts.slice(start, start + maxCompoundParts);
-      this.#context.outbox.sendDatagram(target, this.#seal(chunk, checksum));
+      this.#context.outbox.sendDatagram(target, this.#seal(chunk, checksum, mayCompress));
     }
   }
 
@@ -41,31 +47,25 @@ export class PacketSender {
 
   /** Sends the same parts to several members, and encodes them only once. */
   sendToAll(records: readonly MemberRecord[], parts: readonly Uint8Array[]): void {
-    const sealed = new Map<boolean, Uint8Array>();
+    let checked: Uint8Array | undefined;
     for (const record of records) {
-      const checksum = checksChecksums(record);
-      if (parts.length > maxCompoundParts) {
-        this.sendTo(record, parts);
-        continue;
+      if (parts.length > maxCompoundParts || !checksChecksums(record)) this.sendTo(record, parts);
+      else {
+        checked ??= this.#seal(parts, true, this.mayCompress);
+        this.#context.outbox.sendCopy(record.endpoint, checked);
       }
-      const bytes = sealed.get(checksum) ?? this.#seal(parts, checksum);
-      sealed.set(checksum, bytes);
-      this.#context.outbox.sendDatagram(record.endpoint, bytes);
     }
   }
 
-  #seal(parts: readonly Uint8Array[], checksum: boolean): Uint8Array {
+  #seal(parts: readonly Uint8Array[], checksum: boolean, mayCompress: boolean): Uint8Array {
     const { options, settings } = this.#context;
-    return sealPacket(parts, settings, {
-      compress: options.compress && this.mayCompress,
-      checksum,
-    });
+    return sealPacket(parts, settings, { compress: options.compress && mayCompress, checksum });
   }
 }
 
 /** A user message as it is sent by UDP: type byte and payload. */
 export function userMessage(payload: Uint8Array): Uint8Array {
-  const message = new Uint8Array(payload.length + 1);
+  const message = packetMemory(payload.length + 1);
   message[0] = MessageType.user;
   message.set(payload, 1);
   return message;

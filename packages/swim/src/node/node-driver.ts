@@ -27,6 +27,11 @@ export interface DriverListener<Event, Report> {
   onMeasure?(quantity: TrafficQuantity, value: number): void;
 }
 
+/** Something for the listener. */
+type Notice<Event, Report> =
+  | Extract<Directive<Event, Report>, { readonly kind: "emit" | "report" }>
+  | { readonly kind: "transport"; readonly report: TransportReport };
+
 /** The longest time of a Node timer. A longer one would fire at once. */
 const LONGEST_TIMER_MS = 0x7fff_ffff;
 
@@ -140,7 +145,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
         input(timeMs, (nowMs) => core.handleStream(event, nowMs));
       },
       handleTransportReport: (report) => {
-        if (!this.#isClosed) this.#notify(() => this.#listener.onTransportReport?.(report));
+        if (!this.#isClosed) this.#notify({ kind: "transport", report });
       },
     };
   }
@@ -183,7 +188,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     switch (directive.kind) {
       case "send-datagram":
         this.#listener.onMeasure?.("datagram-sent-bytes", directive.bytes.length);
-        this.#transport.sendDatagram(directive.target, directive.bytes);
+        this.#transport.sendDatagram(directive.target, directive.bytes, directive.isCopy);
         return;
       case "open-stream":
         this.#listener.onMeasure?.("stream-dialled", 1);
@@ -200,17 +205,17 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
         this.#transport.resetStream(directive.streamId);
         return;
       case "emit":
-        this.#notify(() => this.#listener.onEvent?.(directive.event));
-        return;
       case "report":
-        this.#notify(() => this.#listener.onReport?.(directive.report));
+        this.#notify(directive);
         return;
     }
   }
 
-  #notify(callListener: () => void): void {
+  #notify(notice: Notice<Event, Report>): void {
     try {
-      callListener();
+      if (notice.kind === "emit") this.#listener.onEvent?.(notice.event);
+      else if (notice.kind === "report") this.#listener.onReport?.(notice.report);
+      else this.#listener.onTransportReport?.(notice.report);
     } catch (error) {
       // Carry out the other directives first, and do not hide the error.
       queueMicrotask(() => {

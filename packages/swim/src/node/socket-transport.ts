@@ -104,8 +104,8 @@ export class SocketTransport implements Transport {
     });
   }
 
-  sendDatagram(target: Endpoint, bytes: Uint8Array): void {
-    this.#udp.send(this.#reachable(target), bytes);
+  sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
+    this.#udp.send(this.#reachable(target), bytes, isCopy);
   }
 
   openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void {

@@ -45,7 +45,8 @@ export interface Transport {
   readonly localEndpoint: Endpoint;
   /** Sets the handler, which is not called before. `start` is called once. */
   start(handler: TransportHandler): void;
-  sendDatagram(target: Endpoint, bytes: Uint8Array): void;
+  /** @param isCopy - if true, a failure need not be reported (`core/directive.ts`). */
+  sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy?: boolean): void;
   /** Answered by `opened` or `failed`. */
   openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void;
   /** Ignores unknown numbers, because the stream may have failed in the meantime. */

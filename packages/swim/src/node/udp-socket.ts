@@ -94,13 +94,19 @@ export class UdpSocket {
     this.#socket.on("message", (bytes: Buffer, remote: RemoteInfo) => {
       const receivedAtMs = performance.now();
       // Node allocates new memory for every datagram, so the core may keep it.
-      const source = { address: plainAddress(remote.address), port: remote.port };
+      const address = this.#isIpv6 ? plainAddress(remote.address) : remote.address;
+      const source = { address, port: remote.port };
       handler.handleDatagram({ bytes, source }, receivedAtMs);
     });
   }
 
-  /** Sends one packet. Failures are reported to the handler later. */
-  send(target: Endpoint, bytes: Uint8Array): void {
+  /**
+   * Sends one packet. Failures are reported to the handler later.
+   *
+   * @param isCopy - if true, the system is not asked for the result. Node needs as long to deliver a result as to
+   *   send the packet.
+   */
+  send(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
     if (this.#isClosed) return;
     const address = this.#socketAddress(target.address);
     if (address === undefined) {
@@ -115,6 +121,7 @@ export class UdpSocket {
       this.#fail(target, `send queue is full (${this.#sendQueueLimitBytes} bytes)`);
       return;
     }
+    if (isCopy) return this.#socket.send(bytes, target.port, address);
     this.#socket.send(bytes, target.port, address, (error) => {
       if (error !== null && !this.#isClosed) this.#report(target, error.message);
     });

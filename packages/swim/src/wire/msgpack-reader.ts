@@ -36,6 +36,11 @@ export class MsgpackReader {
     return this.#at;
   }
 
+  /** Continues at an earlier `position`. */
+  goBackTo(position: number): void {
+    this.#at = Math.min(this.#at, position);
+  }
+
   /** Bytes not read yet. */
   get remaining(): number {
     return this.#end - this.#at;

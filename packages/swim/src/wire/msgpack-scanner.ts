@@ -12,24 +12,28 @@ import { MAX_DEPTH, prefix } from "./msgpack-dialect.ts";
 export class MsgpackScanner {
   /** For each array or map that has begun, how many values it still needs. In maps, keys count too. */
   readonly #missing: number[] = [1];
+  /** How many items of `#missing` are in use. To change the length of an array is slow in V8. */
+  #depth = 1;
   /** How many bytes of the current string, number or extension are still missing. */
   #owedBytes = 0;
 
   /** Starts over, for the next value. */
   reset(): void {
-    this.#missing.length = 1;
+    this.#depth = 1;
     this.#missing[0] = 1;
     this.#owedBytes = 0;
   }
 
   /** Whether the end of the value was reached. */
   get isComplete(): boolean {
-    return this.#owedBytes === 0 && this.#missing.length === 0;
+    return this.#owedBytes === 0 && this.#depth === 0;
   }
 
   /** How many more bytes the value has at least. */
   get missingBytes(): number {
-    return this.#missing.reduce((sum, count) => sum + count, this.#owedBytes);
+    let bytes = this.#owedBytes;
+    for (let level = 0; level < this.#depth; level += 1) bytes += this.#missing[level] ?? 0;
+    return bytes;
   }
 
   /**
@@ -48,9 +52,8 @@ export class MsgpackScanner {
         at += step;
         if (this.#owedBytes > 0) return at;
       }
-      while (this.#missing.length > 0 && this.#missing[this.#missing.length - 1] === 0)
-        this.#missing.pop();
-      if (this.#missing.length === 0 || at >= end) return at;
+      while (this.#depth > 0 && this.#missing[this.#depth - 1] === 0) this.#depth -= 1;
+      if (this.#depth === 0 || at >= end) return at;
       const headerBytes = this.#openValue(bytes, at, end);
       if (headerBytes === 0) return at;
       at += headerBytes;
@@ -62,7 +65,7 @@ export class MsgpackScanner {
     const first = bytes[at] ?? 0;
     const headerBytes = 1 + (SIZE_BYTES[first] ?? 0);
     if (at + headerBytes > end) return 0;
-    const depth = this.#missing.length;
+    const depth = this.#depth;
     this.#missing[depth - 1] = (this.#missing[depth - 1] ?? 0) - 1;
     let size = 0;
     for (let i = 1; i < headerBytes; i += 1) size = size * 256 + (bytes[at + i] ?? 0);
@@ -70,7 +73,8 @@ export class MsgpackScanner {
       if (headerBytes === 1) size = first & 0x0f;
       if (depth > MAX_DEPTH)
         throw new WireError("too-deep", `values are nested more than ${MAX_DEPTH} deep`);
-      this.#missing.push(first < prefix.fixarray || first >= prefix.map16 ? 2 * size : size);
+      this.#missing[depth] = first < prefix.fixarray || first >= prefix.map16 ? 2 * size : size;
+      this.#depth = depth + 1;
     } else {
       const fixed = VALUE_BYTES[first] ?? 0;
       if (fixed === UNDEFINED_VALUE) throw new WireError("malformed", "a byte begins no value");

@@ -25,6 +25,7 @@ import { WireError } from "./errors.ts";
 import { checkLabel, labelHeaderBytes, readLabel, writeLabelHeader } from "./label.ts";
 import { MessageType, type DatagramMessage } from "./message.ts";
 import { decodeMessage } from "./message-codec.ts";
+import { packetMemory } from "./packet-memory.ts";
 import { maxSealOverheadBytes, NONCE_BYTES, open, seal, type SealVersion } from "./sealing.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
@@ -113,7 +114,7 @@ export function sealPacket(
   const key = sealingKey(settings);
   if (key !== undefined) body = sealBytes(body, key, settings.label, settings);
   if (settings.label.length === 0) return body;
-  const packet = new Uint8Array(labelHeaderBytes(settings.label) + body.length);
+  const packet = packetMemory(labelHeaderBytes(settings.label) + body.length);
   writeLabelHeader(settings.label, packet);
   packet.set(body, packet.length - body.length);
   return packet;
@@ -157,14 +158,14 @@ function joined(
 ): Uint8Array {
   if (parts.length > 1 && checksum && !compress) {
     // In a large cluster most packets are of this kind, so write them without copying twice.
-    const bytes = new Uint8Array(CHECKSUM_HEADER_BYTES + compoundBytes(parts));
+    const bytes = packetMemory(CHECKSUM_HEADER_BYTES + compoundBytes(parts));
     writeCompound(parts, bytes, CHECKSUM_HEADER_BYTES);
     writeChecksum(bytes);
     return bytes;
   }
   let body = first;
   if (parts.length > 1) {
-    body = new Uint8Array(compoundBytes(parts));
+    body = packetMemory(compoundBytes(parts));
     writeCompound(parts, body, 0);
   }
   if (compress) body = compressIfShorter(body);
@@ -172,7 +173,7 @@ function joined(
 }
 
 function withChecksum(body: Uint8Array): Uint8Array {
-  const bytes = new Uint8Array(CHECKSUM_HEADER_BYTES + body.length);
+  const bytes = packetMemory(CHECKSUM_HEADER_BYTES + body.length);
   bytes.set(body, CHECKSUM_HEADER_BYTES);
   writeChecksum(bytes);
   return bytes;

@@ -121,16 +121,14 @@ function decodeShortAscii(bytes: Uint8Array, start: number, end: number, hash: n
 /** `String.fromCharCode` gets its characters as arguments, and their number is limited by the stack. */
 const CHUNK_UNITS = 4096;
 
-/** A reused array: to spread an array takes half the time of spreading a `Uint8Array`. */
-const ASCII_UNITS: number[] = [];
-
 function decodeAscii(bytes: Uint8Array, start: number, end: number): string {
   let text = "";
   for (let at = start; at < end; at += CHUNK_UNITS) {
     const length = Math.min(CHUNK_UNITS, end - at);
-    ASCII_UNITS.length = length;
-    for (let i = 0; i < length; i += 1) ASCII_UNITS[i] = bytes[at + i] ?? 0;
-    text += String.fromCharCode(...ASCII_UNITS);
+    // To spread an array takes half the time of spreading a `Uint8Array`.
+    const units: number[] = [];
+    for (let i = 0; i < length; i += 1) units.push(bytes[at + i] ?? 0);
+    text += String.fromCharCode(...units);
   }
   return text;
 }

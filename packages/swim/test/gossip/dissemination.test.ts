@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { MessageType } from "../../src/wire/index.ts";
 import { aliveOf, endpoint, LoneCore } from "../support/lone-core.ts";
 import { drainRumours, fillTable } from "../support/rumours.ts";
 
@@ -16,6 +17,21 @@ describe("gossip (behaviour specification §7)", () => {
     expect(targets.length).toBe(3);
     expect(new Set(targets).size).toBe(3);
     expect(targets).not.toContain("10.0.0.1");
+  });
+
+  it("compresses a round, but not an ack with the same news", () => {
+    const core = new LoneCore(GOSSIP);
+    fillTable(core, 10);
+    core.takeSent();
+
+    core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
+    core.advance(200);
+
+    const [ack, round] = core.takeSent();
+    expect(ack?.messages).toHaveLength(12);
+    expect(ack?.bytes[0]).toBe(MessageType.compound);
+    // It begins with five bytes of checksum.
+    expect(round?.bytes[5]).toBe(MessageType.compress);
   });
 
   it("ends after the retransmit limit", () => {

@@ -251,6 +251,15 @@ describe("SocketTransport", () => {
     });
   });
 
+  it("delivers a copy like any other datagram", async () => {
+    const [sender, receiver] = [await recorded(), await recorded()];
+
+    sender.transport.sendDatagram(receiver.transport.localEndpoint, Uint8Array.of(7), true);
+    await until(() => receiver.heard.datagrams.length > 0);
+
+    expect(receiver.heard.datagrams.map(({ bytes }) => [...bytes])).toEqual([[7]]);
+  });
+
   it("fails what no socket can do: a name, port 0, another family", async () => {
     const { transport, heard } = await recorded();
 
