@@ -8,8 +8,9 @@
  * Source: broadcast queue specification; SWIM (Das, Gupta, Motivala 2002) §4.1.
  * Read next: `transmit-tier.ts`.
  */
-import type { Broadcast, FinishReason } from "./broadcast.ts";
+import type { Broadcast } from "./broadcast.ts";
 import { InvariantError } from "./errors.ts";
+import { notifyAll } from "./finish-hooks.ts";
 import { retransmitLimit } from "./retransmit-limit.ts";
 import { QueuedBroadcast, TransmitTier } from "./transmit-tier.ts";
 
@@ -208,23 +209,25 @@ export class TransmitLimitedQueue {
     const tier = this.#tiers[0];
     if (tier === undefined) return [];
     let freeBytes = limitBytes;
-    for (const item of tier) {
-      if (item.credit > 0 !== isOverheard) continue;
-      if (item.lengthBytes + overheadBytes > freeBytes) continue;
-      freeBytes -= item.lengthBytes + overheadBytes;
+    tier.visit((item) => {
+      const neededBytes = item.lengthBytes + overheadBytes;
+      if (item.credit > 0 !== isOverheard || neededBytes > freeBytes) return true;
+      freeBytes -= neededBytes;
       taken.push(item);
-      if (freeBytes < overheadBytes) break;
-    }
+      return freeBytes >= overheadBytes;
+    });
     const limit = retransmitLimit(this.#multiplier, this.#memberCount());
     const enough: QueuedBroadcast[] = [];
+    const payloads: Uint8Array[] = [];
     for (const item of taken) {
+      payloads.push(item.broadcast.payload);
       tier.remove(item);
       item.credit += handOuts;
       if (!this.#settleCredit(item, limit)) enough.push(item);
     }
     this.#dropEmptyTiers();
     if (enough.length > 0) notifyAll({ items: enough, reason: "transmitted" });
-    return taken.map(({ broadcast }) => broadcast.payload);
+    return payloads;
   }
 
   /**
@@ -373,27 +376,3 @@ export class TransmitLimitedQueue {
 }
 
 const NOTHING: readonly QueuedBroadcast[] = Object.freeze([]);
-
-/** Rumours that have left the queue for the same reason. */
-interface Ending {
-  readonly items: readonly QueuedBroadcast[];
-  readonly reason: FinishReason;
-}
-
-/**
- * Calls all `finished` hooks, even if one of them throws. Otherwise one error would make other callers wait
- * for ever. The first error is thrown at the end.
- */
-function notifyAll(...endings: readonly Ending[]): void {
-  const mistakes: unknown[] = [];
-  for (const { items, reason } of endings) {
-    for (const item of items) {
-      try {
-        item.broadcast.finished?.(reason);
-      } catch (error) {
-        mistakes.push(error);
-      }
-    }
-  }
-  if (mistakes.length > 0) throw mistakes[0];
-}

@@ -135,19 +135,15 @@ export class TransmitTier {
   }
 
   /** All of them, in order. */
-  *[Symbol.iterator](): Generator<QueuedBroadcast, void, undefined> {
-    const waiting: QueuedBroadcast[] = [];
-    let node = this.#root;
-    while (node !== undefined || waiting.length > 0) {
-      while (node !== undefined) {
-        waiting.push(node);
-        node = node.before;
-      }
-      const next = waiting.pop();
-      if (next === undefined) return;
-      yield next;
-      node = next.after;
-    }
+  [Symbol.iterator](): Iterator<QueuedBroadcast> {
+    const items: QueuedBroadcast[] = [];
+    this.visit((item) => items.push(item) > 0);
+    return items.values();
+  }
+
+  /** Calls `goesOn` with each of them, in order, until it returns false. */
+  visit(goesOn: (item: QueuedBroadcast) => boolean): void {
+    visitInOrder(this.#root, goesOn);
   }
 
   #last(): QueuedBroadcast | undefined {
@@ -173,6 +169,15 @@ function treeOf(
   top.after = treeOf(items, middle + 1, end);
   setHeight(top);
   return top;
+}
+
+/** @returns false if `goesOn` did. */
+function visitInOrder(
+  node: QueuedBroadcast | undefined,
+  goesOn: (item: QueuedBroadcast) => boolean,
+): boolean {
+  if (node === undefined) return true;
+  return visitInOrder(node.before, goesOn) && goesOn(node) && visitInOrder(node.after, goesOn);
 }
 
 function precedes(a: QueuedBroadcast, b: QueuedBroadcast): boolean {

@@ -49,6 +49,7 @@ import {
   type InstanceState,
   type SerfDirective,
   type SerfEnvironment,
+  type SnapshotPort,
 } from "./serf-context.ts";
 import type { SerfEvent } from "./serf-event.ts";
 import { checkedTags, type SerfOptions } from "./serf-options.ts";
@@ -334,12 +335,12 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   takeDirectives(): readonly SerfDirective[] {
-    const { queues, outbox, nowMs, state } = this.#context;
+    const { environment, queues, outbox, nowMs, state } = this.#context;
     if (state !== "shutdown") {
       const newsCount = queues.takeNewsCount();
       if (newsCount > 0) this.#swim.requestGossip(nowMs, false, newsCount);
       if (queues.takeNewJoin()) this.#swim.requestGossip(nowMs, true);
-      this.#recordClockSoon();
+      if (environment.snapshot !== undefined) this.#recordClockSoon(environment.snapshot);
     }
     const directives: SerfDirective[] = outbox.take();
     for (const directive of this.#swim.takeDirectives()) {
@@ -355,14 +356,13 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   /** Sets a timer only if the clock has moved, so that an idle member does not wake up for it. */
-  #recordClockSoon(): void {
-    const { clocks, environment, nowMs, timers } = this.#context;
-    if (environment.snapshot === undefined || this.#recordedTime === undefined) return;
-    if (this.#recordedTime === clocks.member.time) return;
+  #recordClockSoon(snapshot: SnapshotPort): void {
+    const { clocks, nowMs, timers } = this.#context;
+    if (this.#recordedTime === undefined || this.#recordedTime === clocks.member.time) return;
     this.#recordedTime = undefined;
     timers.set(nowMs + SNAPSHOT_CLOCK_INTERVAL_MS, () => {
       this.#recordedTime = clocks.member.time;
-      environment.snapshot?.recordClock(clocks.member.time);
+      snapshot.recordClock(clocks.member.time);
     });
   }
 

@@ -13,7 +13,7 @@ export function serfStatistics(
 ): Readonly<Record<string, string>> {
   const { registry, swim, clocks, queues } = context;
   const isEncrypted = swim.keyring !== undefined && !swim.keyring.isEmpty;
-  return {
+  const statistics: Record<string, string> = {
     members: String(registry.size),
     failed: String(registry.failed.size),
     left: String(registry.left.size),
@@ -25,6 +25,7 @@ export function serfStatistics(
     event_queue: String(queues.depth("event")),
     query_queue: String(queues.depth("query")),
     encrypted: String(isEncrypted),
-    ...(coordinates === undefined ? {} : { coordinate_resets: String(coordinates.resetCount) }),
   };
+  if (coordinates !== undefined) statistics["coordinate_resets"] = String(coordinates.resetCount);
+  return statistics;
 }

@@ -34,8 +34,8 @@ interface Slot<Item> {
   weight: number;
   /** In order of arrival. */
   readonly items: Item[];
-  /** The keys of the items. Only known once something has come twice at this time. */
-  keys?: Set<string | number>;
+  /** The position of each item, by its key. Only known once something has come twice at this time. */
+  positions: Map<string | number, number> | undefined;
 }
 
 /** A window of recent Lamport times. */
@@ -47,6 +47,8 @@ export class DedupWindow<Item> {
   #weight = 0;
   #minimumTime: LamportTime = 0n;
   #forgottenBelow: LamportTime = 0n;
+  #position = 0;
+  readonly #slotCount: bigint;
 
   /**
    * @param keyOf - two items with equal keys at one Lamport time are the same item.
@@ -60,6 +62,7 @@ export class DedupWindow<Item> {
     this.#weightLimit = weightLimit;
     this.#keyOf = keyOf;
     this.#weigh = weigh;
+    this.#slotCount = BigInt(slotCount);
     // A loop, because `Array.from` is twenty times slower until the code is compiled.
     for (let slot = 0; slot < slotCount; slot += 1) this.#slots.push(undefined);
   }
@@ -74,6 +77,14 @@ export class DedupWindow<Item> {
     return this.#slots;
   }
 
+  /**
+   * After `admit` has found an item new or a duplicate: how many others came before it at its Lamport time.
+   * Time and position identify the item.
+   */
+  get position(): number {
+    return this.#position;
+  }
+
   /** Refuses everything earlier than `lamportTime` from now on; never lowers the minimum. */
   raiseMinimumTime(lamportTime: LamportTime): void {
     if (lamportTime > this.#minimumTime) this.#minimumTime = lamportTime;
@@ -82,33 +93,37 @@ export class DedupWindow<Item> {
   /** Decides about an item, and remembers a new one. `clockTime` is later than `lamportTime`. */
   admit(lamportTime: LamportTime, item: Item, clockTime: LamportTime): DedupVerdict {
     if (lamportTime < this.#minimumTime) return "before-minimum";
-    if (lamportTime < clockTime - BigInt(this.#slots.length)) return "too-old";
+    if (lamportTime < clockTime - this.#slotCount) return "too-old";
     if (lamportTime < this.#forgottenBelow) return "too-old";
 
     const slotIndex = this.#indexOf(lamportTime);
     const found = this.#slots[slotIndex];
     if (found?.lamportTime !== lamportTime) this.#forget(slotIndex);
-    else if ((found.keys ??= new Set(found.items.map(this.#keyOf))).has(this.#keyOf(item))) {
-      return "duplicate";
+    else {
+      found.positions ??= new Map(found.items.map((each, index) => [this.#keyOf(each), index]));
+      this.#position = found.positions.get(this.#keyOf(item)) ?? -1;
+      if (this.#position >= 0) return "duplicate";
     }
 
     const weight = this.#weigh(item);
     if (!this.#makeRoom(weight, lamportTime)) return "full";
-    const slot = (this.#slots[slotIndex] ??= { lamportTime, weight: 0, items: [] });
-    slot.items.push(item);
-    slot.keys?.add(this.#keyOf(item));
-    slot.weight += weight;
+    const slot = this.#slots[slotIndex];
+    this.#position = slot?.items.length ?? 0;
+    if (slot === undefined) {
+      // `push` would give an empty array room for 17 items.
+      this.#slots[slotIndex] = { lamportTime, weight, items: [item], positions: undefined };
+    } else {
+      slot.items.push(item);
+      slot.positions?.set(this.#keyOf(item), this.#position);
+      slot.weight += weight;
+    }
     this.#weight += weight;
     return "new";
   }
 
   /** Whether a time from `first` to before `end` has no item, although one would be accepted. O(slots). */
   hasGap(first: LamportTime, end: LamportTime, clockTime: LamportTime): boolean {
-    const limits = [
-      this.#minimumTime,
-      this.#forgottenBelow,
-      clockTime - BigInt(this.#slots.length),
-    ];
+    const limits = [this.#minimumTime, this.#forgottenBelow, clockTime - this.#slotCount];
     const oldest = limits.reduce((time, limit) => (limit > time ? limit : time), first);
     for (let time = oldest; time < end; time += 1n) {
       if (this.#slots[this.#indexOf(time)]?.lamportTime !== time) return true;
@@ -136,7 +151,7 @@ export class DedupWindow<Item> {
   }
 
   #indexOf(lamportTime: LamportTime): number {
-    return Number(lamportTime % BigInt(this.#slots.length));
+    return Number(lamportTime % this.#slotCount);
   }
 }
 
@@ -151,7 +166,7 @@ export function createUserEventWindow(limits: WindowLimits): DedupWindow<RecentU
 }
 
 /** The key of an event. Equal events of one Lamport time have equal keys. */
-export function userEventKey({ name, payload }: RecentUserEvent): string {
+function userEventKey({ name, payload }: RecentUserEvent): string {
   // The length separates name and payload. A nil payload equals an empty one.
   return `${name.length}:${name}${payload === undefined ? "" : decodeName(payload)}`;
 }

@@ -6,7 +6,6 @@
 import { nameByteLength } from "@x/swim/wire";
 import {
   createUserEventWindow,
-  userEventKey,
   type DedupVerdict,
   type DedupWindow,
 } from "../core/dedup-window.ts";
@@ -85,7 +84,7 @@ export class UserEvents {
     clocks.event.increment();
     if (this.#admit(message, nowMs) !== "new") return;
     if (encoded.length <= queues.payloadBytesLimit) {
-      queues.queueNews("event", encoded, broadcastKey(message));
+      queues.queueNews("event", encoded, this.#broadcastKey(message));
     } else this.#large.queue(message.lamportTime, message, encoded.length, nowMs);
   }
 
@@ -99,7 +98,7 @@ export class UserEvents {
     const verdict = this.#admit(message, nowMs);
     if (verdict !== "new" && verdict !== "duplicate") return undefined;
     this.#gaps.note(expected, message.lamportTime, nowMs);
-    const key = broadcastKey(message);
+    const key = this.#broadcastKey(message);
     if (verdict === "new") queues.queueNews("event", encoded, key);
     else queues.overhear("event", key);
     return key;
@@ -122,11 +121,11 @@ export class UserEvents {
     );
     return outcome;
   }
-}
 
-/** The key of an event in the queue. Events that are delivered separately have different keys. */
-function broadcastKey(message: UserEventMessage): string {
-  return `${message.lamportTime}:${userEventKey(message)}`;
+  /** The key in the queue of the event that was just admitted. Events that are delivered separately differ in it. */
+  #broadcastKey({ lamportTime }: UserEventMessage): string {
+    return `${lamportTime}:${this.#window.position}`;
+  }
 }
 
 function tooLarge(message: string): SerfError {

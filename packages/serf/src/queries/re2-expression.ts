@@ -73,11 +73,12 @@ export function compileRe2(pattern: string, options: Re2Options = {}): Re2Expres
   if (LONE_SURROGATE.test(pattern)) {
     throw new Re2Error("error parsing regexp: invalid UTF-8");
   }
-  const compileCost = estimateRe2Cost(pattern);
+  const testPlain = plainTest(pattern);
+  // The estimate has the same result for a plain pattern, but its first use takes a millisecond.
+  const compileCost = testPlain === undefined ? estimateRe2Cost(pattern) : pattern.length;
   if (compileCost > (options.costLimit ?? DEFAULT_EXPRESSION_COST_LIMIT)) {
     throw new Re2Error("error parsing regexp: expression too large");
   }
-  const testPlain = plainTest(pattern);
   if (testPlain !== undefined) {
     return { pattern, compileCost, programSize: pattern.length + 1, test: testPlain };
   }

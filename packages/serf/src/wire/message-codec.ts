@@ -39,10 +39,10 @@ import type {
   QueryResponseMessage,
   RelayMessage,
   SerfMessage,
-  UserEventMessage,
 } from "./message.ts";
 import { WrittenSlots } from "./event-slots.ts";
 import { pushPullState } from "./push-pull-codec.ts";
+import { userEventFormat } from "./user-event-codec.ts";
 
 /**
  * How many filters a query may contain. The reference has no limit. Its largest query (9216 bytes)
@@ -127,15 +127,7 @@ const FORMATS: {
     node: ["Node", text],
   }),
   "push-pull": pushPullState(),
-  "user-event": new RecordFormat<UserEventMessage>(
-    () => ({ kind: "user-event", lamportTime: 0n, name: "", payload: undefined, coalesce: false }),
-    {
-      lamportTime: ["LTime", unsigned64],
-      name: ["Name", text],
-      payload: ["Payload", optionalBytes],
-      coalesce: ["CC", flag],
-    },
-  ),
+  "user-event": userEventFormat,
   query: new RecordFormat<QueryMessage>(
     () => ({
       kind: "query",

@@ -19,6 +19,17 @@ const queries = (limits: WindowLimits) =>
 const event = (name: string, payload?: Uint8Array) => ({ name, payload });
 
 describe("the window of user events", () => {
+  it("gives each event of one time its own position, and a duplicate the same one", () => {
+    const window = userEvents();
+    const positionOf = (lamportTime: bigint, name: string): number => {
+      window.admit(lamportTime, event(name), 7n);
+      return window.position;
+    };
+
+    expect(["a", "b", "a", "c", "b"].map((name) => positionOf(5n, name))).toEqual([0, 1, 0, 2, 1]);
+    expect(positionOf(6n, "c")).toBe(0);
+  });
+
   it("delivers an equal event once, and different ones of one time each (§9)", () => {
     const window = userEvents();
 
