@@ -17,7 +17,7 @@ export class LineLimit {
   readonly #windowMs: number;
   readonly #periods = new Map<string, Period>();
 
-  /** Allows this number of lines of each kind within the period. */
+  /** Allows this number of lines, at least one, of each kind within the period. */
   constructor(lineCount: number, windowMs: number) {
     this.#lineCount = lineCount;
     this.#windowMs = windowMs;
@@ -32,12 +32,22 @@ export class LineLimit {
     return this.#periods.has(kind);
   }
 
+  /** Counts a line as hidden if the period has no room for it. This is a shortcut before `allows`. */
+  hides(kind: string, nowMs: number): boolean {
+    const period = this.#periods.get(kind);
+    if (period === undefined || period.shownCount < this.#lineCount) return false;
+    if (nowMs - period.startMs >= this.#windowMs) return false;
+    period.hiddenCount += 1;
+    return true;
+  }
+
   /**
    * Asks whether one more line may appear.
    *
    * @param reportHidden - called before the first line of a new period if lines were hidden before.
    */
   allows(kind: string, nowMs: number, reportHidden: (count: number) => void): boolean {
+    if (this.hides(kind, nowMs)) return false;
     let period = this.#periods.get(kind);
     if (period === undefined || nowMs - period.startMs >= this.#windowMs) {
       const hiddenCount = period?.hiddenCount ?? 0;
@@ -45,9 +55,7 @@ export class LineLimit {
       this.#periods.set(kind, period);
       if (hiddenCount > 0) reportHidden(hiddenCount);
     }
-    const isShown = period.shownCount < this.#lineCount;
-    if (isShown) period.shownCount += 1;
-    else period.hiddenCount += 1;
-    return isShown;
+    period.shownCount += 1;
+    return true;
   }
 }

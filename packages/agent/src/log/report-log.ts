@@ -73,6 +73,7 @@ export class ReportLog {
 
   /** @param nowMs - monotonic milliseconds. */
   handle(report: SerfReport | SwimReport, nowMs: number): void {
+    if (this.#limits.hides(report.kind, nowMs)) return;
     const isSwim = isSwimReport(report);
     // The agent logs its own stop, with the reason.
     if (report.kind === "shut-down") return;

@@ -31,4 +31,14 @@ export class MetricSeries implements MetricSummary {
     if (value > this.max) this.max = value;
     this.lastMs = nowMs;
   }
+
+  /** Adds all values of a later series. */
+  merge(other: MetricSeries): void {
+    this.count += other.count;
+    this.sum += other.sum;
+    this.squares += other.squares;
+    this.min = Math.min(this.min, other.min);
+    this.max = Math.max(this.max, other.max);
+    this.lastMs = other.lastMs;
+  }
 }

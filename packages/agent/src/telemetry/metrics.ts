@@ -9,12 +9,22 @@ import { MetricSeries, type MetricSummary } from "./metric-series.ts";
 /** All metrics since a moment. */
 class MetricTables implements MetricInterval {
   readonly startMs: number;
+  /** Only for an interval. */
+  readonly endMs: number;
   readonly gauges: Map<string, number> = new Map();
   readonly counters: Map<string, MetricSeries> = new Map();
   readonly samples: Map<string, MetricSeries> = new Map();
 
   constructor(startMs: number) {
     this.startMs = startMs;
+    this.endMs = startMs + METRIC_INTERVAL_MS;
+  }
+
+  /** Adds the counters and samples of a later time. */
+  merge(later: MetricTables): void {
+    for (const group of ["counters", "samples"] as const) {
+      for (const [name, series] of later[group]) seriesOf(this[group], name)?.merge(series);
+    }
   }
 }
 
@@ -85,7 +95,11 @@ export function metricName(parts: readonly string[]): string {
 export class Metrics {
   readonly #sinks: MetricSink[] = [];
   readonly #intervals: MetricTables[] = [];
-  readonly #total = new MetricTables(0);
+  /** Counters and samples of the intervals that are no longer kept. */
+  readonly #past = new MetricTables(0);
+  readonly #gauges = new Map<string, number>();
+  /** The last of the intervals. */
+  #latest: MetricTables | undefined;
   readonly #now: () => number;
   readonly #host: string;
 
@@ -124,19 +138,16 @@ export class Metrics {
   recorder(kind: "counter" | "sample", parts: readonly string[]): (value: number) => void {
     const name = metricName([SERVICE, ...parts]);
     const group = kind === "counter" ? "counters" : "samples";
-    let total: MetricSeries | undefined;
-    let startMs = Infinity;
-    let recent: MetricSeries | undefined;
+    let interval: MetricTables | undefined;
+    let series: MetricSeries | undefined;
     return (value) => {
       const nowMs = this.#now();
-      if (nowMs < startMs || nowMs >= startMs + METRIC_INTERVAL_MS) {
-        const current = this.#current(nowMs);
-        startMs = current.startMs;
-        recent = seriesOf(current[group], name);
-        total ??= seriesOf(this.#total[group], name);
+      const current = this.#current(nowMs);
+      if (interval !== current) {
+        interval = current;
+        series = seriesOf(current[group], name);
       }
-      total?.add(value, nowMs);
-      recent?.add(value, nowMs);
+      series?.add(value, nowMs);
       if (this.#sinks.length === 0) return;
       for (const sink of this.#sinks) sink.write(kind, name, value);
     };
@@ -145,7 +156,7 @@ export class Metrics {
   gauge(parts: readonly string[], value: number): void {
     const plain = metricName([SERVICE, ...parts]);
     const name = this.hasSinks ? metricName([SERVICE, this.#host, ...parts]) : plain;
-    set(this.#total.gauges, plain, value);
+    set(this.#gauges, plain, value);
     set(this.#current(this.#now()).gauges, name, value);
     for (const sink of this.#sinks) sink.write("gauge", name, value);
   }
@@ -154,10 +165,12 @@ export class Metrics {
   snapshot(): MetricsSnapshot {
     // This removes intervals that are older than a minute.
     this.#current(this.#now());
+    const total = new MetricTables(0);
+    for (const tables of [this.#past, ...this.#intervals]) total.merge(tables);
     return {
-      gauges: [...this.#total.gauges].sort(byName).map(([name, value]) => ({ name, value })),
-      counters: this.#totals("counters"),
-      samples: this.#totals("samples"),
+      gauges: [...this.#gauges].sort(byName).map(([name, value]) => ({ name, value })),
+      counters: this.#totals(total, "counters"),
+      samples: this.#totals(total, "samples"),
     };
   }
 
@@ -172,18 +185,19 @@ export class Metrics {
     this.#sinks.length = 0;
   }
 
-  #totals(kind: "counters" | "samples"): MetricTotal[] {
-    return [...this.#total[kind]].sort(byName).map(([name, { count, sum, min, max }]) => {
+  #totals(total: MetricTables, kind: "counters" | "samples"): MetricTotal[] {
+    return [...total[kind]].sort(byName).map(([name, { count, sum, min, max }]) => {
       const recent = this.#intervals.flatMap((interval) => interval[kind].get(name) ?? []);
       return { name, count, sum, min, max, lastMinute: combine(recent) };
     });
   }
 
   #current(nowMs: number): MetricTables {
+    const latest = this.#latest;
+    if (latest !== undefined && nowMs >= latest.startMs && nowMs < latest.endMs) return latest;
     const startMs = Math.floor(nowMs / METRIC_INTERVAL_MS) * METRIC_INTERVAL_MS;
-    const last = this.#intervals.at(-1);
-    if (last?.startMs === startMs) return last;
     const interval = new MetricTables(startMs);
+    this.#latest = interval;
     this.#intervals.push(interval);
     const oldestMs = startMs - (METRIC_INTERVAL_LIMIT - 1) * METRIC_INTERVAL_MS;
     // The number is limited too: if the clock was set back, old intervals do not expire in time.
@@ -191,7 +205,8 @@ export class Metrics {
       this.#intervals.length > METRIC_INTERVAL_LIMIT ||
       (this.#intervals[0]?.startMs ?? startMs) < oldestMs
     ) {
-      this.#intervals.shift();
+      const expired = this.#intervals.shift();
+      if (expired !== undefined) this.#past.merge(expired);
     }
     return interval;
   }

@@ -7,7 +7,7 @@ import { keyOutcome, runningQuery } from "./scripted-backend.ts";
 export class FakeSerf implements RunningSerf {
   localMember: Member = member({ name: "foo", tags: { a: "1" } });
   readonly members: readonly Member[] = [this.localMember];
-  readonly memberRevision = 0;
+  memberRevision = 0;
   readonly state = "alive";
   readonly isEncrypted = false;
   readonly closed: Promise<void> = new Promise(() => {});
@@ -37,6 +37,7 @@ export class FakeSerf implements RunningSerf {
   async setTags(tags: Readonly<Record<string, string>>): Promise<void> {
     this.#ask("setTags", tags);
     this.localMember = { ...this.localMember, tags };
+    this.memberRevision += 1;
   }
 
   userEvent(name: string): void {

@@ -100,6 +100,20 @@ describe("Metrics (agent specification §12)", () => {
     ]);
   });
 
+  it("loses no value from the totals when the clock jumps forth and back", () => {
+    let nowMs = 0;
+    const metrics = new Metrics(() => nowMs, "host");
+    const count = metrics.recorder("counter", ["calls"]);
+
+    count(1);
+    nowMs = 3_600_000;
+    metrics.dump();
+    nowMs = 1;
+    count(2);
+
+    expect(metrics.snapshot().counters).toMatchObject([{ count: 2, sum: 3, min: 1, max: 2 }]);
+  });
+
   it("keeps no more than a minute when the clock is set back", () => {
     let nowMs = 100 * METRIC_INTERVAL_MS;
     const metrics = new Metrics(() => nowMs, "host");

@@ -6,7 +6,7 @@
  *
  * Source: RPC specification §5 to §8.
  */
-import { MsgpackFields, MsgpackReader } from "@x/swim/wire";
+import { encodeKey, MsgpackFields, MsgpackReader } from "@x/swim/wire";
 import * as codec from "./record-codec.ts";
 import type { Codec } from "./record-codec.ts";
 
@@ -238,6 +238,20 @@ export function isCommandName(name: string): name is CommandName {
 
 const requestHeaderFields = new MsgpackFields(Object.keys(recordFields.requestHeader));
 const responseHeaderFields = new MsgpackFields(Object.keys(recordFields.responseHeader));
+
+const ERROR_KEY = encodeKey("Error");
+const SEQ_KEY = encodeKey("Seq");
+
+/** Writes the same bytes as `recordCodecs.responseHeader`, but faster: every call needs one. */
+export const responseHeaderWriter: Pick<Codec<ResponseHeader>, "write"> = {
+  write(header, writer) {
+    writer.writeMapHeader(2);
+    writer.writeKey(ERROR_KEY);
+    codec.text.write(header.Error, writer);
+    writer.writeKey(SEQ_KEY);
+    writer.writeUnsigned64(header.Seq);
+  },
+};
 
 /**
  * Decodes a request header. Fields that have not changed may be missing: as in the reference, they

@@ -40,7 +40,11 @@ export function zeroValue<T>(codec: Codec<T>): T {
 }
 
 /** @param next - an encoded value to append. */
-export function encodeValue<T>(codec: Codec<T>, value: T, next?: Uint8Array): Uint8Array {
+export function encodeValue<T>(
+  codec: Pick<Codec<T>, "write">,
+  value: T,
+  next?: Uint8Array,
+): Uint8Array {
   // After an error, a part of the last value may be left.
   sharedWriter.reset();
   codec.write(value, sharedWriter);

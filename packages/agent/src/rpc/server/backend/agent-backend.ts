@@ -8,7 +8,7 @@ import { SerfError, type QueryEvent, type Tags } from "@x/serf";
 import type { RunningQuery, RunningSerf } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
 import { AgentError } from "../../../agent-error.ts";
-import { agentStats } from "./agent-stats.ts";
+import { AgentStats } from "./agent-stats.ts";
 import { goQuote } from "../../../config/flag-syntax.ts";
 import type { HandlerSpec } from "../../../handler/handler-spec.ts";
 import type { AgentLog } from "../../../log/agent-log.ts";
@@ -55,6 +55,7 @@ export interface AgentBackendParts {
 export class AgentBackend implements RpcBackend {
   readonly keys: BackendKeys;
   readonly #parts: AgentBackendParts;
+  readonly #stats: AgentStats;
   /** Settles when the last change of the tags has been saved and applied. */
   #lastTagChange: Promise<unknown> = Promise.resolve();
   readonly #clientLines = new LineLimit(CLIENT_LINE_LIMIT, CLIENT_WINDOW_MS);
@@ -66,6 +67,7 @@ export class AgentBackend implements RpcBackend {
 
   constructor(parts: AgentBackendParts) {
     this.#parts = parts;
+    this.#stats = new AgentStats(parts.serf);
     this.#counters = {
       "agent.ipc.accept": parts.metrics.recorder("counter", ["agent", "ipc", "accept"]),
       "agent.ipc.command": parts.metrics.recorder("counter", ["agent", "ipc", "command"]),
@@ -246,7 +248,7 @@ export class AgentBackend implements RpcBackend {
   }
 
   stats(): BackendStats {
-    return agentStats(this.#parts.serf, this.#parts.handlers());
+    return this.#stats.read(this.#parts.handlers());
   }
 
   coordinate(name: string): Coordinate | undefined {

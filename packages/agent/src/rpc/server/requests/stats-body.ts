@@ -3,33 +3,38 @@ import { commandCodecs } from "../../codec/command.ts";
 import { encodeValue } from "../../codec/record-codec.ts";
 import type { BackendStats } from "../backend/rpc-backend.ts";
 
+const END_OF_GROUP = null;
+
 /** Stores one encoded body. Callers must not modify it. */
 export class StatsBody {
-  #stats: BackendStats | undefined;
-  #encoded: Uint8Array = new Uint8Array();
+  /** What was encoded: for each group its name, its keys and values, and its end. */
+  #words: readonly (string | typeof END_OF_GROUP)[] = [];
+  #encoded: Uint8Array | undefined;
 
   encoded(stats: BackendStats): Uint8Array {
-    if (this.#stats === undefined || !isSame(this.#stats, stats, isSameGroup)) {
+    if (this.#encoded === undefined || !this.#isEncoded(stats)) {
       this.#encoded = encodeValue(commandCodecs.stats.response, stats);
-      // A copy, since a backend may return the same object with other values.
-      this.#stats = structuredClone(stats);
+      this.#words = Object.entries(stats).flatMap(([name, group]) => [
+        name,
+        ...Object.entries(group).flat(),
+        END_OF_GROUP,
+      ]);
     }
     return this.#encoded;
   }
-}
 
-type Table<Value> = Readonly<Record<string, Value>>;
-
-function isSameGroup(a: Table<string>, b: Table<string>): boolean {
-  return isSame(a, b, Object.is);
-}
-
-function isSame<Value>(
-  a: Table<Value>,
-  b: Table<Value>,
-  isSameValue: (a: Value, b: Value) => boolean,
-): boolean {
-  const keys = Object.keys(a);
-  if (keys.length !== Object.keys(b).length) return false;
-  return keys.every((key) => b[key] !== undefined && isSameValue(a[key] as Value, b[key]));
+  /** `for…in` reads properties several times faster than a loop over `Object.keys`. */
+  #isEncoded(stats: BackendStats): boolean {
+    const words = this.#words;
+    let at = 0;
+    for (const name in stats) {
+      const group = stats[name];
+      if (words[at++] !== name) return false;
+      for (const key in group) {
+        if (words[at++] !== key || words[at++] !== group[key]) return false;
+      }
+      if (words[at++] !== END_OF_GROUP) return false;
+    }
+    return at === words.length;
+  }
 }

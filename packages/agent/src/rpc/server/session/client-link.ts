@@ -13,14 +13,12 @@ import type { AuthGate } from "./auth-gate.ts";
 import type { PublishedEvent } from "../streams/event-stream.ts";
 import type { QueryStream } from "../streams/query-stream.ts";
 import type { QueryRequest } from "../../codec/command.ts";
-import { joinFrames } from "../../codec/frame-codec.ts";
+import { FrameWriter } from "./frame-writer.ts";
 import { runRequest, startQuery, toErrorText } from "../requests/request-runner.ts";
 import type { RequestOutcome, RequestPorts } from "../requests/request-runner.ts";
 import { RpcConnection } from "./rpc-connection.ts";
 import type { ConnectionDirective } from "./connection-directive.ts";
 
-/** If this many bytes wait in the socket, no more frames are written. */
-const SOCKET_BYTES_LIMIT = 64 * 1024;
 /**
  * Time between the last answer to a query and `done`. If both arrive together, the command line of
  * the reference may stop before it has printed all answers.
@@ -34,8 +32,6 @@ const RECORDS_A_WRITE = 64;
  * 1.3 times the processor time at two thirds of the rate; above 32 the differences are only noise.
  */
 const COMMANDS_A_WRITE = 32;
-/** Longer frames are written in pieces, so that progress within a frame is noticed. */
-const PIECE_BYTES = 64 * 1024;
 
 export interface ClientLinkOptions {
   readonly socket: Socket;
@@ -55,6 +51,7 @@ export class ClientLink {
   readonly #socket: Socket;
   readonly #client: string;
   readonly #connection: RpcConnection;
+  readonly #writer: FrameWriter;
   readonly #ports: RequestPorts;
   readonly #writeTimeoutMs: number;
   readonly #now: () => number;
@@ -83,6 +80,10 @@ export class ClientLink {
       limits: options.limits,
       recentLogLines: () => ports.backend.recentLogLines(),
       nowMs: now(),
+    });
+    this.#writer = new FrameWriter(socket, this.#connection, () => {
+      this.#lastProgressMs = this.#now();
+      this.#settle();
     });
     socket.on("data", (segment: Buffer) => {
       this.#connection.handleBytes(segment, this.#now());
@@ -185,8 +186,11 @@ export class ClientLink {
     for (let isBusy = true; isBusy;) {
       const nowMs = this.#now();
       this.#performSome(nowMs);
+      // The time limit for a slow reader begins when bytes begin to wait.
+      if (this.#socket.writableLength === 0 && !this.#socket.writableEnded)
+        this.#lastProgressMs = nowMs;
       // Many answers share one write, since a write costs more than most commands.
-      const hasSent = this.#pump(nowMs);
+      const hasSent = this.#writer.pump(nowMs);
       this.#connection.advance(nowMs);
       isBusy = hasSent || this.#connection.hasDirectives;
     }
@@ -294,42 +298,6 @@ export class ClientLink {
         return true;
       });
     });
-  }
-
-  /** Writes waiting frames. @returns whether anything was written. */
-  #pump(nowMs: number): boolean {
-    let hasSent = false;
-    while (this.#socket.writable) {
-      const roomBytes = SOCKET_BYTES_LIMIT - this.#socket.writableLength;
-      const frames = this.#takeFrames(roomBytes, nowMs);
-      if (frames.length === 0) break;
-      this.#write(joinFrames(frames));
-      hasSent = true;
-    }
-    return hasSent;
-  }
-
-  /** Takes frames while there is room for at least one byte. The last frame may be longer. */
-  #takeFrames(roomBytes: number, nowMs: number): Uint8Array[] {
-    const frames: Uint8Array[] = [];
-    for (let left = roomBytes; left > 0; left -= frames.at(-1)?.length ?? 0) {
-      const frame = this.#connection.takeFrame(nowMs);
-      if (frame === undefined) break;
-      frames.push(frame);
-    }
-    return frames;
-  }
-
-  #write(bytes: Uint8Array): void {
-    if (this.#socket.writableLength === 0) this.#lastProgressMs = this.#now();
-    for (let at = 0; at < bytes.length; at += PIECE_BYTES) {
-      this.#socket.write(bytes.subarray(at, at + PIECE_BYTES), () => {
-        if (isTakenAtOnce) return;
-        this.#lastProgressMs = this.#now();
-        this.#settle();
-      });
-      const isTakenAtOnce = this.#socket.writableLength === 0;
-    }
   }
 
   #steerInput(): void {

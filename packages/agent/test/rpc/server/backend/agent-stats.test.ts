@@ -1,11 +1,11 @@
 import { describe, expect, it } from "vitest";
-import { agentStats } from "../../../../src/rpc/server/backend/agent-stats.ts";
+import { AgentStats } from "../../../../src/rpc/server/backend/agent-stats.ts";
 import { parseHandlerSpec } from "../../../../src/handler/handler-spec.ts";
 import { FakeSerf } from "../../../support/fake-serf.ts";
 
-describe("agentStats (CLI specification §5.10)", () => {
+describe("AgentStats (CLI specification §5.10)", () => {
   it("has the groups and keys operators read, all values texts", () => {
-    const stats = agentStats(new FakeSerf(), [
+    const stats = new AgentStats(new FakeSerf()).read([
       ...parseHandlerSpec("user:d=echo one"),
       ...parseHandlerSpec("echo all"),
     ]);
@@ -26,5 +26,16 @@ describe("agentStats (CLI specification §5.10)", () => {
     for (const group of Object.values(stats)) {
       for (const value of Object.values(group)) expect(typeof value).toBe("string");
     }
+  });
+
+  it("follows new tags and new handlers", async () => {
+    const serf = new FakeSerf();
+    const stats = new AgentStats(serf);
+    stats.read([]);
+
+    await serf.setTags({ b: "2" });
+
+    const { tags, event_handlers: handlers } = stats.read(parseHandlerSpec("echo all"));
+    expect({ tags, handlers }).toEqual({ tags: { b: "2" }, handlers: { "*:": "echo all" } });
   });
 });
