@@ -15,6 +15,11 @@ import { setFlagsFromString } from "node:v8";
 /** How many bytes of bytecode a function runs before V8 considers it. */
 const INTERRUPT_BUDGET_BYTES = 300_000;
 /**
+ * Without these, V8 compiles a loop up to three times, twice while it runs. And it compiles short functions
+ * alone, before it compiles them again as parts of their callers. Our long tasks run in short steps anyway.
+ */
+const OPTIMIZER_FLAGS = "--no-use-osr --max-bytecode-size-for-early-opt=0";
+/**
  * For a heap of a few megabytes, it costs more to wake helper threads and to plan tasks than to collect the
  * garbage. And one full collection after the start frees as much as two or three.
  */
@@ -30,5 +35,7 @@ const MAJOR_WITH_BUDGET = 20;
 export function tuneEngine(): void {
   if (process.versions["bun"] !== undefined) return;
   if (Number(process.versions.node.split(".")[0]) !== MAJOR_WITH_BUDGET) return;
-  setFlagsFromString(`--interrupt-budget=${INTERRUPT_BUDGET_BYTES} ${GARBAGE_FLAGS}`);
+  setFlagsFromString(
+    `--interrupt-budget=${INTERRUPT_BUDGET_BYTES} ${OPTIMIZER_FLAGS} ${GARBAGE_FLAGS}`,
+  );
 }
