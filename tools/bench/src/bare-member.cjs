@@ -1,7 +1,7 @@
 /**
- * A member without a protocol: the sockets and the traffic of an agent, and nothing else.
+ * A member without a protocol: the sockets, the traffic and the log lines of an agent, and nothing else.
  *
- * `node bare-member.cjs`: prints its port, and then reads tasks from standard input, one a line.
+ * `node bare-member.cjs`: prints its two ports. A client sends tasks to the second one, and gets an answer to each.
  */
 "use strict";
 const { createSocket } = require("node:dgram");
@@ -11,21 +11,30 @@ const host = "127.0.0.1";
 const datagram = Buffer.alloc(170);
 const state = Buffer.alloc(2_000);
 
-const datagrams = createSocket("udp4").on("message", () => {});
-const server = createServer((stream) => stream.once("data", () => stream.end(state)));
-createServer().listen(0, host);
-server.listen(0, host, () => {
-  const { port } = server.address();
-  datagrams.bind(port, host, () => process.stdout.write(`${port}\n`));
+const lookup = (address, _options, found) => found(null, address, 4);
+const datagrams = createSocket({ type: "udp4", lookup }).on("message", () => {});
+const members = createServer((stream) => stream.once("data", () => stream.end(state)));
+const clients = createServer((client) => {
+  client.on("data", (task) => carryOut(JSON.parse(task), () => client.write(state)));
 });
-process.stdin.on("data", (line) => carryOut(JSON.parse(line)));
+clients.listen(0, host, () => {
+  members.listen(0, host, () => {
+    const { port } = members.address();
+    datagrams.bind(port, host, () => process.stdout.write(`${port} ${clients.address().port}\n`));
+  });
+});
 
 /** Exchanges state with one member, and then sends datagrams to random ones at a constant rate. */
-function carryOut({ ports, count, everyMs, joinPort }) {
-  if (joinPort !== undefined)
-    connect(joinPort, host)
-      .on("data", () => {})
-      .write(state);
+function carryOut({ ports, count, everyMs, joinPort }, answer) {
+  if (joinPort === undefined) answer();
+  else {
+    const stream = connect(joinPort, host).once("data", () => {
+      process.stdout.write(ports.map((port) => `joined: ${port}\n`).join(""));
+      answer();
+    });
+    stream.write(state);
+  }
+  if (count === 0) return;
   let left = count;
   const timer = setInterval(() => {
     datagrams.send(datagram, ports[Math.floor(Math.random() * ports.length)], host);

@@ -15,6 +15,8 @@ export interface BenchMember {
 
 export interface ClusterOptions {
   readonly program: Program;
+  /** If given, every second member runs this program instead: those with odd numbers. */
+  readonly mixedWith?: Program;
   readonly memberCount: number;
   readonly profile?: "lan" | "local";
   readonly flags?: readonly string[];
@@ -55,8 +57,9 @@ export class BenchCluster {
         );
         members.push(
           ...(await Promise.all(
-            names.map(async (node) => {
-              const agent = await group.start(options.program, { node, flags });
+            names.map(async (node, offset) => {
+              const other = (index + offset) % 2 === 1 ? options.mixedWith : undefined;
+              const agent = await group.start(other ?? options.program, { node, flags });
               return { agent, client: await connectRpc({ address: agent.rpc }) };
             }),
           )),

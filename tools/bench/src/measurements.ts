@@ -14,7 +14,7 @@ import { joined } from "./measure/joined.ts";
 import { joinCrowd, joinStorm } from "./measure/one-process.ts";
 import { oneFile } from "./measure/one-file.ts";
 import { restart } from "./measure/restart.ts";
-import { spread } from "./measure/spread.ts";
+import { mixedSpread, spread } from "./measure/spread.ts";
 import { start } from "./measure/start.ts";
 import { statsCalls } from "./measure/stats-calls.ts";
 import { laterEvents, steadyEvents } from "./measure/steady-events.ts";
@@ -26,6 +26,7 @@ const spread100 = spread({ memberCount: 100, events: 40 });
 const plain: readonly Measurement[] = [
   joined(16),
   spread16,
+  mixedSpread,
   joined(40),
   spread40,
   spread100,

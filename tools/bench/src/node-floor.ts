@@ -2,61 +2,58 @@
  * `npm run bench:floor`: what Node itself needs for the sockets and packets of a cluster, beside all
  * that the reference needs. Where Node alone needs more, no program on it can reach the reference.
  */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { fileURLToPath } from "node:url";
 import { type Program, referenceProgram } from "../../interop/src/programs.ts";
+import { BareCluster } from "./bare-cluster.ts";
 import { BenchCluster } from "./bench-cluster.ts";
+import { table } from "./document.ts";
 import { wait } from "./measure/measurement.ts";
+import { restartMs } from "./measure/restart.ts";
 import { cpuMs } from "./process-figures.ts";
 
 const memberCount = 16;
-const runs = 3;
+const runs = 7;
 const joinMs = 2_000;
 const steadyMs = 10_000;
 /** What a member of the reference sends within these times: `join-16`, and `steady-events`. */
 const joinDatagrams = 17;
 const steadyDatagrams = 165;
+/** No member can send fewer during a join: a ping and an ack each second. */
+const leastJoinDatagrams = 4;
 const eventEveryMs = 100;
 
-const bareMember = fileURLToPath(new URL("bare-member.cjs", import.meta.url));
+const FIGURES = {
+  restart: "16 processes start (the reference: and agree), ms",
+  start: "CPU of a start, ms",
+  join: "CPU of a join, ms",
+  leastJoin: "the same, Node without any gossip, ms",
+  steady: "CPU of a minute with 10 events a second, ms",
+} as const;
 
-/** Processor time of one member, in milliseconds. */
-type Costs = readonly [start: number, join: number, steadyMinute: number];
+type Figure = keyof typeof FIGURES;
+/** Processor times are those of one member. */
+type Costs = Readonly<Record<Figure, number>>;
 
 async function bareCosts(): Promise<Costs> {
-  const members: { readonly child: ChildProcess; readonly port: number }[] = [];
-  const cpu = (): number =>
-    members.reduce((sum, { child }) => sum + cpuMs(child.pid ?? -1), 0) / memberCount;
+  const [cluster, quiet] = [new BareCluster(), new BareCluster()];
   try {
-    while (members.length < memberCount) {
-      const child = spawn(process.execPath, [bareMember], { stdio: ["pipe", "pipe", "inherit"] });
-      const [port] = (await once(child.stdout, "data")) as [Buffer];
-      members.push({ child, port: Number(port) });
-    }
-    const ports = members.map(({ port }) => port);
-    const carryOut = async (durationMs: number, count: number, joins: boolean): Promise<number> => {
-      const before = cpu();
-      for (const [index, { child }] of members.entries()) {
-        const joinPort = joins && index > 0 ? ports[0] : undefined;
-        const task = { ports, count, everyMs: durationMs / count, joinPort };
-        child.stdin?.write(`${JSON.stringify(task)}\n`);
-      }
-      await wait(durationMs);
-      return cpu() - before;
-    };
-    const start = cpu();
-    const join = await carryOut(joinMs, joinDatagrams, true);
-    const steady = await carryOut(steadyMs, steadyDatagrams, false);
-    return [start, join, (steady * 60_000) / steadyMs];
+    const startMs = performance.now();
+    await cluster.start(memberCount);
+    const restart = performance.now() - startMs;
+    const start = cluster.cpuMs;
+    const join = await cluster.carryOut(joinMs, joinDatagrams, true);
+    const steady = ((await cluster.carryOut(steadyMs, steadyDatagrams, false)) * 60_000) / steadyMs;
+    await quiet.start(memberCount);
+    const leastJoin = await quiet.carryOut(joinMs, leastJoinDatagrams, true);
+    return { restart, start, join, leastJoin, steady };
   } finally {
-    for (const { child } of members) child.kill("SIGKILL");
+    cluster.close();
+    quiet.close();
   }
 }
 
 async function agentCosts(program: Program): Promise<Costs> {
-  const flags = ["-log-level=WARN"];
-  const cluster = await BenchCluster.start({ program, memberCount, flags });
+  const restart = await restartMs(program, [], true);
+  const cluster = await BenchCluster.start({ program, memberCount });
   const cpu = (): number =>
     cluster.members.reduce((sum, { agent }) => sum + cpuMs(agent.pid), 0) / memberCount;
   try {
@@ -68,7 +65,8 @@ async function agentCosts(program: Program): Promise<Costs> {
       await cluster.memberAt(index).client.userEvent(`steady-${index}`, new Uint8Array(32));
       await wait(eventEveryMs);
     }
-    return [start, join, ((cpu() - before) * 60_000) / steadyMs];
+    const steady = ((cpu() - before) * 60_000) / steadyMs;
+    return { restart, start, join, leastJoin: join, steady };
   } finally {
     await cluster.close();
   }
@@ -84,11 +82,9 @@ for (let run = 0; run < runs; run += 1) {
   bare.push(await bareCosts());
   theirs.push(await agentCosts(reference));
 }
-const median = (costs: readonly Costs[], index: 0 | 1 | 2): string =>
-  (costs.map((each) => each[index]).toSorted((a, b) => a - b)[runs >> 1] ?? Number.NaN).toFixed(0);
-console.log("| CPU of one member of 16, ms | Node without a protocol | the reference, all |");
-console.log("| --- | ---: | ---: |");
-for (const [index, what] of ["start", "join", "a minute with 10 events a second"].entries()) {
-  const at = index as 0 | 1 | 2;
-  console.log(`| ${what} | ${median(bare, at)} | ${median(theirs, at)} |`);
-}
+const rows = (Object.keys(FIGURES) as Figure[]).map((name) => ({
+  figure: FIGURES[name],
+  ours: bare.map((costs) => costs[name]),
+  reference: theirs.map((costs) => costs[name]),
+}));
+console.log(`"ours" is Node without a protocol.\n\n${table(rows)}`);

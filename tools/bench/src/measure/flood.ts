@@ -16,7 +16,7 @@ const quietMs = 2_000;
 
 export const flood: Measurement = {
   name: "flood",
-  runs: 3,
+  runs: 7,
   async measure(program, flags) {
     const cluster = await BenchCluster.start({
       program,

@@ -21,14 +21,18 @@ export const restart: Measurement = {
   runs: 5,
   async measure(program, flags) {
     return {
-      "restart of 16 from snapshots, until all agree, ms": [await timed(program, flags, true)],
-      "the same without an address to join, ms": [await timed(program, flags, false)],
+      "restart of 16 from snapshots, until all agree, ms": [await restartMs(program, flags, true)],
+      "the same without an address to join, ms": [await restartMs(program, flags, false)],
     };
   },
 };
 
-/** @param hasSeed - whether the others get the address of the first member. */
-async function timed(
+/**
+ * One restart, until all agree.
+ *
+ * @param hasSeed - whether the others get the address of the first member.
+ */
+export async function restartMs(
   program: Program,
   flags: readonly string[],
   hasSeed: boolean,

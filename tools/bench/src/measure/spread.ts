@@ -1,4 +1,5 @@
 /** Measures how fast news of each kind reaches all members. */
+import { referenceProgram } from "../../../interop/src/programs.ts";
 import { allHeard, BenchCluster, NotHeardError } from "../bench-cluster.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
@@ -46,12 +47,32 @@ export function spread(size: SpreadSize): Measurement {
   };
 }
 
+/** Half of the members are the reference's in any case. The others send the events. */
+export const mixedSpread: Measurement = {
+  name: "mixed-16",
+  runs: 1,
+  async measure(program, flags) {
+    const memberCount = 16;
+    const mixedWith = referenceProgram() ?? program;
+    const cluster = await BenchCluster.start({ program, mixedWith, memberCount, flags });
+    try {
+      // In two rounds of probes each member pings each other. That shows which program it runs.
+      await wait(2 * memberCount * 1_000);
+      const times = await userEvents(cluster, 60, 2);
+      return { "user event to all, 16 members, half of them the reference's, ms": times };
+    } finally {
+      await cluster.close();
+    }
+  },
+};
+
 /**
  * Sends events one after the other.
  *
+ * @param senderStep - 1 if all members take turns, 2 if every second one does.
  * @returns for each the milliseconds until the last member has it.
  */
-async function userEvents(cluster: BenchCluster, count: number): Promise<number[]> {
+async function userEvents(cluster: BenchCluster, count: number, senderStep = 1): Promise<number[]> {
   let heard: (index: number, name: string) => void = () => {};
   const stop = await cluster.watchEvents("user", (index, event) => {
     if (event.kind === "user") heard(index, event.name);
@@ -59,7 +80,7 @@ async function userEvents(cluster: BenchCluster, count: number): Promise<number[
   const times: number[] = [];
   for (let index = -warmUpCount; index < count; index += 1) {
     const name = `bench-${index}`;
-    const sender = cluster.memberAt(index);
+    const sender = cluster.memberAt(index * senderStep);
     const all = allHeard(cluster.members.length, performance.now(), lostAfterMs);
     heard = (member, event) => {
       if (event === name) all.heard(member);

@@ -8,7 +8,7 @@ const calls = 20_000;
 
 export const statsCalls: Measurement = {
   name: "stats-calls",
-  runs: 3,
+  runs: 9,
   async measure(program, flags) {
     const cluster = await BenchCluster.start({ program, memberCount: 2, flags });
     try {

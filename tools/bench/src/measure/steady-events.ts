@@ -21,7 +21,7 @@ const timedCount = 100;
 
 export const steadyEvents: Measurement = {
   name: "steady-events",
-  runs: 1,
+  runs: 3,
   measure: (program, flags) =>
     afterEvents(program, flags, warmUpCount, async (cluster) => {
       const { cpu, datagrams } = await costs(cluster);
