@@ -14,11 +14,16 @@ import { setFlagsFromString } from "node:v8";
 
 /** How many bytes of bytecode a function runs before V8 considers it. */
 const INTERRUPT_BUDGET_BYTES = 300_000;
-/**
- * Without these, V8 compiles a loop up to three times, twice while it runs. And it compiles short functions
- * alone, before it compiles them again as parts of their callers. Our long tasks run in short steps anyway.
- */
-const OPTIMIZER_FLAGS = "--no-use-osr --max-bytecode-size-for-early-opt=0";
+/** With these, V8 compiles each busy function once. Compiling took a tenth of an agent's first minute. */
+const OPTIMIZER_FLAGS = [
+  // A loop is not compiled again while it runs. Our long tasks run in short steps anyway.
+  "--no-use-osr",
+  "--no-turbo-loop-peeling",
+  // Short and long functions wait equally long, so that short ones are compiled as parts of their callers.
+  "--max-bytecode-size-for-early-opt=0",
+  "--ticks-before-optimization=2",
+  "--bytecode-size-allowance-per-tick=1000",
+].join(" ");
 /**
  * For a heap of a few megabytes, it costs more to wake helper threads and to plan tasks than to collect the
  * garbage. And one full collection after the start frees as much as two or three.
