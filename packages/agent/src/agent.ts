@@ -31,7 +31,7 @@ import { memberOptions } from "./member-options.ts";
 import { isPublicAddress, rpcWarnings } from "./security-warnings.ts";
 import { startFault } from "./start-fault.ts";
 
-/** So many members are not all leaving. They are not listed to check that, since it would delay answers to pings. */
+/** Among this many present members, some are surely alive. To list them all would delay the answers to pings. */
 const CROWD_MEMBERS = 500;
 
 /** A running agent. */

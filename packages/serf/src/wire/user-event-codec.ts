@@ -2,7 +2,7 @@
  * The record of a user event.
  *
  * Events are by far the most frequent messages, and all members write them in the same form: four fields in the
- * order of their names. That form has its own code here, which takes a third of the time of `RecordFormat`.
+ * order of their names. That form has its own code here, without the look-ups by name that `RecordFormat` needs.
  *
  * Source: Serf specification §3.4.
  */

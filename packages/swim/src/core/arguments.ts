@@ -55,6 +55,7 @@ export function checkOptions(
   options: unknown,
   kinds: Readonly<Record<string, ArgumentKind>>,
 ): void {
+  // The name is put together only for an error, since this runs for every event.
   if (!isRecord(options)) {
     checkArgument(`argument "options" of ${call}`, options, argumentKinds.record);
   }

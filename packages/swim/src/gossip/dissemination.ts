@@ -90,7 +90,7 @@ export class Dissemination {
     if (!this.#news.hasAny) return this.sendAlone(target, message);
     const free = this.#news.packetBytes - message.length - compoundPartOverheadBytes;
     const extras = this.#news.take(free, this.#choice);
-    this.#sender.send(target, [message, ...extras], false, false);
+    this.#sender.sendAsIs(target, [message, ...extras]);
   }
 
   /** Sends these encoded messages to a member, without any news. */

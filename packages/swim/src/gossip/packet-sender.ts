@@ -28,11 +28,20 @@ export class PacketSender {
   }
 
   /** Sends one packet, or several if there are more parts than a compound message can hold. */
-  send(
+  send(target: Endpoint, parts: readonly Uint8Array[], checksum: boolean): void {
+    this.#send(target, parts, checksum, this.mayCompress);
+  }
+
+  /** As `send`, without a checksum and without compression. */
+  sendAsIs(target: Endpoint, parts: readonly Uint8Array[]): void {
+    this.#send(target, parts, false, false);
+  }
+
+  #send(
     target: Endpoint,
     parts: readonly Uint8Array[],
     checksum: boolean,
-    mayCompress: boolean = this.mayCompress,
+    mayCompress: boolean,
   ): void {
     for (let start = 0; start < parts.length; start += maxCompoundParts) {
       const isAll = parts.length <= maxCompoundParts;

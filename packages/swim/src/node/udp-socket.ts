@@ -103,8 +103,7 @@ export class UdpSocket {
   /**
    * Sends one packet. Failures are reported to the handler later.
    *
-   * @param isCopy - if true, the system is not asked for the result. Node needs as long to deliver a result as to
-   *   send the packet.
+   * @param isCopy - if true, the system is not asked for the result, which Node would deliver in an extra turn.
    */
   send(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
     if (this.#isClosed) return;

@@ -267,7 +267,7 @@ export class FastSpread implements SpreadPolicy {
     const hasManyChanges = this.#changes.rate.isHigh(nowMs);
     // In a mass join members see different rings. So half of the transmissions are left to regular rounds.
     const limit = Math.ceil(this.#transmissionLimit / (hasManyChanges ? 2 : 1));
-    // Each member sends news about members to all its targets. So that needs no more of them.
+    // News about members gets no extra targets, because every member sends it to all of its own.
     const mostTargets = this.#news.depth > 0 ? limit : MOST_EVENT_TARGETS;
     const rows = this.#ring.targets(limit, nowMs, this.#reach, mostTargets);
     const collector = this.#tellsCollector ? this.#ring.collector(nowMs) : undefined;

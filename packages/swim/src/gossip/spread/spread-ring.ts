@@ -73,7 +73,7 @@ export class SpreadRing {
   /**
    * @param transmissionCount - the most targets of our own.
    * @param reach - only members that are fewer places ahead than this.
-   * @param limit - the most targets, with those of plain targets.
+   * @param limit - the most targets, with those of plain targets. It counts only if each member serves a part.
    * @returns rows of live members: first our own targets, nearest first, then those of plain targets.
    */
   targets(
@@ -85,6 +85,7 @@ export class SpreadRing {
     this.#update(nowMs);
     if (this.#ownPlace < 0 || this.#places.length < 2) return [];
     const distances = this.#distances(transmissionCount);
+    const mostRows = this.#isDivided(transmissionCount) ? limit : transmissionCount;
     const rows: number[] = [];
     // Ourselves, and each plain member in whose place we send. The list grows while it is read.
     const senders = [{ ahead: 0, reach }];
@@ -95,7 +96,7 @@ export class SpreadRing {
         const row = this.#rowAt(ahead);
         if (row === undefined || !this.#table.isLive(row)) continue;
         rows.push(row);
-        if (rows.length === limit) return rows;
+        if (rows.length === mostRows) return rows;
         if (this.#isPlain(row)) senders.push({ ahead, reach: this.#servedFrom(distance) });
       }
     }
@@ -109,9 +110,7 @@ export class SpreadRing {
    */
   reachAfter(source: Endpoint, transmissionCount: number, nowMs: number): number {
     this.#update(nowMs);
-    const { length } = this.#places;
-    // With fewer transmissions the targets are further apart, and each member must send to all of them.
-    if (this.#ownPlace < 0 || transmissionCount < Math.log2(length)) return Infinity;
+    if (this.#ownPlace < 0 || !this.#isDivided(transmissionCount)) return Infinity;
     const distance = this.#stepFrom(source, this.#distances(transmissionCount), 0, 0);
     return distance === Infinity ? Infinity : this.#servedFrom(distance);
   }
@@ -128,6 +127,11 @@ export class SpreadRing {
       if (!this.#isPlain(row)) return row;
     }
     return undefined;
+  }
+
+  /** Whether each member serves only a part. With fewer transmissions, each must send to all its targets. */
+  #isDivided(transmissionCount: number): boolean {
+    return transmissionCount >= Math.log2(this.#places.length);
   }
 
   #distances(transmissionCount: number): readonly number[] {

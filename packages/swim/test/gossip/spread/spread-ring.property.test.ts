@@ -228,6 +228,14 @@ describe("SpreadRing", () => {
     );
   });
 
+  it("sends to more in place of plain members only if each member serves a part of the ring", () => {
+    const all = Array.from({ length: 32 }, (_, index) => `m${index}`);
+    const ring = ringOf(tableOf(all), "m3", all);
+
+    expect(ring.targets(5, 0, Infinity, 64)).toHaveLength(31);
+    expect(ring.targets(4, 0, Infinity, 64)).toHaveLength(4);
+  });
+
   it("must serve everybody with news of a plain member, which sends it in rounds", () => {
     const table = tableOf(["m3", "m4"]);
     const source = table.record(table.find("m4") ?? 0).endpoint;
