@@ -9,15 +9,12 @@ import { MetricSeries, type MetricSummary } from "./metric-series.ts";
 /** All metrics since a moment. */
 class MetricTables implements MetricInterval {
   readonly startMs: number;
-  /** Only for an interval. */
-  readonly endMs: number;
   readonly gauges: Map<string, number> = new Map();
   readonly counters: Map<string, MetricSeries> = new Map();
   readonly samples: Map<string, MetricSeries> = new Map();
 
   constructor(startMs: number) {
     this.startMs = startMs;
-    this.endMs = startMs + METRIC_INTERVAL_MS;
   }
 
   /** Adds the counters and samples of a later time. */
@@ -98,8 +95,8 @@ export class Metrics {
   /** Counters and samples of the intervals that are no longer kept. */
   readonly #past = new MetricTables(0);
   readonly #gauges = new Map<string, number>();
-  /** The last of the intervals. */
-  #latest: MetricTables | undefined;
+  /** How many intervals have begun. */
+  #intervalCount = 0;
   readonly #now: () => number;
   readonly #host: string;
 
@@ -138,13 +135,14 @@ export class Metrics {
   recorder(kind: "counter" | "sample", parts: readonly string[]): (value: number) => void {
     const name = metricName([SERVICE, ...parts]);
     const group = kind === "counter" ? "counters" : "samples";
-    let interval: MetricTables | undefined;
+    // Not the interval itself: a recorder that is rarely used would keep all its metrics in memory.
+    let intervalCount = 0;
     let series: MetricSeries | undefined;
     return (value) => {
       const nowMs = this.#now();
       const current = this.#current(nowMs);
-      if (interval !== current) {
-        interval = current;
+      if (intervalCount !== this.#intervalCount) {
+        intervalCount = this.#intervalCount;
         series = seriesOf(current[group], name);
       }
       series?.add(value, nowMs);
@@ -193,11 +191,11 @@ export class Metrics {
   }
 
   #current(nowMs: number): MetricTables {
-    const latest = this.#latest;
-    if (latest !== undefined && nowMs >= latest.startMs && nowMs < latest.endMs) return latest;
     const startMs = Math.floor(nowMs / METRIC_INTERVAL_MS) * METRIC_INTERVAL_MS;
+    const last = this.#intervals.at(-1);
+    if (last?.startMs === startMs) return last;
     const interval = new MetricTables(startMs);
-    this.#latest = interval;
+    this.#intervalCount += 1;
     this.#intervals.push(interval);
     const oldestMs = startMs - (METRIC_INTERVAL_LIMIT - 1) * METRIC_INTERVAL_MS;
     // The number is limited too: if the clock was set back, old intervals do not expire in time.
