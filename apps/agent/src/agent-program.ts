@@ -8,15 +8,13 @@
 import { hostname } from "node:os";
 import {
   Agent,
-  type AgentConfig,
   AgentError,
   type AgentLog,
+  type CompleteAgentConfig,
   ConfigError,
   errnoText,
-  isLogLevel,
   type LoadedConfig,
   loadConfig,
-  type LogLevel,
   type Metrics,
 } from "@x/agent";
 import { agentFlags, flagAdvice, FlagError } from "@x/agent/flags";
@@ -26,6 +24,7 @@ import { banner } from "./banner.ts";
 import { tuneEngine } from "./engine.ts";
 import { keepSampling, sampleProcess } from "./process-gauges.ts";
 import type { RunningGateway } from "./gateway.ts";
+import { Reloader } from "./reload.ts";
 import { ServiceNotifier } from "./service-notify.ts";
 import { SignalLoop } from "./signal-loop.ts";
 import { startAdvice } from "./start-advice.ts";
@@ -53,11 +52,7 @@ export async function runAgentProgram(
   if (loaded === undefined) return 1;
   let program: AgentProgram;
   try {
-    program = await AgentProgram.start(
-      loaded.config,
-      world,
-      (keepLevel) => load(words, world, say, keepLevel)?.config,
-    );
+    program = await AgentProgram.start(loaded.config, words, world);
   } catch (error) {
     if (!(error instanceof StartFailure)) throw error;
     const origin = error.field === undefined ? "" : loaded.origin(error.field);
@@ -76,11 +71,9 @@ function load(
   words: readonly string[],
   world: AgentWorld,
   say: (text: string) => void,
-  keepLevel?: LogLevel,
 ): LoadedConfig | undefined {
   try {
-    const options = keepLevel === undefined ? {} : { keepLevel };
-    const loaded = loadConfig(words, hostname, options);
+    const loaded = loadConfig(words, hostname);
     for (const notice of loaded.notices) say(notice);
     return loaded;
   } catch (error) {
@@ -94,11 +87,6 @@ function load(
     return undefined;
   }
 }
-
-/**
- * Reads the configuration again. An invalid log level is reported and replaced by the given one.
- */
-type Reload = (keepLevel: LogLevel) => AgentConfig | undefined;
 
 /** The parts that a start has opened. */
 interface ProgramParts {
@@ -114,19 +102,19 @@ class AgentProgram {
   readonly #agent: Agent;
   readonly #log: AgentLog;
   readonly #metrics: Metrics;
-  readonly #reload: Reload;
+  readonly #reloader: Reloader;
   readonly #signals: SignalLoop;
   readonly #gateway: RunningGateway | undefined;
   readonly #service: ServiceNotifier;
 
-  private constructor(world: AgentWorld, parts: ProgramParts, reload: Reload) {
+  private constructor(world: AgentWorld, parts: ProgramParts, words: readonly string[]) {
     this.#world = world;
     this.#agent = parts.agent;
     this.#log = parts.log;
     this.#metrics = parts.metrics;
     this.#signals = parts.signals;
     this.#gateway = parts.gateway;
-    this.#reload = reload;
+    this.#reloader = new Reloader(words, parts);
     this.#service = new ServiceNotifier(process.env, (text) =>
       parts.log.log("WARN", "agent", text),
     );
@@ -138,9 +126,9 @@ class AgentProgram {
    * @throws {StartFailure} with the line for the operator.
    */
   static async start(
-    config: AgentConfig,
+    config: CompleteAgentConfig,
+    words: readonly string[],
     world: AgentWorld,
-    reload: Reload,
   ): Promise<AgentProgram> {
     const log = await openLog(config, (text) => world.writeOut(text));
     const metrics = openMetrics(config);
@@ -165,7 +153,7 @@ class AgentProgram {
       if (!(error instanceof AgentError)) throw error;
       throw new StartFailure(startText(error), error.field, startAdvice(error), log);
     }
-    return new AgentProgram(world, { agent, log, metrics, signals, gateway }, reload);
+    return new AgentProgram(world, { agent, log, metrics, signals, gateway }, words);
   }
 
   /** Joins, prints the log, and handles signals until the end. @returns the exit code. */
@@ -201,7 +189,7 @@ class AgentProgram {
     }
   }
 
-  async #startJoin({ startJoin, replayOnJoin }: AgentConfig): Promise<boolean> {
+  async #startJoin({ startJoin, replayOnJoin }: CompleteAgentConfig): Promise<boolean> {
     if (startJoin.length === 0) return true;
     this.#world.writeOut(`==> Joining cluster...(replay: ${replayOnJoin})\n`);
     try {
@@ -286,19 +274,11 @@ class AgentProgram {
   }
 
   async #reloadConfig(): Promise<void> {
-    this.#world.writeOut("==> Reloading configuration...\n");
-    const config = this.#reload(this.#log.level);
-    if (config === undefined) {
-      this.#world.writeOut("==> Failed to reload configs\n");
-      return;
-    }
-    const level = config.logLevel.toUpperCase();
-    if (isLogLevel(level)) this.#log.setLevel(level);
-    try {
-      await this.#agent.reload(config);
-    } catch (error) {
-      this.#world.writeOut(`==> Failed to update tags: ${(error as Error).message}\n`);
-    }
+    const say = (text: string): void => this.#world.writeOut(`==> ${text}\n`);
+    say("Reloading configuration...");
+    const { notices, faults, restartKeys } = await this.#reloader.reload();
+    for (const line of [...notices, ...faults]) say(line);
+    for (const key of restartKeys) say(`Warning: '${key}' has changed, but that needs a restart`);
   }
 
   async #end(exitCode: number): Promise<number> {

@@ -3,7 +3,7 @@
  *
  * Source: agent specification §3.
  */
-import { type AgentConfig, type AgentNetwork, joinHostPort } from "@x/agent";
+import { type AgentNetwork, type CompleteAgentConfig, joinHostPort } from "@x/agent";
 
 /** The colon after each label is the 32nd character of its line. */
 const LABEL_WIDTH = 31;
@@ -18,7 +18,7 @@ function line(label: string, value: string): string {
  * @param httpUrl - absent if there is no HTTP gateway.
  */
 export function banner(
-  config: AgentConfig,
+  config: CompleteAgentConfig,
   network: AgentNetwork,
   rpcAddress: string | undefined,
   httpUrl?: string,

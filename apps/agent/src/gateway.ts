@@ -4,7 +4,7 @@
  * The program calls this only when an address is configured, so that an agent without a gateway
  * does not load it.
  */
-import type { Agent, AgentConfig, AgentLog, Metrics } from "@x/agent";
+import type { Agent, AgentLog, CompleteAgentConfig, Metrics } from "@x/agent";
 import {
   type HttpServer,
   type DnsServer,
@@ -20,7 +20,7 @@ export * from "@x/gateway";
 /** The parts of a running agent that the gateway uses. */
 export interface GatewayParts {
   readonly agent: Agent;
-  readonly config: AgentConfig;
+  readonly config: CompleteAgentConfig;
   readonly log: AgentLog;
   readonly metrics: Metrics;
   /** The RPC token, which HTTP clients must send too; empty = none. */

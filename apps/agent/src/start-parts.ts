@@ -10,6 +10,7 @@ import {
   AgentError,
   AgentLog,
   type AgentNetwork,
+  type CompleteAgentConfig,
   errnoText,
   type LogLevel,
   Metrics,
@@ -41,7 +42,7 @@ export class StartFailure extends Error {
 
 /** @throws {StartFailure} if syslog is configured but not available. */
 export async function openLog(
-  config: AgentConfig,
+  config: CompleteAgentConfig,
   writeTerminal: (text: string) => void,
 ): Promise<AgentLog> {
   const log = new AgentLog({
@@ -61,7 +62,7 @@ export async function openLog(
 }
 
 /** @throws {StartFailure} if an address is invalid. */
-export function openMetrics(config: AgentConfig): Metrics {
+export function openMetrics(config: CompleteAgentConfig): Metrics {
   const hasDaemon = config.statsiteAddress !== "" || config.statsdAddress !== "";
   // Only daemons need the host name, and reading it takes Bun half a millisecond of a start.
   const metrics = new Metrics(() => Date.now(), hasDaemon ? hostname() : "");
@@ -81,7 +82,7 @@ export function openMetrics(config: AgentConfig): Metrics {
 }
 
 /** @throws {StartFailure} if an address cannot be resolved. */
-export async function openNetwork(config: AgentConfig): Promise<AgentNetwork> {
+export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNetwork> {
   try {
     return await resolveNetwork(config);
   } catch (error) {
@@ -118,7 +119,7 @@ export async function openGateway(parts: GatewayParts): Promise<RunningGateway |
 }
 
 /** @throws {StartFailure} if the file is empty or cannot be read. */
-export function readAuthKey(config: AgentConfig): string {
+export function readAuthKey(config: CompleteAgentConfig): string {
   if (config.rpcAuth !== "" || config.rpcAuthFile === "") return config.rpcAuth;
   const path = config.rpcAuthFile;
   let file: DecodedText;

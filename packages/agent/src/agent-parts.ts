@@ -1,6 +1,6 @@
 /** What a program passes to an agent. */
 import type { AgentNetwork } from "./agent-network.ts";
-import type { AgentConfig } from "./config/agent-config.ts";
+import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 import type { AgentLog } from "./log/agent-log.ts";
 import type { Metrics } from "./telemetry/metrics.ts";
 
@@ -14,4 +14,9 @@ export interface AgentParts {
   readonly metrics: Metrics;
   /** Called when an RPC client asks the agent to stop. */
   readonly onShutdownRequest: () => void;
+}
+
+/** The same, after the missing fields of the configuration have got their defaults. */
+export interface CompleteAgentParts extends AgentParts {
+  readonly config: CompleteAgentConfig;
 }

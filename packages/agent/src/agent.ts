@@ -13,10 +13,11 @@ import { prepareAead } from "@x/swim/node";
 import { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
 import type { AgentNetwork } from "./agent-network.ts";
-import type { AgentParts } from "./agent-parts.ts";
+import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
 import { setUpAgent } from "./agent-setup.ts";
-import type { AgentConfig } from "./config/agent-config.ts";
-import { checkConfig } from "./config/check-config.ts";
+import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
+import { completeConfig } from "./config/complete-config.ts";
+import { reloadedConfig } from "./config/running-config.ts";
 import { parsePort, splitHostPort } from "./go-text/host-port.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
 import { reportedEvent, type AgentEvent } from "./agent-event.ts";
@@ -37,18 +38,18 @@ const CROWD_MEMBERS = 500;
 /** A running agent. */
 export class Agent {
   readonly backend: AgentBackend;
-  readonly #parts: AgentParts;
+  readonly #parts: CompleteAgentParts;
   readonly #serf: RunningSerf;
   readonly #handlers: HandlerRunner;
   readonly #events: EventFanout;
-  #config: AgentConfig;
+  #config: CompleteAgentConfig;
   #rpc: RpcServer | undefined;
   #mdns: MdnsDiscovery | undefined;
   #retries: JoinRetries | undefined;
   #leaving: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(parts: AgentParts, serf: RunningSerf, events: EventFanout) {
+  private constructor(parts: CompleteAgentParts, serf: RunningSerf, events: EventFanout) {
     this.#parts = parts;
     this.#config = parts.config;
     this.#serf = serf;
@@ -82,11 +83,11 @@ export class Agent {
    * Reads the agent's files and starts its member. Discovery and RPC are started later.
    *
    * @throws {AgentError} `setup-failed` or `start-failed`, with the text for the operator.
-   * @throws {TypeError} naming a configuration field that is missing or has the wrong type.
+   * @throws {TypeError} naming a configuration field that has the wrong type.
    */
-  static async start(parts: AgentParts): Promise<Agent> {
+  static async start(given: AgentParts): Promise<Agent> {
+    const parts = { ...given, config: completeConfig(given.config) };
     const { config, network, log } = parts;
-    checkConfig(config);
     const setup = await setUpAgent(config, (level, text) => log.log(level, "agent", text));
     log.log("INFO", "agent", "Serf agent starting");
     const events = new EventFanout((level, text) => log.log(level, "agent", text));
@@ -126,7 +127,7 @@ export class Agent {
     return agent;
   }
 
-  get config(): AgentConfig {
+  get config(): CompleteAgentConfig {
     return this.#config;
   }
 
@@ -264,17 +265,10 @@ export class Agent {
    *
    * @throws with the text for the operator if the tags could not be announced.
    */
-  async reload(config: AgentConfig): Promise<void> {
-    const { logLevel, eventHandlers, tags, leaveOnTerminate, skipLeaveOnInterrupt } = config;
-    this.#config = {
-      ...this.#config,
-      logLevel,
-      eventHandlers,
-      tags,
-      leaveOnTerminate,
-      skipLeaveOnInterrupt,
-      retryJoin: config.retryJoin,
-    };
+  async reload(next: AgentConfig): Promise<void> {
+    const config = reloadedConfig(this.#config, next);
+    const { eventHandlers, tags } = config;
+    this.#config = config;
     this.#handlers.setHandlers(eventHandlers.flatMap(parseHandlerSpec));
     this.#retries?.reload(config);
     // With a tags file, the file's tags are used and not those of the configuration. Deviation: the

@@ -5,7 +5,7 @@
 import type { SerfReport } from "@x/serf";
 import type { SnapshotRecoveryReport, SnapshotReport, StartSerfOptions } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
-import type { AgentParts } from "./agent-parts.ts";
+import type { CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentSetup } from "./agent-setup.ts";
 import { joinHostPort } from "./go-text/host-port.ts";
 import type { LogLevel } from "./log/log-level.ts";
@@ -19,7 +19,7 @@ import { CoreMetrics } from "./telemetry/core-metrics.ts";
 const COALESCE = { coalescePeriodMs: 3_000, quiescentPeriodMs: 1_000 } as const;
 
 /** The options of the member, except the listener for events. */
-export function memberOptions(parts: AgentParts, setup: AgentSetup): StartSerfOptions {
+export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): StartSerfOptions {
   const { config, network, log, metrics } = parts;
   const reports = new ReportLog((level, component, text) => log.log(level, component, text));
   const counts = new CoreMetrics(metrics, () => performance.now());

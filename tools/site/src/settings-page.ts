@@ -12,6 +12,7 @@ const kindNames: Readonly<Record<ConfigKey["kind"], string>> = {
   count: "number",
   duration: "duration",
   list: "list of texts",
+  items: "list",
   tags: "object",
   switch: "true or false",
   seconds: "duration or seconds",
@@ -25,6 +26,7 @@ export function settingsPage(): string {
     "flag" in entry && entry.flag !== undefined ? `\`-${entry.flag}\`` : "",
     kindNames[entry.kind],
     "usual" in entry ? shownDefault(entry, entry.usual) : "",
+    "isReloaded" in entry ? "yes" : "",
     keyHelp[entry.key] ?? "",
   ]);
   return [
@@ -41,9 +43,9 @@ export function settingsPage(): string {
     "- Files are read in the order given, a directory in the order of its `*.json` files, and flags come last. A later text or number replaces an earlier one, lists are joined, and tags are merged by key. `true` cannot be taken back by a later file.",
     "- Durations are written as `500ms`, `30s`, `1m30s` or `24h`.",
     "- Unknown keys and wrong types stop the start, and every fault is named with its file.",
-    "- A reload (`SIGHUP`) applies the log level, handlers, tags, `retry_join`, `leave_on_terminate` and `skip_leave_on_interrupt`.",
+    "- A [reload](operating.md) (`serf reload` or `SIGHUP`) applies the keys that are marked so, and names every other key that has changed.",
     "",
-    ...markdownTable(["key", "flag", "value", "default", "what it does"], rows),
+    ...markdownTable(["key", "flag", "value", "default", "reload", "what it does"], rows),
     "",
   ].join("\n");
 }

@@ -1,6 +1,8 @@
 /**
- * The complete configuration of an agent. `config-keys.ts` has the defaults, and the names in files
- * and flags.
+ * The configuration that a program gives to an agent. `config-keys.ts` has the defaults, and the
+ * names in files and flags.
+ *
+ * A new field is always optional, so that programs that list every field keep compiling.
  *
  * Source: agent specification §1.
  */
@@ -41,13 +43,13 @@ export interface AgentConfig {
   /** `host:port`; empty = off. */
   readonly statsdAddress: string;
   /** Address of the gateway's HTTP server: `host:port`; empty = off. */
-  readonly httpAddress: string;
+  readonly httpAddress?: string;
   /** Address of the gateway's DNS server, UDP and TCP: `host:port`; empty = off. */
-  readonly dnsAddress: string;
+  readonly dnsAddress?: string;
   /** Only members with the same label can talk to each other; empty = none. */
-  readonly label: string;
+  readonly label?: string;
   /** The domain of the members' DNS names. */
-  readonly dnsDomain: string;
+  readonly dnsDomain?: string;
   readonly replayOnJoin: boolean;
   readonly mdnsDisableIpv4: boolean;
   readonly mdnsDisableIpv6: boolean;
@@ -81,18 +83,21 @@ export interface AgentConfig {
   readonly startJoin: readonly string[];
   readonly retryJoin: readonly string[];
   /** Host names besides `localhost` under which browsers may open the HTTP gateway. */
-  readonly httpNames: readonly string[];
+  readonly httpNames?: readonly string[];
   readonly enableCompression: boolean;
   /**
    * Refuse unencrypted messages. It is off while encryption is being introduced in a running
    * cluster.
    */
-  readonly encryptVerifyIncoming: boolean;
+  readonly encryptVerifyIncoming?: boolean;
   /**
    * Encrypt all sent messages. It is off while encryption is being introduced in a running cluster.
    */
-  readonly encryptVerifyOutgoing: boolean;
+  readonly encryptVerifyOutgoing?: boolean;
   readonly tags: Readonly<Record<string, string>>;
   /** How long resolvers may cache a DNS answer; whole seconds. */
-  readonly dnsTtlSeconds: number;
+  readonly dnsTtlSeconds?: number;
 }
+
+/** A configuration with every field, as an agent runs with it. */
+export type CompleteAgentConfig = Required<AgentConfig>;

@@ -143,7 +143,7 @@ export function readAgentFlags(words: readonly string[]): AgentFlags {
     if (entry.kind === "ignored-claim" || entry.flag === undefined) continue;
     const { kind, field, flag } = entry;
     const [value, list = []] = [values.get(flag), lists.get(flag)];
-    if (kind === "list") config[field] = list;
+    if (kind === "list" || kind === "items") config[field] = list;
     else if (kind === "tags") config[field] = readTags(list, faults);
     else if (value === undefined || value === "") continue;
     else if (kind === "switch") config[field] = value !== true;

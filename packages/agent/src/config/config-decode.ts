@@ -17,11 +17,14 @@ export class ConfigDecodeError extends Error {
   readonly faults: readonly string[];
   /** No key of the file belongs to a configuration, so the file probably has another purpose. */
   readonly isForeign: boolean;
+  /** The keys that could be decoded, so that their values can be checked too. */
+  readonly decoded: PartialAgentConfig;
 
-  constructor(faults: readonly string[], isForeign = false) {
+  constructor(faults: readonly string[], isForeign = false, decoded: PartialAgentConfig = {}) {
     super(faults.join("\n"));
     this.faults = faults;
     this.isForeign = isForeign;
+    this.decoded = decoded;
   }
 }
 
@@ -50,7 +53,7 @@ export function decodeConfig(value: JsonValue): PartialAgentConfig {
     messages.unshift(`${lines.length} error(s) decoding:\n\n${lines.join("\n")}`);
   }
   if (messages.length > 0)
-    throw new ConfigDecodeError(messages, !Object.keys(value).some(isConfigKey));
+    throw new ConfigDecodeError(messages, !Object.keys(value).some(isConfigKey), config);
   return config;
 }
 
@@ -137,6 +140,10 @@ function decodeValue({ key, kind }: ConfigKey, value: JsonValue, faults: Faults)
     }
     case "list":
       return decodeList(key, value, faults);
+    case "items":
+      if (Array.isArray(value)) return value;
+      faults.decoding.push(notAList(key, value));
+      return undefined;
     case "tags":
       return decodeTags(key, value, faults);
   }
@@ -144,7 +151,7 @@ function decodeValue({ key, kind }: ConfigKey, value: JsonValue, faults: Faults)
 
 function decodeList(key: string, value: JsonValue, faults: Faults): string[] {
   if (!Array.isArray(value)) {
-    faults.decoding.push(`'${key}': source data must be an array or slice, got ${goKind(value)}`);
+    faults.decoding.push(notAList(key, value));
     return [];
   }
   const texts: string[] = [];
@@ -172,6 +179,10 @@ function decodeTags(key: string, value: JsonValue, faults: Faults): Record<strin
 
 function isObject(value: JsonValue): value is JsonObject {
   return typeof value === "object" && value !== null && !Array.isArray(value);
+}
+
+function notAList(key: string, value: JsonValue): string {
+  return `'${key}': source data must be an array or slice, got ${goKind(value)}`;
 }
 
 function wrongType(key: string, wanted: string, value: JsonValue): string {

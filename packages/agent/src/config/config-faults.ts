@@ -4,7 +4,7 @@
  * Source: agent specification §2 (order and texts).
  */
 import { Base64Error, decodeBase64 } from "@x/serf";
-import type { AgentConfig } from "./agent-config.ts";
+import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import type { ValueOrigins } from "./value-origin.ts";
 import { AddressError, parsePort, splitHostOptionalPort } from "../go-text/host-port.ts";
 import { InvalidHandlerError, parseHandlerSpec } from "../handler/handler-spec.ts";
@@ -30,7 +30,7 @@ export function logLevelFault(level: string): string | undefined {
 }
 
 /** All errors, each with the flag, or the key and file, of the value. */
-export function findFaults(config: AgentConfig, origins: ValueOrigins): readonly string[] {
+export function findFaults(config: CompleteAgentConfig, origins: ValueOrigins): readonly string[] {
   const faults: string[] = [];
   const add = (field: keyof AgentConfig, fault: string | undefined, item?: string): void => {
     if (fault !== undefined) faults.push(`${fault}${origins.of(field, item)}`);

@@ -43,6 +43,7 @@ export function readConfigFiles(paths: readonly string[]): ConfigFiles {
       try {
         configs.push({ file, config: decodeConfig(readFirstJson(decoded.text)) });
       } catch (error) {
+        if (error instanceof ConfigDecodeError) configs.push({ file, config: error.decoded });
         const advice = file === path ? "" : foreignFileAdvice(error, path);
         const whys = error instanceof ConfigDecodeError ? error.faults : [(error as Error).message];
         faults.push(...whys.map((why) => `Error decoding '${file}': ${why}${advice}`));

@@ -5,7 +5,7 @@
  * Files, flags, merging and the documentation use this table, so they always agree.
  * Source: agent specification §1, §2.
  */
-import type { AgentConfig } from "./agent-config.ts";
+import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 
 /** How a value is written, and which of two values wins. */
 export type SettingKind =
@@ -23,6 +23,8 @@ export type SettingKind =
   | "seconds"
   /** Texts, which are appended. */
   | "list"
+  /** Texts or objects, which are appended. The part of the agent that uses them checks them. */
+  | "items"
   /** Texts by name, which are merged. */
   | "tags";
 
@@ -34,6 +36,10 @@ interface Setting<Value> {
   readonly usual: Value;
   /** Without the dash; absent = only files can set it. */
   readonly flag: string | undefined;
+  /** A reload applies it. For all others, a reload says that the change needs a restart. */
+  readonly isReloaded?: true;
+  /** The value is never shown. */
+  readonly isSecret?: true;
 }
 
 function setting<Value>(
@@ -45,21 +51,31 @@ function setting<Value>(
   return { key, kind, usual, flag };
 }
 
+function reloaded<Value>(plain: Setting<Value>): Setting<Value> {
+  return { ...plain, isReloaded: true };
+}
+
+function secret<Value>(plain: Setting<Value>): Setting<Value> {
+  return { ...plain, isSecret: true };
+}
+
 /** The default address of the RPC server. */
 export const defaultRpcAddress = "127.0.0.1:7373";
 
-const SETTINGS: { readonly [Field in keyof AgentConfig]: Setting<AgentConfig[Field]> } = {
+const SETTINGS: {
+  readonly [Field in keyof CompleteAgentConfig]: Setting<CompleteAgentConfig[Field]>;
+} = {
   nodeName: setting("node_name", "text", "", "node"),
   bind: setting("bind", "text", "0.0.0.0", "bind"),
   interfaceName: setting("interface", "text", "", "iface"),
   advertise: setting("advertise", "text", "", "advertise"),
-  encryptKey: setting("encrypt_key", "text", "", "encrypt"),
+  encryptKey: secret(setting("encrypt_key", "text", "", "encrypt")),
   keyringFile: setting("keyring_file", "text", "", "keyring-file"),
-  logLevel: setting("log_level", "text", "INFO", "log-level"),
+  logLevel: reloaded(setting("log_level", "text", "INFO", "log-level")),
   logFormat: setting("log_format", "text", "text", "log-format"),
-  role: setting("role", "text", "", "role"),
+  role: reloaded(setting("role", "text", "", "role")),
   rpcAddress: setting("rpc_addr", "text", defaultRpcAddress, "rpc-addr"),
-  rpcAuth: setting("rpc_auth", "text", ""),
+  rpcAuth: secret(setting("rpc_auth", "text", "")),
   rpcAuthFile: setting("rpc_auth_file", "text", "", "rpc-auth-file"),
   profile: setting("profile", "text", "lan", "profile"),
   snapshotPath: setting("snapshot_path", "text", "", "snapshot"),
@@ -73,33 +89,33 @@ const SETTINGS: { readonly [Field in keyof AgentConfig]: Setting<AgentConfig[Fie
   dnsAddress: setting("dns_addr", "text", "", "dns-addr"),
   dnsDomain: setting("dns_domain", "text", "serf.", "dns-domain"),
   label: setting("label", "text", "", "label"),
-  replayOnJoin: setting("replay_on_join", "claim", false, "replay"),
+  replayOnJoin: reloaded(setting("replay_on_join", "claim", false, "replay")),
   mdnsDisableIpv4: setting("mdns.disable_ipv4", "claim", false, "mdns-disable-ipv4"),
   mdnsDisableIpv6: setting("mdns.disable_ipv6", "claim", false, "mdns-disable-ipv6"),
   enableSyslog: setting("enable_syslog", "claim", false, "syslog"),
   rejoinAfterLeave: setting("rejoin_after_leave", "claim", false, "rejoin"),
-  leaveOnTerminate: setting("leave_on_terminate", "claim", false),
-  skipLeaveOnInterrupt: setting("skip_leave_on_interrupt", "claim", false),
+  leaveOnTerminate: reloaded(setting("leave_on_terminate", "claim", false)),
+  skipLeaveOnInterrupt: reloaded(setting("skip_leave_on_interrupt", "claim", false)),
   disableNameResolution: setting("disable_name_resolution", "claim", false),
   disableCoordinates: setting("disable_coordinates", "claim", false),
   disableFlapDamping: setting("disable_flap_damping", "claim", false),
   validateNodeNames: setting("validate_node_names", "claim", false),
   disableRpc: setting("disable_rpc", "claim", false),
   protocol: setting("protocol", "count", 5, "protocol"),
-  retryMaxAttempts: setting("retry_max_attempts", "count", 0, "retry-max"),
+  retryMaxAttempts: reloaded(setting("retry_max_attempts", "count", 0, "retry-max")),
   queryResponseSizeLimit: setting("query_response_size_limit", "count", 1024),
   querySizeLimit: setting("query_size_limit", "count", 1024),
   userEventSizeLimit: setting("user_event_size_limit", "count", 512),
-  tags: setting("tags", "tags", {}, "tag"),
-  retryIntervalMs: setting("retry_interval", "duration", 30_000, "retry-interval"),
+  tags: reloaded(setting("tags", "tags", {}, "tag")),
+  retryIntervalMs: reloaded(setting("retry_interval", "duration", 30_000, "retry-interval")),
   broadcastTimeoutMs: setting("broadcast_timeout", "duration", 5_000, "broadcast-timeout"),
   reconnectIntervalMs: setting("reconnect_interval", "duration", 30_000),
   reconnectTimeoutMs: setting("reconnect_timeout", "duration", 24 * 3_600_000),
   tombstoneTimeoutMs: setting("tombstone_timeout", "duration", 24 * 3_600_000),
   handlerTimeoutMs: setting("handler_timeout", "duration", 0),
-  eventHandlers: setting("event_handlers", "list", [], "event-handler"),
+  eventHandlers: reloaded(setting("event_handlers", "list", [], "event-handler")),
   startJoin: setting("start_join", "list", [], "join"),
-  retryJoin: setting("retry_join", "list", [], "retry-join"),
+  retryJoin: reloaded(setting("retry_join", "list", [], "retry-join")),
   httpNames: setting("http_names", "list", [], "http-name"),
   enableCompression: setting("enable_compression", "switch", true, "disable-compression"),
   encryptVerifyIncoming: setting("encrypt_verify_incoming", "switch", true),
@@ -107,21 +123,27 @@ const SETTINGS: { readonly [Field in keyof AgentConfig]: Setting<AgentConfig[Fie
   dnsTtlSeconds: setting("dns_ttl", "seconds", 0, "dns-ttl"),
 };
 
+/** A key, and the field that it fills. */
+export type FieldKey = Setting<unknown> & { readonly field: keyof AgentConfig };
+
 /** A key in configuration files. */
 export type ConfigKey =
-  | (Setting<unknown> & { readonly field: keyof AgentConfig })
+  | FieldKey
   /** Accepted but without effect, as in the reference. */
   | { readonly key: string; readonly kind: "ignored-claim" };
 
+/** The keys that fill a field. */
+export const fieldKeys: readonly FieldKey[] = Object.entries(SETTINGS).map(([field, each]) => {
+  return { ...each, field: field as keyof AgentConfig };
+});
+
 export const configKeys: readonly ConfigKey[] = [
-  ...Object.entries(SETTINGS).map(([field, each]) => {
-    return { ...each, field: field as keyof AgentConfig };
-  }),
+  ...fieldKeys,
   { key: "MsgpackUseNewTimeFormat", kind: "ignored-claim" },
 ];
 
 /** The configuration of an agent without files and flags. */
-export const defaultAgentConfig: AgentConfig = Object.fromEntries(
+export const defaultAgentConfig: CompleteAgentConfig = Object.fromEntries(
   Object.entries(SETTINGS).map(([field, { usual }]) => [field, usual]),
 ) as never;
 

@@ -4,17 +4,21 @@
  * Source: agent specification §2 (merge rules). As in the reference, a later file or flag cannot
  * set a boolean back to false, clear a list, or set a value back to empty or zero.
  */
-import type { AgentConfig } from "./agent-config.ts";
-import { configKeys } from "./config-keys.ts";
+import type { CompleteAgentConfig } from "./agent-config.ts";
+import { fieldKeys } from "./config-keys.ts";
 
 /** A configuration with only some of the fields. */
-export type PartialAgentConfig = { -readonly [Field in keyof AgentConfig]?: AgentConfig[Field] };
+export type PartialAgentConfig = {
+  -readonly [Field in keyof CompleteAgentConfig]?: CompleteAgentConfig[Field];
+};
 
 /** Merges `later` into a copy of `earlier`. `SettingKind` describes the rules. */
-export function mergeConfig(earlier: AgentConfig, later: PartialAgentConfig): AgentConfig {
+export function mergeConfig(
+  earlier: CompleteAgentConfig,
+  later: PartialAgentConfig,
+): CompleteAgentConfig {
   const merged: Record<string, unknown> = { ...earlier };
-  for (const entry of configKeys) {
-    if (entry.kind === "ignored-claim") continue;
+  for (const entry of fieldKeys) {
     const [before, value] = [earlier[entry.field], later[entry.field]];
     if (Array.isArray(before)) merged[entry.field] = before.concat(value ?? []);
     else if (entry.kind === "tags") merged[entry.field] = { ...earlier.tags, ...later.tags };
@@ -22,5 +26,5 @@ export function mergeConfig(earlier: AgentConfig, later: PartialAgentConfig): Ag
     else if (entry.field === "protocol") merged[entry.field] = Number(value) > 0 ? value : before;
     else merged[entry.field] = value || before;
   }
-  return merged as unknown as AgentConfig;
+  return merged as unknown as CompleteAgentConfig;
 }

@@ -5,12 +5,12 @@
  * what the configuration itself shows. Source: agent specification §2 (order of checks, texts).
  */
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
-import type { AgentConfig } from "./agent-config.ts";
+import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { defaultAgentConfig } from "./config-keys.ts";
 import { readAgentFlags } from "./agent-flags.ts";
 import { findFaults, logLevelFault } from "./config-faults.ts";
 import { readConfigFiles } from "./config-file.ts";
-import { mergeConfig } from "./config-merge.ts";
+import { mergeConfig, type PartialAgentConfig } from "./config-merge.ts";
 import { ValueOrigins } from "./value-origin.ts";
 import type { LogLevel } from "../log/log-level.ts";
 
@@ -33,7 +33,7 @@ export interface LoadOptions {
 
 /** A configuration without faults. */
 export interface LoadedConfig {
-  readonly config: AgentConfig;
+  readonly config: CompleteAgentConfig;
   /** Warnings for the operator. They do not prevent the start. */
   readonly notices: readonly string[];
   /**
@@ -41,6 +41,11 @@ export interface LoadedConfig {
    * 'a.json')`, or nothing for a default.
    */
   readonly origin: (field: keyof AgentConfig) => string;
+}
+
+/** A configuration that may have faults. A value that could not be read has its default. */
+export interface ExaminedConfig extends LoadedConfig {
+  readonly faults: readonly string[];
 }
 
 const SHORTEST_RETRY_MS = 1_000;
@@ -59,6 +64,21 @@ export function loadConfig(
   checkArgument("words", words, argumentKinds.texts);
   checkArgument("hostName", hostName, argumentKinds.callback);
   checkOptions("loadConfig", options, { keepLevel: argumentKinds.text });
+  const { faults, ...loaded } = examineConfig(words, hostName, options);
+  if (faults.length > 0) throw new ConfigError(faults);
+  return loaded;
+}
+
+/**
+ * Like `loadConfig`, but returns the faults, so that the caller can look for further ones.
+ *
+ * @throws {FlagError} if the words are not valid flags.
+ */
+export function examineConfig(
+  words: readonly string[],
+  hostName: () => string,
+  options: LoadOptions = {},
+): ExaminedConfig {
   const flags = readAgentFlags(words);
   const files = readConfigFiles(flags.configPaths);
   const faults = [...flags.faults, ...files.faults];
@@ -68,7 +88,7 @@ export function loadConfig(
 
   const origins = new ValueOrigins(flags.config, files.configs);
   const notices: string[] = [...files.notices];
-  const changes: { -readonly [Field in keyof AgentConfig]?: AgentConfig[Field] } = {};
+  const changes: PartialAgentConfig = {};
   if (config.nodeName === "") changes.nodeName = hostName();
   if (config.role !== "") {
     notices.push("Deprecation warning: 'Role' has been replaced with 'Tags'");
@@ -96,6 +116,5 @@ export function loadConfig(
   }
   config = { ...config, ...changes };
   faults.push(...findFaults(config, origins));
-  if (faults.length > 0) throw new ConfigError(faults);
-  return { config, notices, origin: (field) => origins.of(field) };
+  return { config, faults, notices, origin: (field) => origins.of(field) };
 }

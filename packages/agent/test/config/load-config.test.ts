@@ -62,6 +62,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
         duration: ["1m", 60_000],
         seconds: ["1m", 60],
         list: [["a"], ["a"]],
+        items: [[{ a: 1 }], [{ a: 1 }]],
         tags: [{ a: "b" }, { a: "b" }],
       } as const;
       let [written, read]: readonly [unknown, unknown] = samples[entry.kind];

@@ -116,11 +116,10 @@ describe("Agent", () => {
     expect(await warned({ encryptKey }, "secret")).toEqual([]);
   });
 
-  it("names the field of a configuration that plain JavaScript left out or misspelt", async () => {
-    await expect(start({ tags: undefined } as object)).rejects.toThrow(
-      "config.tags is undefined: begin with { ...defaultAgentConfig }",
-    );
-    await expect(start({ porfile: "wan" } as object)).rejects.toThrow("config.porfile is no field");
+  it("completes a configuration, and names a field of the wrong type", async () => {
+    const { agent } = await start({ label: undefined, httpPort: 80 } as object);
+
+    expect(agent.config.label).toBe("");
     await expect(start({ startJoin: "a:1" } as object)).rejects.toThrow(
       'config.startJoin is "a:1": give an array of texts',
     );

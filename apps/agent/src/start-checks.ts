@@ -1,0 +1,51 @@
+/**
+ * What a start would find wrong beyond the values themselves: files, addresses, and settings that
+ * only their own part understands.
+ *
+ * `serf validate` runs all of these checks, and a reload those of the keys that it applies. A check
+ * may read files and resolve names. It opens no port, writes nothing and runs no script.
+ */
+import {
+  type AgentConfig,
+  AgentError,
+  type CompleteAgentConfig,
+  type ExaminedConfig,
+} from "@x/agent";
+import { openNetwork, readAuthKey, StartFailure } from "./start-parts.ts";
+
+/** One check of a configuration. */
+export interface StartCheck {
+  /** The setting that is named beside a fault, unless the error has a `field` of its own. */
+  readonly field?: keyof AgentConfig;
+  /** A reload runs it too, and applies nothing if it fails. */
+  readonly isForReload?: true;
+  /**
+   * @returns anything, also a promise.
+   * @throws the fault, with the text for the operator; an `AggregateError` for several.
+   */
+  readonly run: (config: CompleteAgentConfig) => unknown;
+}
+
+/** In the order of a start. */
+export const startChecks: readonly StartCheck[] = [{ run: openNetwork }, { run: readAuthKey }];
+
+/** @returns every fault, each with the flag, or the key and file, of its value. */
+export async function runChecks(
+  checks: readonly StartCheck[],
+  { config, origin }: ExaminedConfig,
+): Promise<readonly string[]> {
+  const faults: string[] = [];
+  for (const check of checks) {
+    try {
+      await check.run(config);
+    } catch (error) {
+      const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error];
+      for (const each of errors) {
+        const hasField = each instanceof StartFailure || each instanceof AgentError;
+        const field = (hasField ? each.field : undefined) ?? check.field;
+        faults.push(`${(each as Error).message}${field === undefined ? "" : origin(field)}`);
+      }
+    }
+  }
+  return faults;
+}

@@ -1,0 +1,35 @@
+/** Checks and completes a configuration that a program has created, perhaps in plain JavaScript. */
+import { shownValue } from "@x/swim";
+import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
+import { fieldKeys } from "./config-keys.ts";
+
+/**
+ * Gives each missing field its default. Fields that belong to no configuration are left out.
+ *
+ * @throws {TypeError} naming a field of the wrong type.
+ */
+export function completeConfig(config: AgentConfig): CompleteAgentConfig {
+  if (typeof config !== "object" || config === null) {
+    throw new TypeError(`config is ${shownValue(config)}: begin with { ...defaultAgentConfig }`);
+  }
+  const complete: Record<string, unknown> = {};
+  for (const { field, usual } of fieldKeys) {
+    const value: unknown = config[field] === undefined ? usual : config[field];
+    if (kindOf(value) !== kindOf(usual)) {
+      throw new TypeError(`config.${field} is ${shownValue(value)}: give ${kindOf(usual)}`);
+    }
+    complete[field] = value;
+  }
+  return complete as CompleteAgentConfig;
+}
+
+function kindOf(value: unknown): string {
+  if (Array.isArray(value)) return "an array of texts";
+  const kinds: Readonly<Record<string, string>> = {
+    string: "text",
+    number: "a number",
+    boolean: "true or false",
+    object: "an object",
+  };
+  return value === null ? "null" : (kinds[typeof value] ?? typeof value);
+}

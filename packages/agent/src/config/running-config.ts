@@ -1,0 +1,37 @@
+/** The configuration of a running agent: what a reload changes in it, and how it is shown. */
+import { isDeepStrictEqual } from "node:util";
+import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
+import { completeConfig } from "./complete-config.ts";
+import { fieldKeys } from "./config-keys.ts";
+
+/** The keys whose values differ between two configurations. */
+export interface ConfigChanges {
+  /** Those that a reload applies. */
+  readonly reloadedKeys: readonly string[];
+  /** Those that keep their old value until a restart. */
+  readonly restartKeys: readonly string[];
+}
+
+/** @returns `running`, with those values of `next` that a reload applies. */
+export function reloadedConfig(
+  running: CompleteAgentConfig,
+  next: AgentConfig,
+): CompleteAgentConfig {
+  const complete = completeConfig(next);
+  const taken = fieldKeys
+    .filter(({ isReloaded }) => isReloaded)
+    .map(({ field }) => [field, complete[field]] as const);
+  return { ...running, ...Object.fromEntries(taken) };
+}
+
+/** Compares two configurations, key by key. */
+export function configChanges(
+  running: CompleteAgentConfig,
+  next: CompleteAgentConfig,
+): ConfigChanges {
+  const changed = fieldKeys.filter(({ field }) => !isDeepStrictEqual(running[field], next[field]));
+  return {
+    reloadedKeys: changed.filter(({ isReloaded }) => isReloaded).map(({ key }) => key),
+    restartKeys: changed.filter(({ isReloaded }) => !isReloaded).map(({ key }) => key),
+  };
+}
