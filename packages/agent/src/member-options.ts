@@ -54,6 +54,7 @@ export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): Sta
     swim: {
       compress: config.enableCompression,
       label: config.label,
+      datagramBytes: config.packetSizeBytes,
       verifyIncoming: config.encryptVerifyIncoming,
       verifyOutgoing: config.encryptVerifyOutgoing,
     },

@@ -62,7 +62,13 @@ export const keyHelp: Readonly<Record<string, string>> = {
   encrypt_verify_outgoing: "Encrypts what is sent. See [turning encryption on](encryption.md).",
   retry_join:
     "Members to join, tried until one answers. Beside addresses: names, looked up for each attempt, also with SRV records (`_serf._tcp.example.com`); `file:PATH` and `exec:COMMAND` for a file and a command with addresses.",
-  http_names: "Host names by which browsers may reach `http_addr`.",
+  http_names: "Host names by which clients or a proxy reach `http_addr`.",
+  http_read_token: "A token for `http_addr` that only reads, without keys and log.",
+  http_read_token_file: "A file that holds that token.",
+  http_cert_file: "Serves `http_addr` as HTTPS with this certificate chain (PEM).",
+  http_key_file: "The private key of that certificate (PEM).",
+  packet_size:
+    "Largest UDP packet in bytes, 512 to 65507. See [large packets](doctor.md#large-packets).",
   tags: "Tags of this member, as an object of texts.",
   enable_compression: "Compresses what other members get.",
   dns_ttl: "How long resolvers may keep a DNS answer.",

@@ -84,6 +84,14 @@ export interface AgentConfig {
   readonly retryJoin: readonly string[];
   /** Host names besides `localhost` under which browsers may open the HTTP gateway. */
   readonly httpNames?: readonly string[];
+  /** A second token for the HTTP gateway, which only reads; empty = none. */
+  readonly httpReadToken?: string;
+  /** A file with that token. */
+  readonly httpReadTokenFile?: string;
+  /** The certificate chain of the HTTP gateway, as PEM; empty = no HTTPS. */
+  readonly httpCertFile?: string;
+  /** The private key of that certificate, as PEM. */
+  readonly httpKeyFile?: string;
   readonly enableCompression: boolean;
   /**
    * Refuse unencrypted messages. It is off while encryption is being introduced in a running
@@ -97,6 +105,8 @@ export interface AgentConfig {
   readonly tags: Readonly<Record<string, string>>;
   /** How long resolvers may cache a DNS answer; whole seconds. */
   readonly dnsTtlSeconds?: number;
+  /** The most bytes of a UDP packet that carries several messages, without IP and UDP headers. */
+  readonly packetSizeBytes?: number;
 }
 
 /** A configuration with every field, as an agent runs with it. */

@@ -97,6 +97,13 @@ export const agentFlags: readonly FlagSpec[] = [
   { name: "rejoin", kind: "boolean", help: "Rejoin from the snapshot even after a leave." },
   { name: "disable-compression", kind: "boolean", help: "Send messages uncompressed." },
   valueFlag(
+    "integer",
+    "packet-size",
+    "bytes",
+    "Largest UDP packet, for networks that lose large ones.",
+    { shownDefault: "1400" },
+  ),
+  valueFlag(
     "text",
     "broadcast-timeout",
     "duration",
@@ -115,7 +122,26 @@ export const agentFlags: readonly FlagSpec[] = [
     "list",
     "http-name",
     "name",
-    "Host name under which browsers open -http-addr. May be repeated.",
+    "Host name by which clients or a proxy reach -http-addr. May be repeated.",
+  ),
+  valueFlag(
+    "text",
+    "http-read-token",
+    "token",
+    "Token for -http-addr that only reads, without keys and log.",
+  ),
+  valueFlag("text", "http-read-token-file", "path", "File that holds that token."),
+  valueFlag(
+    "text",
+    "http-cert-file",
+    "path",
+    "Serve -http-addr as HTTPS with this certificate chain (PEM).",
+  ),
+  valueFlag(
+    "text",
+    "http-key-file",
+    "path",
+    "File with the private key of that certificate (PEM).",
   ),
   valueFlag("text", "dns-addr", "addr", "Answer DNS queries about members here. Off by default."),
   valueFlag("text", "dns-domain", "name", "Domain of the members' DNS names.", {

@@ -22,6 +22,8 @@ const DURATIONS = [
 ] as const;
 const SIZE_LIMITS = ["querySizeLimit", "queryResponseSizeLimit"] as const;
 const LARGEST_SIZE_LIMIT = 1_048_576;
+/** The range that a member accepts. The upper end is the limit of UDP over IPv4. */
+const PACKET_BYTES = { min: 512, max: 65_507 } as const;
 
 /** @returns `undefined` for a valid level. */
 export function logLevelFault(level: string): string | undefined {
@@ -82,6 +84,13 @@ export function findFaults(config: CompleteAgentConfig, origins: ValueOrigins): 
   }
   if (config.userEventSizeLimit < 0) {
     add("userEventSizeLimit", `Invalid size limit: ${config.userEventSizeLimit}`);
+  }
+  const { packetSizeBytes } = config;
+  if (packetSizeBytes < PACKET_BYTES.min || packetSizeBytes > PACKET_BYTES.max) {
+    add(
+      "packetSizeBytes",
+      `Invalid packet size: ${packetSizeBytes}. It must be ${PACKET_BYTES.min} to ${PACKET_BYTES.max} bytes`,
+    );
   }
   const { dnsTtlSeconds: ttl } = config;
   if (!Number.isInteger(ttl) || ttl < 0 || ttl > LONGEST_DNS_TTL) {

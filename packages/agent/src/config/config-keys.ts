@@ -116,11 +116,16 @@ const SETTINGS: {
   eventHandlers: reloaded(setting("event_handlers", "list", [], "event-handler")),
   startJoin: setting("start_join", "list", [], "join"),
   retryJoin: reloaded(setting("retry_join", "list", [], "retry-join")),
-  httpNames: setting("http_names", "list", [], "http-name"),
+  httpNames: reloaded(setting("http_names", "list", [], "http-name")),
+  httpReadToken: secret(reloaded(setting("http_read_token", "text", "", "http-read-token"))),
+  httpReadTokenFile: reloaded(setting("http_read_token_file", "text", "", "http-read-token-file")),
+  httpCertFile: reloaded(setting("http_cert_file", "text", "", "http-cert-file")),
+  httpKeyFile: reloaded(setting("http_key_file", "text", "", "http-key-file")),
   enableCompression: setting("enable_compression", "switch", true, "disable-compression"),
   encryptVerifyIncoming: setting("encrypt_verify_incoming", "switch", true),
   encryptVerifyOutgoing: setting("encrypt_verify_outgoing", "switch", true),
   dnsTtlSeconds: setting("dns_ttl", "seconds", 0, "dns-ttl"),
+  packetSizeBytes: setting("packet_size", "count", 1400, "packet-size"),
 };
 
 /** A key, and the field that it fills. */

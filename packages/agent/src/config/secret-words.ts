@@ -7,8 +7,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { readInputFile } from "./input-file.ts";
 
-const SECRET_FLAG = /^--?(?:encrypt|install|use|remove|rpc-auth)$/;
-const SECRET_PAIR = /^(--?(?:encrypt|install|use|remove|rpc-auth)=)(.+)$/s;
+const SECRET_FLAG = /^--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)$/;
+const SECRET_PAIR = /^(--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)=)(.+)$/s;
 /** Longer than any key in base64. */
 const SECRET_LIMIT_BYTES = 4096;
 const MASK = "***";
