@@ -6,3 +6,5 @@
 export * from "@x/serf/services";
 export { CHECK_QUERY, fetchCheckOutputs } from "./check-query.ts";
 export type { AskCluster, CheckAnswers, CheckQuery } from "./check-query.ts";
+export { serviceJson } from "./service-json.ts";
+export type { AddressedMember, InstanceJson, ServiceJson } from "./service-json.ts";
