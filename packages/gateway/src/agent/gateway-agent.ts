@@ -41,18 +41,42 @@ export type KeyAction = "install" | "use" | "remove";
 /** Statistics of the agent, in groups. Every value is text. */
 export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** The state of the connection between the gateway and the agent. */
+/** Whether the gateway can rely on its agent. */
 export interface AgentLink {
-  /** Whether the agent answers and is part of a cluster. */
+  /** Whether the agent answers, and its list of members can be trusted. */
   readonly isReady: boolean;
   /** Why the agent is not ready; empty if it is. */
   readonly fault: string;
+  /** Whether the agent answers, ready or not. Absent: the same as `isReady`. */
+  readonly isAnswering?: boolean;
+  /** Why files that exist must stay as they are, although the agent is ready. Absent: they need not. */
+  readonly doubt?: string;
+}
+
+/** The members from which DNS answers, files and lists of targets are made. */
+export interface TrustedList {
+  /** All members, sorted by name. */
+  readonly members: readonly ClusterMember[];
+  /** The names of alive members that the agent suspects. Only our agents know them. */
+  readonly suspects: ReadonlySet<string>;
+  /**
+   * Empty, unless the agent may be cut off: the members that failed lately, with the status
+   * `alive`. They are for answers that would be empty otherwise (`service-lists.ts`).
+   */
+  readonly lastResort: readonly ClusterMember[];
+}
+
+/** A member that the agent's snapshot knew, and that has not been seen since the agent's start. */
+export interface MissingMember {
+  readonly name: string;
+  /** `ip:port`. */
+  readonly address: string;
 }
 
 /**
  * Every method rejects with `RpcError` if the agent cannot carry it out: code `remote` if it refuses, another one
- * if it cannot be reached. While no agent can be
- * reached, members, statistics and coordinates have their last known values.
+ * if it cannot be reached or does not answer. Meanwhile
+ * members, statistics and coordinates have their last known values.
  */
 export interface GatewayAgent {
   readonly link: AgentLink;
@@ -65,6 +89,15 @@ export interface GatewayAgent {
    * @returns the same array as before if nothing has changed. Do not modify it.
    */
   members(maxAgeMs?: number): Promise<readonly ClusterMember[]>;
+  /**
+   * The current list, or the last one that could be trusted while the agent is not ready. It
+   * rejects if there was none. Call it through `trustedList`, which has a default.
+   *
+   * @returns the same object as before if nothing has changed.
+   */
+  trusted?(maxAgeMs?: number): Promise<TrustedList>;
+  /** Empty if the agent does not know of any, as HashiCorp's never does. */
+  missingMembers?(): Promise<readonly MissingMember[]>;
   stats(): Promise<AgentStats>;
   /** @returns `undefined` if the agent does not know that member's coordinate. */
   coordinate(name: string): Promise<Coordinate | undefined>;

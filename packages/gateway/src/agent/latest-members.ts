@@ -4,22 +4,29 @@
  * Callers that ask while a call is running share the next call, which begins after it. So no list
  * is older than the question, and a thousand questions at the same time need only two calls.
  */
-import type { RpcMember } from "@x/agent/rpc-client";
-import { sortMembers } from "./gateway-agent.ts";
+import { isDeepStrictEqual } from "node:util";
+import { type ClusterMember, sortMembers } from "./gateway-agent.ts";
+import type { AgentView } from "./list-trust.ts";
 
 export class LatestMembers {
-  readonly #fetch: () => Promise<readonly RpcMember[]>;
-  #given: readonly RpcMember[] | undefined;
-  #sorted: readonly RpcMember[] | undefined;
+  readonly #fetch: () => Promise<AgentView>;
+  readonly #onView: (view: AgentView) => void;
+  #given: readonly ClusterMember[] | undefined;
+  #sorted: readonly ClusterMember[] | undefined;
   #fetchedMs = Number.NEGATIVE_INFINITY;
   #running: Promise<unknown> | undefined;
-  #next: Promise<readonly RpcMember[]> | undefined;
+  #next: Promise<readonly ClusterMember[]> | undefined;
 
-  constructor(fetch: () => Promise<readonly RpcMember[]>) {
+  /**
+   * @param fetch - gives the members in any order.
+   * @param onView - called after each call, with the members sorted.
+   */
+  constructor(fetch: () => Promise<AgentView>, onView: (view: AgentView) => void) {
     this.#fetch = fetch;
+    this.#onView = onView;
   }
 
-  get last(): readonly RpcMember[] | undefined {
+  get last(): readonly ClusterMember[] | undefined {
     return this.#sorted;
   }
 
@@ -28,15 +35,18 @@ export class LatestMembers {
     this.#fetchedMs = Number.NEGATIVE_INFINITY;
   }
 
+  isFresh(maxAgeMs: number): boolean {
+    return performance.now() - this.#fetchedMs <= maxAgeMs;
+  }
+
   /** @throws the error of the call to the agent. */
-  within(maxAgeMs: number): Promise<readonly RpcMember[]> {
-    const isFresh = performance.now() - this.#fetchedMs <= maxAgeMs;
-    if (isFresh && this.#sorted !== undefined) return Promise.resolve(this.#sorted);
+  within(maxAgeMs: number): Promise<readonly ClusterMember[]> {
+    if (this.isFresh(maxAgeMs) && this.#sorted !== undefined) return Promise.resolve(this.#sorted);
     this.#next ??= this.#askAfter(this.#running);
     return this.#next;
   }
 
-  async #askAfter(running: Promise<unknown> | undefined): Promise<readonly RpcMember[]> {
+  async #askAfter(running: Promise<unknown> | undefined): Promise<readonly ClusterMember[]> {
     // Those who started this call handle its error.
     await running?.catch(() => {});
     const call = this.#ask();
@@ -45,14 +55,19 @@ export class LatestMembers {
     return call;
   }
 
-  async #ask(): Promise<readonly RpcMember[]> {
+  async #ask(): Promise<readonly ClusterMember[]> {
     const askedMs = performance.now();
-    const members = await this.#fetch();
-    if (members !== this.#given || this.#sorted === undefined) {
-      this.#given = members;
-      this.#sorted = sortMembers(members);
+    const view = await this.#fetch();
+    if (view.members !== this.#given || this.#sorted === undefined) {
+      this.#given = view.members;
+      const sorted = sortMembers(view.members);
+      // HashiCorp's agent lists the same members in another order each time.
+      if (this.#sorted === undefined || !isDeepStrictEqual(sorted, this.#sorted)) {
+        this.#sorted = sorted;
+      }
     }
     this.#fetchedMs = askedMs;
+    this.#onView({ ...view, members: this.#sorted });
     return this.#sorted;
   }
 }

@@ -17,15 +17,19 @@ import {
   type ClusterMember,
   type ClusterQuery,
   type GatewayAgent,
+  type MissingMember,
   sortMembers,
+  type TrustedList,
 } from "./gateway-agent.ts";
+import { ListTrust } from "./list-trust.ts";
 import { LogFeeds, type LogSource } from "./log-feeds.ts";
 import { logRecord } from "./log-record.ts";
 import { askedMembers } from "./member-filter.ts";
+import { refuseWithoutList } from "./trusted-list.ts";
 
 export interface LocalAgentParts {
   readonly agent: Pick<Agent, "backend" | "serf" | "rpcAddress">;
-  readonly log: Pick<AgentLog, "ring">;
+  readonly log: Pick<AgentLog, "ring"> & Partial<Pick<AgentLog, "log">>;
   readonly metrics: Pick<Metrics, "snapshot">;
   /** The token of the agent's RPC port; empty = none. */
   readonly authKey: string;
@@ -38,6 +42,8 @@ export class LocalAgent implements GatewayAgent {
   readonly #parts: LocalAgentParts;
   readonly #logs: LogFeeds;
   readonly #unsubscribe: () => void;
+  readonly #trust: ListTrust;
+  #observedMs = Number.NEGATIVE_INFINITY;
   #revision = Number.NaN;
   #members: readonly ClusterMember[] = [];
 
@@ -59,24 +65,35 @@ export class LocalAgent implements GatewayAgent {
   constructor(parts: LocalAgentParts) {
     this.#parts = parts;
     this.#logs = new LogFeeds((level, feed) => Promise.resolve(this.#followLog(level, feed)));
-    this.#unsubscribe = parts.agent.backend.subscribeEvents((event) =>
-      this.events.push(eventRecord(toRpcEvent(event))),
-    );
+    this.#trust = new ListTrust((text) => parts.log.log?.("WARN", "agent", text));
+    this.#unsubscribe = parts.agent.backend.subscribeEvents((event) => {
+      this.events.push(eventRecord(toRpcEvent(event)));
+      // The time of a failure must be known also if nobody asks for the list.
+      if (event.kind === "member-failed" || event.kind === "member-join") this.#observe();
+    });
   }
 
   get link(): AgentLink {
     const { state } = this.#parts.agent.serf;
-    const isReady = state === "alive";
-    return { isReady, fault: isReady ? "" : `this member is ${state}` };
+    if (state !== "alive") {
+      return { isReady: false, isAnswering: true, fault: `this member is ${state}` };
+    }
+    this.#observe();
+    return this.#trust.link;
   }
 
   members(): Promise<readonly ClusterMember[]> {
-    const { backend } = this.#parts.agent;
-    if (backend.memberRevision !== this.#revision) {
-      this.#revision = backend.memberRevision;
-      this.#members = sortMembers(backend.members().map(toClusterMember));
-    }
-    return Promise.resolve(this.#members);
+    return Promise.resolve(this.#currentMembers());
+  }
+
+  async trusted(maxAgeMs = 0): Promise<TrustedList> {
+    const isChanged = this.#parts.agent.backend.memberRevision !== this.#revision;
+    if (isChanged || performance.now() - this.#observedMs >= maxAgeMs) this.#observe();
+    return this.#trust.list ?? refuseWithoutList(this.link.fault);
+  }
+
+  missingMembers(): Promise<readonly MissingMember[]> {
+    return Promise.resolve([]);
   }
 
   async leave(): Promise<void> {
@@ -125,6 +142,24 @@ export class LocalAgent implements GatewayAgent {
     this.#unsubscribe();
     this.events.close();
     await this.#logs.close();
+  }
+
+  #currentMembers(): readonly ClusterMember[] {
+    const { backend } = this.#parts.agent;
+    if (backend.memberRevision !== this.#revision) {
+      this.#revision = backend.memberRevision;
+      this.#members = sortMembers(backend.members().map(toClusterMember));
+      this.#observedMs = Number.NEGATIVE_INFINITY;
+    }
+    return this.#members;
+  }
+
+  #observe(): void {
+    const { serf } = this.#parts.agent;
+    const members = this.#currentMembers();
+    this.#observedMs = performance.now();
+    const view = { name: serf.localMember.name, members, knowledge: undefined };
+    this.#trust.observe(view, this.#observedMs);
   }
 
   async #keys(

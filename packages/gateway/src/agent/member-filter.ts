@@ -16,9 +16,12 @@ export interface MemberFilter {
   readonly name?: string;
   /** Empty = any. */
   readonly status?: string;
-  /** Tag → expression; a missing tag counts as empty. */
-  readonly tags?: Readonly<Record<string, string>>;
+  /** A missing tag counts as empty. */
+  readonly tags?: TagExpressions;
 }
+
+/** Tag → expression. As a list of pairs, it may name a tag several times. */
+type TagExpressions = Readonly<Record<string, string>> | readonly (readonly [string, string])[];
 
 /**
  * Selects members whose values match the expressions completely.
@@ -65,10 +68,13 @@ export function askedMembers(
 }
 
 function tagTests(
-  tags: Readonly<Record<string, string>>,
+  tags: TagExpressions,
   whole: (expression: string) => string,
 ): ((member: ClusterMember) => boolean)[] {
-  return Object.entries(tags).map(([tag, expression]) => {
+  const pairs: readonly (readonly [string, string])[] = Array.isArray(tags)
+    ? tags
+    : Object.entries(tags);
+  return pairs.map(([tag, expression]) => {
     const matches = compile(whole(expression));
     return (member) => matches(Object.hasOwn(member.tags, tag) ? (member.tags[tag] ?? "") : "");
   });

@@ -9,7 +9,6 @@ import { diagnose, type Diagnosis } from "@x/agent/doctor";
 import { namedKinds } from "@x/agent/flags";
 import {
   connectRpc,
-  type RpcAnswer,
   type RpcClient,
   RpcError,
   type RpcEvent,
@@ -26,16 +25,22 @@ import type {
   ClusterMember,
   ClusterQuery,
   GatewayAgent,
+  MissingMember,
+  TrustedList,
 } from "./gateway-agent.ts";
 import { LastAnswers } from "./last-answers.ts";
 import { LatestMembers } from "./latest-members.ts";
+import { type AgentView, ListTrust } from "./list-trust.ts";
 import { LogFeeds } from "./log-feeds.ts";
 import { askedMembers } from "./member-filter.ts";
-import { RemoteLink, type RemoteAddress } from "./remote-link.ts";
+import { RemoteAnswers } from "./remote-answers.ts";
+import { CONNECT_MS, type RemoteAddress, RemoteLink } from "./remote-link.ts";
 import { followRemoteLog } from "./remote-log.ts";
+import { refuseWithoutList } from "./trusted-list.ts";
+import { WatchedConnection } from "./watched-connection.ts";
 
 export interface RemoteAgentOptions extends RemoteAddress {
-  /** Called when the connection is opened or lost, with a text for the operator. */
+  /** Called when the agent goes, comes back or cannot be trusted, with a text for the operator. */
   readonly onChange?: (text: string) => void;
 }
 
@@ -44,18 +49,31 @@ export interface RemoteAgentOptions extends RemoteAddress {
  * could notice the difference, and long enough to answer a thousand questions with one call.
  */
 const DEFAULT_AGE_MS = 5;
+/** How long `trusted` waits before it gives the last list, in milliseconds. Resolvers wait 1 s or more. */
+const PATIENCE_MS = 250;
+/** How often the agent is asked whether it still answers, in milliseconds. */
+const HEARTBEAT_MS = 500;
 
-/** While no agent can be reached it keeps its last data, and `link` has the reason. */
+/** While no agent answers it keeps its last data, and `link` has the reason. */
 export class RemoteAgent implements GatewayAgent {
   readonly events: RecordFeed;
   readonly #remote: RemoteAgentOptions;
   readonly #link: RemoteLink;
   readonly #members: LatestMembers;
+  readonly #trust: ListTrust;
   readonly #stats: LastAnswers<AgentStats> = new LastAnswers(() => 1);
   readonly #coordinates: LastAnswers<Coordinate | undefined> = new LastAnswers(
     () => this.#members.last?.length ?? 0,
   );
   readonly #logs: LogFeeds;
+  /** The connections of commands and queries. */
+  readonly #otherClients = new Set<RpcClient>();
+  readonly #heartbeat: NodeJS.Timeout;
+  #connection: WatchedConnection | undefined;
+  #name = "";
+  #missing: readonly MissingMember[] = [];
+  /** What the operator was last told about a fault; empty = all is well. */
+  #toldFault = "";
   #wasAway = false;
   #isClosed = false;
 
@@ -75,15 +93,22 @@ export class RemoteAgent implements GatewayAgent {
   private constructor(remote: RemoteAgentOptions) {
     this.#remote = remote;
     this.events = new RecordFeed(Date.now() * 1_000);
-    this.#members = new LatestMembers(() => this.#read((client) => client.members()));
+    this.#trust = new ListTrust((text) => remote.onChange?.(text));
+    this.#members = new LatestMembers(
+      () => this.#fetchView(),
+      (view) => this.#observe(view),
+    );
     this.#logs = new LogFeeds((level, feed) => followRemoteLog(remote, level, feed));
     this.#link = new RemoteLink(remote, {
       onOpen: (client) => this.#follow(client),
       onLost: (fault) => {
+        this.#connection = undefined;
         this.#wasAway = true;
-        remote.onChange?.(`No connection to the agent at ${remote.address}: ${fault}`);
+        this.#trust.noteLoss();
+        this.#tell(this.#unreachable(fault).message);
       },
     });
+    this.#heartbeat = setInterval(() => this.#beat(), HEARTBEAT_MS).unref();
   }
 
   /**
@@ -101,22 +126,38 @@ export class RemoteAgent implements GatewayAgent {
   }
 
   get link(): AgentLink {
-    const { fault } = this.#link;
-    return { isReady: fault === "", fault };
+    const silence = this.#connection?.silence.reason as RpcError | undefined;
+    const absence = this.#link.fault || silence?.message;
+    if (absence !== undefined) {
+      return { isReady: false, isAnswering: false, fault: absence };
+    }
+    return this.#trust.link;
   }
 
   async members(maxAgeMs: number = DEFAULT_AGE_MS): Promise<readonly ClusterMember[]> {
-    const { last } = this.#members;
-    if (this.#link.client === undefined && last !== undefined) return last;
     try {
       return await this.#members.within(maxAgeMs);
     } catch (error) {
-      // The connection was lost during the call, so the last known list is returned.
-      if (error instanceof RpcError && error.code !== "remote" && last !== undefined) {
-        return last;
-      }
+      const { last } = this.#members;
+      if (error instanceof RpcError && error.code !== "remote" && last !== undefined) return last;
       throw error;
     }
+  }
+
+  async trusted(maxAgeMs: number = DEFAULT_AGE_MS): Promise<TrustedList> {
+    const patienceMs = PATIENCE_MS - (this.#connection?.waitedMs ?? PATIENCE_MS);
+    if (patienceMs > 0 && !this.#members.isFresh(maxAgeMs)) {
+      await new Promise<void>((resolve) => {
+        const timer = setTimeout(resolve, patienceMs);
+        void this.#refresh().then(() => resolve(clearTimeout(timer)));
+      });
+    }
+    return this.#trust.list ?? refuseWithoutList(this.link.fault);
+  }
+
+  async missingMembers(): Promise<readonly MissingMember[]> {
+    await this.members();
+    return this.#missing;
   }
 
   stats(): Promise<AgentStats> {
@@ -133,22 +174,27 @@ export class RemoteAgent implements GatewayAgent {
     const asked = askedMembers(await this.members(), query);
     const client = await this.#dial();
     const { payload, nodes, tags, ...rest } = query;
-    const answers = client.query({
-      ...rest,
-      ...(payload !== undefined && { payload }),
-      filterNodes: nodes,
-      filterTags: tags,
-    });
     try {
+      const answers = client.query(
+        {
+          ...rest,
+          ...(payload !== undefined && { payload }),
+          filterNodes: nodes,
+          filterTags: tags,
+        },
+        // Otherwise the answers would end as if all the other members had been silent.
+        { signal: this.#connection?.silence },
+      );
       await answers.ready;
+      return new RemoteAnswers(asked, answers, client);
     } catch (error) {
       await client.close();
       throw error;
     }
-    return new RemoteAnswers(asked, answers, client);
   }
 
   async logs(level: string): Promise<RecordFeed> {
+    this.#connection?.silence.throwIfAborted();
     const { feed, fault } = await this.#logs.read(level);
     if (fault !== "") throw this.#unreachable(fault);
     return feed;
@@ -165,27 +211,68 @@ export class RemoteAgent implements GatewayAgent {
 
   async close(): Promise<void> {
     this.#isClosed = true;
+    clearInterval(this.#heartbeat);
     this.events.close();
-    await Promise.all([this.#logs.close(), this.#link.close()]);
+    await Promise.all([this.#logs.close(), this.#link.close(), this.#closeOtherClients()]);
   }
 
   /** Subscribes to events before it reads the members, so that no change is missed. */
   async #follow(client: RpcClient): Promise<void> {
-    const events = await allEvents(client);
-    if (this.#wasAway) {
-      this.events.pushGap("agent-connection-lost");
-      this.#remote.onChange?.(`Connected to the agent at ${this.#remote.address}`);
-    }
+    const connection = new WatchedConnection(client, {
+      onSilent: ({ message }) => this.#tell(this.#unreachable(message).message),
+      onGiveUp: ({ message }) => {
+        this.#link.drop(message);
+        void this.#closeOtherClients();
+      },
+    });
+    const events = await connection.call(allEvents);
+    this.#name = (await connection.call(() => client.stats()))["agent"]?.["name"] ?? "";
+    this.#connection = connection;
+    if (this.#wasAway) this.events.pushGap("agent-connection-lost");
     this.#wasAway = false;
-    void copyStream(events, this.events, eventRecord);
+    copyStream(events, this.events, (event) => {
+      // The last known list must be recent also if nobody has asked for a long time.
+      if ("members" in event && !namedKinds.has(event.kind)) void this.#refresh();
+      return eventRecord(event);
+    }).catch((error: unknown) => this.#link.drop(String(error)));
     this.#members.expire();
     await Promise.all([this.#members.within(0), this.stats()]);
   }
 
+  async #fetchView(): Promise<AgentView> {
+    const members = await this.#read((client) => client.members());
+    return { name: this.#name, members, knowledge: undefined };
+  }
+
+  #observe(view: AgentView): void {
+    this.#trust.observe(view, performance.now());
+    const { fault } = this.#trust.link;
+    this.#tell(fault && `The agent at ${this.#remote.address} is not ready: ${fault}`);
+  }
+
+  /** No event says that an agent has become ready or is back, so the list is read until then. */
+  #beat(): void {
+    if (this.#connection?.waitedMs !== 0) return;
+    if (this.#toldFault !== "" || this.#trust.link.doubt !== undefined) void this.#refresh();
+    // A failure shows in `link`.
+    else this.stats().catch(() => {});
+  }
+
+  /** Never rejects: the last list stays, and a lost connection shows in `link`. */
+  async #refresh(): Promise<void> {
+    await this.#members.within(0).catch(() => {});
+  }
+
+  /** Tells the operator of each fault once, and of its end. */
+  #tell(fault: string): void {
+    if (fault === this.#toldFault) return;
+    this.#toldFault = fault;
+    this.#remote.onChange?.(fault || `Connected to the agent at ${this.#remote.address}`);
+  }
+
   async #read<Value>(call: (client: RpcClient) => Promise<Value>): Promise<Value> {
-    const { client } = this.#link;
-    if (client === undefined) throw this.#unreachable(this.#link.fault);
-    return call(client);
+    if (this.#connection === undefined) throw this.#unreachable(this.link.fault);
+    return this.#connection.call(call);
   }
 
   async #command<Value>(call: (client: RpcClient) => Promise<Value>): Promise<Value> {
@@ -200,12 +287,25 @@ export class RemoteAgent implements GatewayAgent {
 
   async #dial(): Promise<RpcClient> {
     if (this.#isClosed) throw this.#unreachable("the gateway stops");
+    const { address, authKey } = this.#remote;
+    const signal = this.#connection?.silence;
     try {
-      const { address, authKey } = this.#remote;
-      return await connectRpc({ address, authKey });
+      const client = await connectRpc({
+        address,
+        authKey,
+        timeoutMs: CONNECT_MS,
+        ...(signal !== undefined && { signal }),
+      });
+      this.#otherClients.add(client);
+      void client.closed.then(() => this.#otherClients.delete(client));
+      return client;
     } catch (error) {
       throw this.#unreachable((error as Error).message, error);
     }
+  }
+
+  async #closeOtherClients(): Promise<void> {
+    await Promise.all([...this.#otherClients].map((client) => client.close()));
   }
 
   #unreachable(fault: string, cause?: unknown): RpcError {
@@ -226,33 +326,4 @@ async function allEvents(client: RpcClient): Promise<Subscription<RpcEvent>> {
   const known = client.events("*");
   await known.ready;
   return known;
-}
-
-/** The answers to one query, and the connection that they use. */
-class RemoteAnswers implements ClusterAnswers {
-  readonly asked: readonly string[];
-  readonly #answers: Subscription<RpcAnswer>;
-  readonly #client: RpcClient;
-
-  constructor(asked: readonly string[], answers: Subscription<RpcAnswer>, client: RpcClient) {
-    this.asked = asked;
-    this.#answers = answers;
-    this.#client = client;
-  }
-
-  get droppedCount(): number {
-    return this.#answers.droppedCount;
-  }
-
-  async *[Symbol.asyncIterator](): AsyncIterator<RpcAnswer, undefined> {
-    try {
-      yield* this.#answers;
-    } finally {
-      this.close();
-    }
-  }
-
-  close(): void {
-    void this.#client.close();
-  }
 }

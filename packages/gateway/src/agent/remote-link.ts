@@ -11,7 +11,9 @@ import { connectRpc, type RpcClient, RpcError } from "@x/agent/rpc-client";
  */
 export const FIRST_PAUSE_MS = 250;
 /** The longest pause between two attempts, in milliseconds. */
-export const LONGEST_PAUSE_MS = 15_000;
+export const LONGEST_PAUSE_MS = 4_000;
+/** How long an agent may take to accept a connection, in milliseconds. */
+export const CONNECT_MS = 5_000;
 
 /** The address of the agent, and its token. */
 export interface RemoteAddress {
@@ -38,6 +40,7 @@ export class RemoteLink {
   #client: RpcClient | undefined;
   #fault = "not connected yet";
   #wasRefused = false;
+  #dropReason: string | undefined;
   #firstTry: () => void = () => {};
   /** Resolves after the first attempt, whether it succeeded or not. */
   readonly tried: Promise<void>;
@@ -65,6 +68,12 @@ export class RemoteLink {
     return this.#wasRefused;
   }
 
+  /** Ends the present connection for this reason. Another one is opened after a pause. */
+  drop(reason: string): void {
+    this.#dropReason = reason;
+    void this.#client?.close();
+  }
+
   async close(): Promise<void> {
     this.#closing.abort();
     await this.#client?.close();
@@ -79,7 +88,7 @@ export class RemoteLink {
         await this.#hold(() => {
           pauseMs = FIRST_PAUSE_MS;
         });
-        this.#fault = "the agent closed the connection";
+        this.#fault = this.#dropReason ?? "the agent closed the connection";
       } catch (error) {
         this.#fault = (error as Error).message;
         this.#wasRefused = error instanceof RpcError && error.code === "remote";
@@ -99,10 +108,12 @@ export class RemoteLink {
   async #hold(onReady: () => void): Promise<void> {
     // Copy the two fields, because the options may have others that `connectRpc` does not accept.
     const { address, authKey } = this.#remote;
-    const client = await connectRpc({ address, authKey, signal: this.#closing.signal });
+    const { signal } = this.#closing;
+    const client = await connectRpc({ address, authKey, signal, timeoutMs: CONNECT_MS });
     try {
       this.#client = client;
       this.#wasRefused = false;
+      this.#dropReason = undefined;
       await this.#listener.onOpen(client);
       onReady();
       this.#firstTry();

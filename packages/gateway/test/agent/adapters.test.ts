@@ -62,7 +62,7 @@ describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
   it("tells of members, figures and coordinates", async () => {
     const [member] = await adapter().members();
 
-    expect(adapter().link).toEqual({ isReady: true, fault: "" });
+    expect(adapter().link).toEqual({ isReady: true, isAnswering: true, fault: "" });
     expect(member).toMatchObject({ name: "own", address: "127.0.0.1", status: "alive" });
     expect(await adapter().members()).toBe(await adapter().members());
     expect((await adapter().stats())["agent"]).toEqual({ name: "own" });

@@ -1,0 +1,32 @@
+/** The answers to one query of an agent in another process. */
+import type { RpcAnswer, RpcClient, Subscription } from "@x/agent/rpc-client";
+import type { ClusterAnswers } from "./gateway-agent.ts";
+
+/** It owns the connection that the answers use. */
+export class RemoteAnswers implements ClusterAnswers {
+  readonly asked: readonly string[];
+  readonly #answers: Subscription<RpcAnswer>;
+  readonly #client: RpcClient;
+
+  constructor(asked: readonly string[], answers: Subscription<RpcAnswer>, client: RpcClient) {
+    this.asked = asked;
+    this.#answers = answers;
+    this.#client = client;
+  }
+
+  get droppedCount(): number {
+    return this.#answers.droppedCount;
+  }
+
+  async *[Symbol.asyncIterator](): AsyncIterator<RpcAnswer, undefined> {
+    try {
+      yield* this.#answers;
+    } finally {
+      this.close();
+    }
+  }
+
+  close(): void {
+    void this.#client.close();
+  }
+}
