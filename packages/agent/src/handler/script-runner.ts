@@ -3,9 +3,10 @@
  *
  * Source: agent specification §6.
  */
-import { type ChildProcess, spawn } from "node:child_process";
+import type { ChildProcess } from "node:child_process";
 import type { Socket } from "node:net";
 import { startLongTimer } from "@x/swim/node";
+import { killShell, startShell } from "../shell.ts";
 
 /** Only the last bytes of a script's output are kept, up to this number. */
 export const SCRIPT_OUTPUT_LIMIT = 8192;
@@ -49,8 +50,8 @@ export interface ScriptOutcome {
 }
 
 /**
- * Runs `/bin/sh -c SCRIPT` (Windows: `cmd /C SCRIPT`) and waits until it has ended. Never rejects:
- * errors are in the outcome.
+ * Runs a script in the system's shell and waits until it has ended. Never rejects: errors are in the
+ * outcome.
  *
  * Deviation: the reference also waits until every process that holds the script's output has closed
  * it, so a script that starts a service blocks the agent. Here that process may continue to write,
@@ -60,7 +61,12 @@ export function runScript(run: ScriptRun): Promise<ScriptOutcome> {
   return new Promise((resolve) => {
     let child: ChildProcess;
     try {
-      child = startShell(run);
+      child = startShell(run.script, {
+        env: { ...process.env, ...run.environment },
+        mergesOutput: true,
+        // A process group is only needed to kill the script with everything it started.
+        hasOwnGroup: run.timeoutMs > 0,
+      });
     } catch (error) {
       // For example, the system does not accept the environment.
       const failure = (error as Error).message;
@@ -69,23 +75,29 @@ export function runScript(run: ScriptRun): Promise<ScriptOutcome> {
     }
     const tail = new OutputTail(SCRIPT_OUTPUT_LIMIT);
     let inputFailure: string | undefined;
-    let startFailure: string | undefined;
+    let systemFailure: string | undefined;
     let timedOut = false;
     const slow = setTimeout(run.onSlow, SLOW_SCRIPT_MS);
     const limit =
       run.timeoutMs > 0
         ? startLongTimer(() => {
             timedOut = true;
-            killGroup(child);
+            killShell(child);
           }, run.timeoutMs)
         : undefined;
-    child.stdout?.on("data", (chunk: Buffer) => tail.push(chunk));
+    const outputs = [child.stdout, child.stderr] as (Socket | null | undefined)[];
+    for (const output of outputs) {
+      output?.on("data", (chunk: Buffer) => tail.push(chunk));
+      output?.on("error", (error) => {
+        systemFailure ??= error.message;
+      });
+    }
     child.stdin?.on("error", (error) => {
       inputFailure = error.message;
     });
     child.stdin?.end(run.input);
     child.once("error", (error) => {
-      startFailure = error.message;
+      systemFailure = error.message;
     });
     let isSettled = false;
     const settle = (
@@ -97,7 +109,7 @@ export function runScript(run: ScriptRun): Promise<ScriptOutcome> {
       isSettled = true;
       clearTimeout(slow);
       limit?.cancel();
-      let failure = startFailure;
+      let failure = systemFailure;
       if (timedOut) failure = `killed after ${run.timeoutMs} ms (handler_timeout)`;
       else if (signal !== null) failure ??= `signal: ${signalText(signal)}`;
       else if (code !== 0) failure ??= `exit status ${code}`;
@@ -115,7 +127,7 @@ export function runScript(run: ScriptRun): Promise<ScriptOutcome> {
         settle(code, signal, true);
         // Continue to read, since the remaining process would block on a full pipe. But `unref` the
         // socket, so that this alone does not keep the agent running.
-        (child.stdout as Socket | null)?.unref();
+        for (const output of outputs) output?.unref();
       });
     });
   });
@@ -132,30 +144,6 @@ function afterLastOutput(tail: OutputTail, roundsLeft: number, done: () => void)
     });
   }, LAST_OUTPUT_MS);
   timer.unref();
-}
-
-function startShell(run: ScriptRun): ChildProcess {
-  const options = {
-    env: { ...process.env, ...run.environment },
-    stdio: ["pipe", "pipe", "ignore"] as ["pipe", "pipe", "ignore"],
-    // A process group is only needed to kill the script with everything it started.
-    detached: run.timeoutMs > 0,
-  };
-  if (process.platform === "win32") {
-    return spawn("cmd", ["/C", `${run.script} 2>&1`], options);
-  }
-  // The outer shell redirects standard error to standard output, so that their order is kept.
-  return spawn("/bin/sh", ["-c", 'exec /bin/sh -c "$0" 2>&1', run.script], options);
-}
-
-function killGroup(child: ChildProcess): void {
-  if (child.pid === undefined) return;
-  try {
-    process.kill(-child.pid, "SIGKILL");
-  } catch {
-    // The group has ended already, or the platform has no groups.
-    child.kill("SIGKILL");
-  }
 }
 
 function signalText(signal: NodeJS.Signals): string {
