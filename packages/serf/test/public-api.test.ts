@@ -23,6 +23,7 @@ it("exports exactly what the README promises, for Node.js", () => {
   expect(Object.keys(node).toSorted()).toEqual([
     "JsonError",
     "KeyringFileError",
+    "RequestFilters",
     "SnapshotFile",
     "errnoText",
     "keyringFileText",

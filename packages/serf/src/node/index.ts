@@ -30,6 +30,7 @@ export { errnoText } from "./errno-text.ts";
 export { JsonError, type JsonValue, readFirstJson, readJson } from "./json-reader.ts";
 export { readTextFile } from "./read-text-file.ts";
 export { replaceFile } from "./replace-file.ts";
+export { RequestFilters } from "./request-filters.ts";
 export { openSnapshot } from "./open-snapshot.ts";
 export {
   SnapshotFile,

@@ -7,16 +7,18 @@
  *
  * Filters come from other members, so the work for one query is limited. Expressions run in linear
  * time (`re2-expression.ts`), the cost of compiling them is estimated first (`re2-cost.ts`), and
- * the total of all filters must stay below a limit.
+ * the total of all filters must stay below a limit. `filter-budget.ts` limits many queries together.
  *
  * Source: Serf specification §3.6, §10.2.
  */
 import { WireError } from "@x/swim/wire";
 import { setBounded } from "../core/bounded-map.ts";
 import type { Tags } from "../member.ts";
+import type { FilterBudget } from "./filter-budget.ts";
 import {
   compileRe2,
   DEFAULT_EXPRESSION_BYTES_LIMIT,
+  isPlainPattern,
   Re2Error,
   type Re2Expression,
 } from "./re2-expression.ts";
@@ -44,6 +46,8 @@ export const defaultQueryFilterLimits: QueryFilterLimits = {
 
 /** How many steps of matching take as long as one unit of compiling (see `re2-cost.ts`). */
 const WORK_PER_COMPILE_UNIT = 100;
+/** The work of estimating that, for each character of an expression. */
+const WORK_PER_ESTIMATED_CHARACTER = 10;
 
 /**
  * A cached expression is compiled again after this many matched characters. In the worst case the
@@ -54,6 +58,8 @@ const RETIRE_AFTER_CHARACTERS = 4096;
 interface CachedExpression {
   readonly expression: Re2Expression;
   charactersLeft: number;
+  /** By the value of the tag. A query that is asked again and again takes nothing of the budget. */
+  readonly results: Map<string, boolean>;
 }
 
 /**
@@ -77,21 +83,24 @@ export class QueryFilterMatcher {
   }
 
   /**
-   * Whether all filters match. Never throws.
+   * Whether all filters match.
    *
    * @param filters - as received; `undefined` filters nothing.
    * @param name - this member's name, compared byte for byte.
    * @param onUnreadable - called with the reason, in the reference's words, if a filter cannot be
    *   applied. The result is then `false`.
+   * @param budget - pays for the work that is really done.
+   * @throws {FilterBudgetSpent} if the budget does not allow a decision.
    */
   matches(
     filters: readonly Uint8Array[] | undefined,
     name: string,
     tags: Tags,
     onUnreadable?: (problem: string) => void,
+    budget?: FilterBudget,
   ): boolean {
     try {
-      return this.#passesAll(filters ?? [], name, tags);
+      return this.#passesAll(filters ?? [], name, tags, budget);
     } catch (error) {
       if (!(error instanceof UnreadableFilter)) throw error;
       onUnreadable?.(error.message);
@@ -99,7 +108,12 @@ export class QueryFilterMatcher {
     }
   }
 
-  #passesAll(filters: readonly Uint8Array[], name: string, tags: Tags): boolean {
+  #passesAll(
+    filters: readonly Uint8Array[],
+    name: string,
+    tags: Tags,
+    budget: FilterBudget | undefined,
+  ): boolean {
     let workLeft = this.#limits.work;
     for (const encoded of filters) {
       const filter = readFilter(encoded);
@@ -108,38 +122,57 @@ export class QueryFilterMatcher {
         continue;
       }
       const value = Object.hasOwn(tags, filter.tag) ? (tags[filter.tag] ?? "") : "";
-      const cached = this.#readExpression(filter.expression, workLeft / WORK_PER_COMPILE_UNIT);
+      const pattern = filter.expression;
+      const payer = isPlainPattern(pattern) ? undefined : budget;
+      const costLimit = workLeft / WORK_PER_COMPILE_UNIT;
+      const cached = runExpression(pattern, () => this.#expression(pattern, costLimit, payer));
       const { expression } = cached;
       // A cached expression costs as much as a new one. Otherwise earlier queries would decide
       // which members answer this one.
       workLeft -= expression.compileCost * WORK_PER_COMPILE_UNIT;
       workLeft -= expression.programSize * value.length;
       if (workLeft < 0) throw new UnreadableFilter("query filters need too much work");
-      cached.charactersLeft -= value.length;
-      if (!runExpression(filter.expression, () => expression.test(value))) return false;
+      if (!runExpression(pattern, () => testOnce(cached, value, payer))) return false;
     }
     return true;
   }
 
-  #readExpression(pattern: string, costLimit: number): CachedExpression {
-    return runExpression(pattern, () => this.#expression(pattern, costLimit));
-  }
-
   /** @throws {Re2Error} if the pattern does not compile. Then nothing is cached. */
-  #expression(pattern: string, costLimit: number): CachedExpression {
+  #expression(
+    pattern: string,
+    costLimit: number,
+    budget: FilterBudget | undefined,
+  ): CachedExpression {
     const known = this.#cache.get(pattern);
     this.#cache.delete(pattern);
     const isFresh = known !== undefined && known.charactersLeft > 0;
-    const cached = isFresh ? known : this.#compile(pattern, costLimit);
+    const cached = isFresh ? known : this.#compile(pattern, costLimit, budget);
     setBounded(this.#cache, pattern, cached, this.#limits.cachedExpressions);
     return cached;
   }
 
-  #compile(pattern: string, costLimit: number): CachedExpression {
+  #compile(pattern: string, costLimit: number, budget: FilterBudget | undefined): CachedExpression {
     const bytesLimit = this.#limits.expressionBytes;
-    const expression = compileRe2(pattern, { bytesLimit, costLimit });
-    return { expression, charactersLeft: RETIRE_AFTER_CHARACTERS };
+    budget?.spend(Math.min(pattern.length, bytesLimit) * WORK_PER_ESTIMATED_CHARACTER);
+    const beforeCompile = (cost: number): void => budget?.spend(cost * WORK_PER_COMPILE_UNIT);
+    const expression = compileRe2(pattern, { bytesLimit, costLimit, beforeCompile });
+    return { expression, charactersLeft: RETIRE_AFTER_CHARACTERS, results: new Map() };
   }
+}
+
+function testOnce(
+  cached: CachedExpression,
+  value: string,
+  budget: FilterBudget | undefined,
+): boolean {
+  let result = cached.results.get(value);
+  if (result === undefined) {
+    budget?.spend(cached.expression.programSize * value.length);
+    cached.charactersLeft -= value.length;
+    result = cached.expression.test(value);
+    cached.results.set(value, result);
+  }
+  return result;
 }
 
 /** A filter this member cannot apply; the message is what the reference logs. */

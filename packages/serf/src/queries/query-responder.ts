@@ -9,9 +9,11 @@
  */
 import { type AnswerCourier, askerOf, type Asker } from "./answer-courier.ts";
 import { payloadBytes, type Payload } from "../core/arguments.ts";
+import { setBounded } from "../core/bounded-map.ts";
 import { DedupWindow } from "../core/dedup-window.ts";
 import { SerfError } from "../errors.ts";
 import { ownedBytes } from "../core/owned-bytes.ts";
+import { FILTER_WORK_PER_SECOND, FilterBudget, FilterBudgetSpent } from "./filter-budget.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime, QueryEvent } from "../serf-event.ts";
@@ -24,6 +26,9 @@ export const REPEAT_LIMIT = 3;
 
 /** The reference's words for a refused answer. Source: RPC specification §5.1, respond. */
 const REFUSAL = "failed to respond to key query:";
+
+/** How many queries get another try after the budget for filters did not allow a decision. */
+const UNDECIDED_LIMIT = 256;
 
 const NO_PAYLOAD = new Uint8Array(0);
 
@@ -103,6 +108,9 @@ export class QueryResponder {
   readonly #receiver: QueryReceiver;
   readonly #window: DedupWindow<number>;
   readonly #matcher = new QueryFilterMatcher();
+  readonly #budget = new FilterBudget(FILTER_WORK_PER_SECOND);
+  /** Queries that are handled as new when the asker sends them again, oldest first. */
+  readonly #undecided = new Map<string, true>();
   /** Oldest first. */
   readonly #recent = new Map<string, RecentAnswer>();
 
@@ -129,14 +137,17 @@ export class QueryResponder {
     const { queues } = this.#context;
     const verdict = this.#context.admit("query", this.#window, message, message.id);
     const isGossip = (message.flags & QueryFlag.noBroadcast) === 0;
-    if (verdict === "duplicate" && !isGossip) return this.#repeat(message, nowMs);
     const key = keyOf(message);
+    if (verdict === "duplicate" && !isGossip) {
+      if (!this.#undecided.delete(key)) this.#repeat(message, nowMs);
+      else if (this.#isMeant(message, nowMs)) this.#accept(message, nowMs);
+      return;
+    }
     if (verdict === "duplicate") queues.overhear("query", key);
     if (verdict !== "new") return;
     this.#context.measure("query", 1, message.name);
     if (isGossip) queues.queueNews("query", ownedBytes(encoded), key);
-    if (!this.#isMeant(message)) return;
-    this.#accept(message, nowMs);
+    if (this.#isMeant(message, nowMs)) this.#accept(message, nowMs);
   }
 
   /** Creates the event for the user. */
@@ -194,17 +205,26 @@ export class QueryResponder {
   }
 
   /** Reads the tags from SWIM's metadata, so that a changed tag counts at once. */
-  #isMeant(message: QueryMessage): boolean {
+  #isMeant(message: QueryMessage, nowMs: number): boolean {
     if (message.filters === undefined) return true;
     const { name, registry, options } = this.#context;
     const tags = registry.find(name)?.member.tags ?? decodeTags(options.swim.meta);
-    return this.#matcher.matches(message.filters, name, tags, (problem) =>
+    const report = (problem: string): void =>
       this.#context.report({
         kind: "query-filter-unreadable",
         query: message.name,
         message: problem,
-      }),
-    );
+      });
+    this.#budget.refill(nowMs);
+    try {
+      return this.#matcher.matches(message.filters, name, tags, report, this.#budget);
+    } catch (error) {
+      if (!(error instanceof FilterBudgetSpent)) throw error;
+      // Without an ack the asker sees this member as missing, and asks it again.
+      setBounded(this.#undecided, keyOf(message), true, UNDECIDED_LIMIT);
+      report("query not answered: the filters of recent queries have needed too much work");
+      return false;
+    }
   }
 
   #keep(message: QueryMessage, asker: Asker, deadlineMs: number, nowMs: number): RecentAnswer {

@@ -22,6 +22,7 @@ import {
   type Payload,
 } from "../core/arguments.ts";
 import { ownedBytes } from "../core/owned-bytes.ts";
+import { FilterBudget, FilterBudgetSpent } from "./filter-budget.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
 import { checkParameters, nanoseconds, type QueryParameters } from "./query-parameters.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -60,7 +61,10 @@ export interface QueryHandle {
   readonly id: number;
   readonly lamportTime: LamportTime;
   readonly deadlineMs: number;
-  /** Alive members that pass the filters, as far as this member knew when it asked. */
+  /**
+   * Alive members that pass the filters, as far as this member knew when it asked. Empty if finding
+   * them is too much work; that is reported, and the query then waits for its deadline.
+   */
   readonly expected: readonly string[];
   /** Expected members whose ack is missing, or, if no acks are wanted, their answer. */
   missing(): readonly string[];
@@ -86,6 +90,9 @@ interface OutstandingQuery {
 
 /** Answers accepted beyond two for each known member, since some members may be unknown here. */
 const UNKNOWN_ANSWER_ALLOWANCE = 32;
+
+/** The most work for finding the members that pass a query's filters: half a second at worst. */
+const EXPECTED_WORK_LIMIT = 6_000_000;
 
 const NO_PAYLOAD = new Uint8Array(0);
 
@@ -247,7 +254,18 @@ export class Queries {
     return query;
   }
 
-  #expected(queryName: string, parameters: QueryParameters): ReadonlySet<string> {
+  #expected(query: string, parameters: QueryParameters): ReadonlySet<string> {
+    try {
+      return this.#passing(query, parameters, new FilterBudget(EXPECTED_WORK_LIMIT));
+    } catch (error) {
+      if (!(error instanceof FilterBudgetSpent)) throw error;
+      const message = "query filters need too much work to tell which members should answer";
+      this.#context.report({ kind: "query-filter-unreadable", query, message });
+      return new Set();
+    }
+  }
+
+  #passing(queryName: string, parameters: QueryParameters, budget: FilterBudget): Set<string> {
     const { registry, name: self } = this.#context;
     const { filterNodes, filterTags } = parameters;
     const filters = filterTags === undefined ? undefined : encodeFilters({ tags: filterTags });
@@ -261,9 +279,8 @@ export class Queries {
       if (entry?.status !== "alive" && entry?.status !== "leaving") continue;
       // The member that this query is about does not answer it.
       if (queryName === CONFLICT_QUERY && entry.name === self) continue;
-      if (filters === undefined || this.#matcher.matches(filters, entry.name, entry.member.tags)) {
-        expected.add(entry.name);
-      }
+      const { name, member } = entry;
+      if (this.#matcher.matches(filters, name, member.tags, undefined, budget)) expected.add(name);
     }
     return expected;
   }

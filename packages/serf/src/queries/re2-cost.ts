@@ -15,6 +15,15 @@ const SHORTHAND_CLASS_COST = 10;
 const BRACKET_CLASS_COST = 10;
 const ANY_CHARACTER_COST = 4;
 
+/** When case is ignored, the compiler visits each character of a range: this many in one unit, … */
+const FOLDED_CHARACTERS_PER_UNIT = 200;
+/** … up to the last one that has another case. Source: `MAX_FOLD` in re2js. */
+const LAST_FOLDED_CHARACTER = 0x1e943;
+
+const IGNORES_CASE = /\(\?[a-zA-Z]*i/;
+/** One character, however it is written. */
+const CHARACTER = /\\x\{(?<hex>[\da-fA-F]+)\}|\\?[^]/gu;
+
 /** The greatest repetition count that RE2 allows. The compiler refuses greater ones quickly. */
 const MOST_REPETITIONS = 1000;
 
@@ -27,6 +36,8 @@ const CLASS_ITEM = new RegExp(`\\[:[^\\]]*:\\]|${UNICODE_CLASS.source}|\\\\[^]?|
 /** One part of an expression. A closing bracket in the first position of a class is a character. */
 const PART = new RegExp(
   [
+    // A repetition after one of these applies to the part before it.
+    String.raw`(?<transparent>[*+?]|\\Q\\E|\(\?[a-zA-Z-]*\))`,
     String.raw`(?<quoted>\\Q[^]*?(?:\\E|$))`,
     `(?<unicode>${UNICODE_CLASS.source})`,
     String.raw`\\x(?:\{[^}]*\}|..)`,
@@ -70,7 +81,8 @@ export function estimateRe2Cost(pattern: string): number {
   };
   for (const { groups: found = {} } of pattern.matchAll(PART)) {
     const { any, closing, items, least, most, opening, quoted, shorthand, unicode } = found;
-    if (least !== undefined) {
+    if (found["transparent"] !== undefined) last.instructions += 1;
+    else if (least !== undefined) {
       const count = Math.max(1, Number(least), Number(most ?? 0));
       last.instructions *= Math.min(count, MOST_REPETITIONS) + 1;
     } else if (opening !== undefined) {
@@ -90,7 +102,24 @@ export function estimateRe2Cost(pattern: string): number {
   while (groups.length > 1) close();
   close();
   const [{ reading, instructions }] = groups as [Cost];
-  return reading + instructions;
+  return reading + instructions + foldingCost(pattern);
+}
+
+/** Takes every hyphen for a range, and the flag `i` for the whole expression. */
+function foldingCost(pattern: string): number {
+  if (!IGNORES_CASE.test(pattern)) return 0;
+  const characters = Array.from(pattern.matchAll(CHARACTER), ({ 0: text, groups }) => {
+    const hex = groups?.["hex"];
+    const code = hex === undefined ? (text.codePointAt(0) ?? 0) : Number.parseInt(hex, 16);
+    return { text, code: Math.min(code, LAST_FOLDED_CHARACTER) };
+  });
+  let foldedCount = 0;
+  for (const [index, { text }] of characters.entries()) {
+    if (text !== "-") continue;
+    const width = (characters[index + 1]?.code ?? 0) - (characters[index - 1]?.code ?? 0);
+    foldedCount += Math.max(0, width);
+  }
+  return Math.ceil(foldedCount / FOLDED_CHARACTERS_PER_UNIT);
 }
 
 function classCost(items: string): number {

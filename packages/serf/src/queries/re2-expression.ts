@@ -36,6 +36,8 @@ export interface Re2Options {
   readonly bytesLimit?: number;
   /** Default `DEFAULT_EXPRESSION_COST_LIMIT`. */
   readonly costLimit?: number;
+  /** Called with the estimated cost before the engine compiles. It may throw to prevent that. */
+  readonly beforeCompile?: (cost: number) => void;
 }
 
 /** The pattern is not a valid RE2 expression, or is too long or too expensive. */
@@ -82,6 +84,7 @@ export function compileRe2(pattern: string, options: Re2Options = {}): Re2Expres
   if (testPlain !== undefined) {
     return { pattern, compileCost, programSize: pattern.length + 1, test: testPlain };
   }
+  options.beforeCompile?.(compileCost);
   const compiled = runEngine(() => RE2JS.compile(pattern));
   return {
     pattern,
@@ -89,6 +92,11 @@ export function compileRe2(pattern: string, options: Re2Options = {}): Re2Expres
     programSize: compiled.programSize(),
     test: (text) => runEngine(() => compiled.test(text.replace(LONE_SURROGATES, "\ufffd"))),
   };
+}
+
+/** Whether `pattern` is a word, which is compared without the engine and costs next to nothing. */
+export function isPlainPattern(pattern: string): boolean {
+  return PLAIN_PATTERN.test(pattern);
 }
 
 /** Most expressions are a word with or without anchors. They need no engine (20 ms to load). */

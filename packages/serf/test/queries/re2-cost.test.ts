@@ -33,6 +33,22 @@ describe("estimateRe2Cost", () => {
     expect(estimateRe2Cost("(?:(?:a{1000}b){1000}c){1000}")).toBeGreaterThan(1e9);
   });
 
+  it.each(["(?i)", "\\Q\\E", "*(?s)"])("sees a repetition behind %s", (between) => {
+    expect(estimateRe2Cost(`(?:${"a".repeat(900)})${between}{1000}`)).toBeGreaterThan(900_000);
+  });
+
+  it.each(["[B-\u{1E943}]", "[B-\\x{1E943}]", "[\\\\x{1E900}-\\x{1E943}]"])(
+    "counts the characters of the range %s when case is ignored",
+    (range) => {
+      expect(() => compileRe2(`(?i)${range.repeat(40)}`)).toThrow("expression too large");
+      expect(() => compileRe2(range.repeat(40))).not.toThrow();
+    },
+  );
+
+  it("takes ordinary ranges that ignore case for cheap", () => {
+    expect(estimateRe2Cost("(?i)^web-[a-z0-9а-я]+$")).toBeLessThan(50);
+  });
+
   it("does not check the syntax, and scans any text to its end", () => {
     const text = fc.oneof(
       fc.string({ maxLength: 200 }),

@@ -3,7 +3,8 @@
  *
  * Source: RPC specification §5.1, members-filtered.
  */
-import { compileRe2, Re2Error, type Member, type Re2Expression } from "@x/serf";
+import { Re2Error, type Member } from "@x/serf";
+import { RequestFilters } from "@x/serf/node";
 import type { RequestBody } from "../../codec/command.ts";
 
 /**
@@ -15,15 +16,20 @@ export const EXPRESSION_BYTES_LIMIT = 4096;
 /** For `^` and `$`. */
 const ANCHOR_BYTES = 2;
 
-/** @throws {Error} `Failed to compile regex: …` with the text of the reference's compiler. */
+/**
+ * The filter of one request. It throws when matching has taken too long (`RequestFilters`).
+ *
+ * @throws {Error} `Failed to compile regex: …` with the text of the reference's compiler.
+ */
 export function compileMembersFilter(
   request: RequestBody<"members-filtered">,
 ): (member: Member) => boolean {
+  const filters = new RequestFilters();
   const tags = Object.entries(request.Tags).map(
-    ([tag, expression]) => [tag, compileAnchored(expression)] as const,
+    ([tag, expression]) => [tag, compileAnchored(filters, expression)] as const,
   );
-  const status = request.Status === "" ? undefined : compileAnchored(request.Status);
-  const name = request.Name === "" ? undefined : compileAnchored(request.Name);
+  const status = request.Status === "" ? undefined : compileAnchored(filters, request.Status);
+  const name = request.Name === "" ? undefined : compileAnchored(filters, request.Name);
   return (member) =>
     tags.every(([tag, expression]) => expression(tagOf(member, tag))) &&
     (status === undefined || status(member.status)) &&
@@ -36,13 +42,13 @@ function tagOf(member: Member, tag: string): string {
 }
 
 /** The anchors are added without a group, as in the reference, so `a|b` means `^a` or `b$`. */
-function compileAnchored(expression: string): (text: string) => boolean {
-  let compiled: Re2Expression;
+function compileAnchored(filters: RequestFilters, expression: string): (text: string) => boolean {
   try {
-    compiled = compileRe2(`^${expression}$`, { bytesLimit: EXPRESSION_BYTES_LIMIT + ANCHOR_BYTES });
+    return filters.compile(`^${expression}$`, {
+      bytesLimit: EXPRESSION_BYTES_LIMIT + ANCHOR_BYTES,
+    });
   } catch (error) {
     if (!(error instanceof Re2Error)) throw error;
     throw new Error(`Failed to compile regex: ${error.message}`, { cause: error });
   }
-  return (text) => compiled.test(text);
 }

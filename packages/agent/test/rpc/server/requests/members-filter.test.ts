@@ -51,6 +51,12 @@ describe("compileMembersFilter (RPC specification §5.1)", () => {
     },
   );
 
+  it("adds up the cost of all expressions of a request", () => {
+    const tags = Array.from({ length: 200 }, (_, index) => [`tag${index}`, "a{1000}"] as const);
+
+    expect(() => matches({ Tags: Object.fromEntries(tags) })).toThrow("too large together");
+  });
+
   it("takes bytes that are not UTF-8 for U+FFFD, as Go does", () => {
     const filter = compileMembersFilter({ Tags: { raw: "\\x{FFFD}" }, Status: "", Name: "" });
 

@@ -1,0 +1,97 @@
+import { describe, expect, it } from "vitest";
+import { encodeFilters } from "../../src/wire/filter-codec.ts";
+import { QueryFlag, type QueryMessage } from "../../src/wire/message.ts";
+import { encodeTags } from "../../src/wire/tag-codec.ts";
+import { SerfParts } from "../support/serf-parts.ts";
+
+/** Every expression here matches an empty tag. */
+function query(id: number, expression: string, flags = 0): QueryMessage {
+  return {
+    kind: "query",
+    lamportTime: 7n,
+    id,
+    address: new Uint8Array([10, 0, 0, 9]),
+    port: 7_000,
+    sourceNode: "asker",
+    filters: encodeFilters({ tags: { role: expression } }),
+    flags,
+    relayFactor: 0,
+    timeoutNs: 5_000_000_000n,
+    name: "load",
+    payload: undefined,
+  };
+}
+
+const expensive = (id: number): string => `a{1000}b{1000}${id}|`;
+
+function answeredIds(member: SerfParts): readonly number[] {
+  return member.events.flatMap((event) => (event.kind === "query" ? [event.id] : []));
+}
+
+function flooded(): SerfParts {
+  const member = new SerfParts().joined("bar");
+  for (let id = 0; id < 100; id += 1) member.receive(query(id, expensive(id)));
+  return member;
+}
+
+describe("the budget for the filters of all queries", () => {
+  it("allows only a few expensive ones at once, and says that others got no answer", () => {
+    const member = flooded();
+
+    expect(answeredIds(member).length).toBeGreaterThan(0);
+    expect(answeredIds(member).length).toBeLessThan(6);
+    expect(JSON.stringify(member.reported("query-filter-unreadable"))).toContain(
+      "query not answered",
+    );
+  });
+
+  it("leaves enough for ordinary queries", () => {
+    const member = flooded().receive(query(1_000, "^(web-[0-9]+)?$")).receive(query(1_001, "^$"));
+
+    expect(answeredIds(member).slice(-2)).toEqual([1_000, 1_001]);
+  });
+
+  it("answers the same filter at any rate", () => {
+    const member = new SerfParts().joined("bar");
+    for (let id = 0; id < 300; id += 1) member.receive(query(id, expensive(0)));
+
+    expect(answeredIds(member)).toHaveLength(300);
+  });
+
+  it("answers once when the asker asks again later", () => {
+    const member = flooded();
+    const again = query(99, expensive(99), QueryFlag.noBroadcast);
+
+    member.advance(1_000);
+    member.receive(again).receive(again);
+
+    expect(answeredIds(member).filter((id) => id === 99)).toEqual([99]);
+  });
+});
+
+describe("the budget for finding the members that should answer", () => {
+  const expected = (member: SerfParts, role: string): readonly string[] =>
+    member.queries.ask("load", undefined, { filterTags: { role } }, {}, member.nowMs).expected;
+  const cluster = (role: (index: number) => string): SerfParts => {
+    const member = new SerfParts();
+    for (let index = 0; index < 500; index += 1) {
+      member.joined(`web-${index}`, { meta: encodeTags({ role: role(index) }) });
+    }
+    return member;
+  };
+
+  it("is enough for an ordinary filter and a different value on each member", () => {
+    const member = cluster((index) => `ip-10-0-1-${index}.eu-west-1.compute.internal`);
+
+    expect(expected(member, String.raw`^ip-10-0-1-\d*7\.`)).toHaveLength(50);
+  });
+
+  it("gives up and says so when members have long values and the filter is large", () => {
+    const member = cluster((index) => String(index).padEnd(480, "x"));
+
+    expect(expected(member, "y{400}|x")).toEqual([]);
+    expect(JSON.stringify(member.settle().reported("query-filter-unreadable"))).toContain(
+      "too much work",
+    );
+  });
+});
