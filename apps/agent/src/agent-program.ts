@@ -193,7 +193,7 @@ class AgentProgram {
     if (startJoin.length === 0) return true;
     this.#world.writeOut(`==> Joining cluster...(replay: ${replayOnJoin})\n`);
     try {
-      const count = await this.#agent.backend.join(startJoin, { ignoreOldEvents: !replayOnJoin });
+      const count = await this.#agent.startJoin();
       this.#world.writeOut(`    Join completed. Synced with ${count} initial agents\n`);
       return true;
     } catch (error) {

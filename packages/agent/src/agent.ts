@@ -29,6 +29,8 @@ import { type RpcServer, startRpcServer } from "./rpc/server/session/rpc-server.
 import { writeTagsFile } from "./state/tags-file.ts";
 import { JoinRetries } from "./join-retries.ts";
 import { memberOptions } from "./member-options.ts";
+import type { Readiness } from "./readiness.ts";
+import { ReadinessWatch } from "./readiness-watch.ts";
 import { isPublicAddress, rpcWarnings } from "./security-warnings.ts";
 import { startFault } from "./start-fault.ts";
 
@@ -42,6 +44,7 @@ export class Agent {
   readonly #serf: RunningSerf;
   readonly #handlers: HandlerRunner;
   readonly #events: EventFanout;
+  readonly #readiness: ReadinessWatch;
   #config: CompleteAgentConfig;
   #rpc: RpcServer | undefined;
   #mdns: MdnsDiscovery | undefined;
@@ -63,6 +66,11 @@ export class Agent {
       nowMs: () => performance.now(),
     });
     events.subscribe((event) => this.#handlers.handle(event));
+    this.#readiness = new ReadinessWatch({
+      serf,
+      config,
+      log: (level, text) => log.log(level, "agent", text),
+    });
     this.backend = new AgentBackend({
       serf,
       log,
@@ -74,6 +82,7 @@ export class Agent {
         // A join that has reached only this member itself does not count.
         if (this.#hasCompany()) this.#retries?.stop();
       },
+      readiness: () => this.readiness,
       leave: () => this.leave(),
       shutdown: parts.onShutdownRequest,
     });
@@ -95,6 +104,7 @@ export class Agent {
     const early: AgentEvent[] = [];
     let deliver = (event: AgentEvent): void => void early.push(event);
     let serf: RunningSerf;
+    let readiness: ReadinessWatch | undefined;
     try {
       const options = memberOptions(parts, setup);
       serf = await startSerf({
@@ -102,6 +112,7 @@ export class Agent {
         onEvent: (event) => deliver(event),
         onReport(report) {
           options.onReport?.(report);
+          readiness?.handleReport(report);
           const event = reportedEvent(report);
           if (event !== undefined) deliver(event);
         },
@@ -122,6 +133,7 @@ export class Agent {
       );
     }
     const agent = new Agent(parts, serf, events);
+    readiness = agent.#readiness;
     deliver = (event) => events.handle(event);
     for (const event of early.splice(0)) deliver(event);
     return agent;
@@ -137,6 +149,34 @@ export class Agent {
 
   get serf(): RunningSerf {
     return this.#serf;
+  }
+
+  /** Whether the list of members can be trusted, and why not. */
+  get readiness(): Readiness {
+    return this.#readiness.readiness;
+  }
+
+  /**
+   * Calls the listener when `isReady`, `hasMetOthers` or `isInDoubt` of `readiness` has changed. It
+   * must not throw.
+   *
+   * @returns a function that ends the subscription.
+   */
+  subscribeReadiness(listener: () => void): () => void {
+    return this.#readiness.subscribe(listener);
+  }
+
+  /**
+   * Joins the members of `start_join`, once.
+   *
+   * @returns how many addresses answered.
+   * @throws {AgentError} `join-failed` if none did.
+   */
+  startJoin(): Promise<number> {
+    return this.backend.join(this.#config.startJoin, {
+      ignoreOldEvents: !this.#config.replayOnJoin,
+      onOutcomes: (outcomes) => this.#readiness.replaceOutcomes("start_join", outcomes),
+    });
   }
 
   /** @throws {AgentError} `listener-failed`, with the text for the operator. */
@@ -158,7 +198,10 @@ export class Agent {
         disableIpv4: config.mdnsDisableIpv4,
         disableIpv6: config.mdnsDisableIpv6,
         join: (addresses) =>
-          this.backend.join(addresses, { ignoreOldEvents: !config.replayOnJoin }),
+          this.backend.join(addresses, {
+            ignoreOldEvents: !config.replayOnJoin,
+            onOutcomes: (outcomes) => this.#readiness.addOutcomes("discover", outcomes),
+          }),
         log: (level, text) => log.log(level, "agent.mdns", text),
       });
     } catch (error) {
@@ -229,7 +272,11 @@ export class Agent {
     const { log } = this.#parts;
     this.#retries ??= new JoinRetries(
       {
-        join: (addresses, options) => this.backend.join(addresses, options),
+        join: (addresses, options) =>
+          this.backend.join(addresses, {
+            ...options,
+            onOutcomes: (outcomes) => this.#readiness.replaceOutcomes("retry_join", outcomes),
+          }),
         log: (level, text) => log.log(level, "agent", text),
         hasCompany: () => this.#hasCompany(),
         onExhausted,
@@ -287,6 +334,7 @@ export class Agent {
   async #closeAll(): Promise<void> {
     const { log } = this.#parts;
     this.#retries?.stop();
+    this.#readiness.close();
     this.#mdns?.close();
     await this.#rpc?.close();
     log.log("INFO", "agent", "requesting serf shutdown");

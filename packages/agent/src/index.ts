@@ -31,6 +31,7 @@ export type { AgentLogOptions, LogSink } from "./log/agent-log.ts";
 export { isLogLevel, logLevels } from "./log/log-level.ts";
 export type { LogLevel } from "./log/log-level.ts";
 export { openSyslog } from "./log/syslog.ts";
+export type { Readiness } from "./readiness.ts";
 export { retryJoin } from "./retry-join.ts";
 export type { RetryJoinOptions } from "./retry-join.ts";
 export { startRpcServer } from "./rpc/server/session/rpc-server.ts";

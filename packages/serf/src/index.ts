@@ -16,6 +16,7 @@ export { SerfError, type SerfErrorCode } from "./errors.ts";
 export type { KeyOutcome, KeyQueryOptions } from "./keys/key-manager.ts";
 export type { KeyManager } from "./keys/key-manager.ts";
 export type { Member, MemberStatus, Tags } from "./member.ts";
+export type { MissingMember } from "./members/missing-members.ts";
 export type { QueryParameters } from "./queries/query-parameters.ts";
 export type { QueryEnd, QueryHandle, QueryListener } from "./queries/query.ts";
 export {

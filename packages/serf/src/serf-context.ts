@@ -34,6 +34,8 @@ export interface SnapshotPort {
   /** Called every half second. */
   recordClock(memberTime: LamportTime): void;
   recordCoordinate(coordinate: Coordinate): void;
+  /** A member of an earlier run is no longer expected. */
+  recordGone?(name: string): void;
   /** Records a graceful leave. `settled` is called when it is on the disk, or has failed. */
   recordLeave(settled: () => void): void;
 }

@@ -35,6 +35,7 @@ import { KeyResponder } from "./keys/key-responder.ts";
 import { toMember } from "./members/member-registry.ts";
 import type { Member } from "./member.ts";
 import { Membership } from "./members/membership.ts";
+import type { MissingMember } from "./members/missing-members.ts";
 import { MessageIntake } from "./inbound/message-intake.ts";
 import { NameConflicts } from "./queries/name-conflict.ts";
 import { PushPullState } from "./inbound/push-pull-state.ts";
@@ -269,6 +270,11 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   /** All members, including those that failed or left. */
   members(): readonly Member[] {
     return this.#membership.members();
+  }
+
+  /** Members of the snapshot that have neither come back nor left. */
+  missingMembers(): readonly MissingMember[] {
+    return this.#membership.missing.list();
   }
 
   member(name: string): Member | undefined {

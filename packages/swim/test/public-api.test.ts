@@ -35,6 +35,7 @@ describe("@x/swim", () => {
       "PendingCalls",
       "RunningSwim",
       "SocketTransport",
+      "addressOutcomes",
       "advertisedAddress",
       "decodeText",
       "defaultTcpStreamLimits",
@@ -50,6 +51,7 @@ describe("@x/swim", () => {
       "resolveJoinAddress",
       "startLongTimer",
       "startSwim",
+      "unresolvedOutcome",
       "whereFound",
     ]);
   });

@@ -46,6 +46,10 @@ export const keyHelp: Readonly<Record<string, string>> = {
   query_response_size_limit: "Greatest size of an answer to a query, in bytes.",
   query_size_limit: "Greatest size of a query, in bytes.",
   user_event_size_limit: "Greatest size of a user event, in bytes, at most 9216.",
+  retry_join_once:
+    "Stop reading `retry_join` after the first join, as HashiCorp's agent does. Otherwise the agent keeps looking there for members that it does not know.",
+  ready_timeout:
+    "How long an agent that was told where to join is not ready while it has met no other member.",
   retry_interval: "Pause between attempts of `retry_join`, at least 1 s.",
   broadcast_timeout:
     "How long a leave or a change of tags may take to reach the others, at least 1 s.",

@@ -73,6 +73,10 @@ export interface AgentConfig {
   /** At most 9216. */
   readonly userEventSizeLimit: number;
   readonly retryIntervalMs: number;
+  /** Stop reading `retryJoin` after the first join, as the reference does. */
+  readonly retryJoinOnce?: boolean;
+  /** How long an agent that was told where to join is not ready while it has met nobody. */
+  readonly readyTimeoutMs?: number;
   readonly broadcastTimeoutMs: number;
   readonly reconnectIntervalMs: number;
   readonly reconnectTimeoutMs: number;

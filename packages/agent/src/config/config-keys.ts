@@ -108,6 +108,8 @@ const SETTINGS: {
   userEventSizeLimit: setting("user_event_size_limit", "count", 512),
   tags: reloaded(setting("tags", "tags", {}, "tag")),
   retryIntervalMs: reloaded(setting("retry_interval", "duration", 30_000, "retry-interval")),
+  retryJoinOnce: reloaded(setting("retry_join_once", "claim", false)),
+  readyTimeoutMs: setting("ready_timeout", "duration", 60_000),
   broadcastTimeoutMs: setting("broadcast_timeout", "duration", 5_000, "broadcast-timeout"),
   reconnectIntervalMs: setting("reconnect_interval", "duration", 30_000),
   reconnectTimeoutMs: setting("reconnect_timeout", "duration", 24 * 3_600_000),

@@ -12,6 +12,7 @@ import type { EventChain } from "../events/event-chain.ts";
 import { FlapDamping } from "./flap-damping.ts";
 import type { IntentBuffer } from "./intent-buffer.ts";
 import type { RegistryEntry } from "./member-registry.ts";
+import { MissingMembers } from "./missing-members.ts";
 import { PartitionWatch } from "./partition-watch.ts";
 import type { Member } from "../member.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -41,6 +42,7 @@ export class Membership {
   readonly #erased: EraseHook;
   readonly #damping: FlapDamping;
   readonly #partition: PartitionWatch;
+  readonly missing: MissingMembers;
   #lastReannouncedMs = -Infinity;
 
   constructor(
@@ -55,6 +57,7 @@ export class Membership {
     this.#intents = parts.intents;
     this.#chain = parts.chain;
     this.#erased = parts.erased;
+    this.missing = new MissingMembers(context);
     this.#damping = new FlapDamping(context, (name, nowMs) => this.#release(name, nowMs));
     this.#partition = new PartitionWatch(context, (name) => {
       // If it is alive again already, show it: once forgotten, nothing would.
@@ -92,7 +95,10 @@ export class Membership {
     const { registry, clocks } = this.#context;
     if (!this.#context.witness("member", message.lamportTime)) return false;
     const entry = registry.find(message.node);
-    if (entry === undefined) return this.#buffer("leave", message, nowMs);
+    if (entry === undefined) {
+      this.missing.giveUp(message.node);
+      return this.#buffer("leave", message, nowMs);
+    }
     if (message.lamportTime < entry.statusTime) return false;
     // Deviation: the reference ignores a leave with the time of its own join. But members that got the
     // leave first ignore the join, and would show this member as leaving for ever.
@@ -208,6 +214,7 @@ export class Membership {
   #handleJoined(member: SwimMember, nowMs: number): void {
     const { registry, options } = this.#context;
     const known = registry.find(member.name);
+    this.missing.noteFound(member.name);
     if (known?.status === "failed" && this.#damping.holds(known, nowMs)) {
       registry.updated(member);
       return;

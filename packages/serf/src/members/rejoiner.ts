@@ -45,8 +45,6 @@ export class Rejoiner {
   readonly #membership: Membership;
   #members: readonly KnownMember[] = [];
   #backoff = 1;
-  /** Missing members are given up at this time, as failed ones are. */
-  #endMs = 0;
 
   constructor(context: SerfContext, membership: Membership) {
     this.#context = context;
@@ -62,7 +60,7 @@ export class Rejoiner {
         }),
       );
     this.#members = [...known(recovered.alive), ...known(recovered.failed)];
-    this.#endMs = nowMs + this.#context.options.reconnectTimeoutMs;
+    this.#membership.missing.start(this.#members, nowMs);
     if (this.#members.length > 0) this.#tryFrom(0, nowMs);
   }
 
@@ -117,9 +115,9 @@ export class Rejoiner {
     );
     this.#members = this.#members.filter(
       ({ name, target }) =>
-        registry.find(name) === undefined && !found.has(endpointText(target.endpoint)),
+        this.#membership.missing.has(name) && !found.has(endpointText(target.endpoint)),
     );
-    if (state !== "alive" || nowMs >= this.#endMs) return;
+    if (state !== "alive") return;
     const member = this.#members[Math.floor(this.#context.random() * this.#members.length)];
     if (member === undefined) return;
     const searchingMembers = Math.min(SEARCHING_LIMIT, Math.max(LEAST_SEARCHING, this.#backoff));

@@ -8,6 +8,7 @@
  */
 import { SwimError, type JoinOutcome, type JoinTarget } from "@x/swim";
 import { endpointText, type EventBuffer, type NodeDriver, PendingCalls } from "@x/swim/node";
+import { type AddressOutcome, addressOutcomes, unresolvedOutcome } from "@x/swim/node";
 import type { SwimReport } from "@x/swim";
 import type { Coordinate } from "@x/vivaldi";
 import {
@@ -20,6 +21,7 @@ import {
 import { SerfError } from "../errors.ts";
 import type { KeyOutcome } from "../keys/key-manager.ts";
 import type { Member } from "../member.ts";
+import type { MissingMember } from "../members/missing-members.ts";
 import type { InstanceState } from "../serf-context.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
@@ -82,6 +84,9 @@ export class LiveSerf implements RunningSerf {
   get members(): readonly Member[] {
     return this.#core.members();
   }
+  get missingMembers(): readonly MissingMember[] {
+    return this.#core.missingMembers();
+  }
   get memberRevision(): number {
     return this.#core.memberRevision;
   }
@@ -94,15 +99,23 @@ export class LiveSerf implements RunningSerf {
 
   async join(given: string | readonly string[], options: JoinOptions = {}): Promise<number> {
     checkArgument("addresses", given, argumentKinds.textOrTexts);
-    checkOptions("join", options, { signal, ignoreOldEvents: flag });
+    checkOptions("join", options, {
+      signal,
+      ignoreOldEvents: flag,
+      onOutcomes: argumentKinds.callback,
+    });
     const { signal: abort, ignoreOldEvents = true } = options;
     const addresses = typeof given === "string" ? [given] : given;
     if (addresses.length === 0) return 0;
-    const { targets, failures } = await this.#resolveAll(addresses, abort);
+    const { targets, unresolved } = await this.#resolveAll(addresses, abort);
     const outcome = await this.#wait<JoinOutcome>(abort, (nowMs, settled) =>
       this.#core.join(targets, { ignoreOldEvents }, nowMs, settled),
     );
+    const { localMember, memberCount } = this.#core.swim;
+    const self = { endpoint: localMember.endpoint, hasCompany: memberCount > 1 };
+    options.onOutcomes?.([...unresolved, ...addressOutcomes(targets, outcome, self)]);
     if (outcome.joinedCount > 0) return outcome.joinedCount;
+    const failures = unresolved.map(({ text, message }) => `Failed to resolve ${text}: ${message}`);
     for (const { target, message } of outcome.failures) {
       failures.push(`Failed to join ${endpointText(target.endpoint)}: ${message}`);
     }
@@ -240,19 +253,19 @@ export class LiveSerf implements RunningSerf {
   async #resolveAll(
     texts: readonly string[],
     signal: AbortSignal | undefined,
-  ): Promise<{ targets: JoinTarget[]; failures: string[] }> {
+  ): Promise<{ targets: JoinTarget[]; unresolved: AddressOutcome[] }> {
     const targets: JoinTarget[] = [];
-    const failures: string[] = [];
+    const unresolved: AddressOutcome[] = [];
     for (const text of texts) {
       try {
         targets.push(...(await this.#resolve(text, signal)));
       } catch (error) {
         signal?.throwIfAborted();
         if (!(error instanceof SwimError)) throw error;
-        failures.push(`Failed to resolve ${text}: ${error.message}`);
+        unresolved.push(unresolvedOutcome(text, error.message));
       }
     }
-    return { targets, failures };
+    return { targets, unresolved };
   }
 
   #call<Result>(enter: (nowMs: number) => Result): Result {

@@ -3,10 +3,12 @@
  *
  * Read next: `start-serf.ts`, which creates one.
  */
+import type { AddressOutcome } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import type { Payload, TagsInput } from "../core/arguments.ts";
 import type { KeyOutcome } from "../keys/key-manager.ts";
 import type { Member, Tags } from "../member.ts";
+import type { MissingMember } from "../members/missing-members.ts";
 import type { LamportTime, SerfEvent } from "../serf-event.ts";
 
 /** Options of every call that waits. */
@@ -19,6 +21,8 @@ export interface Cancellable {
 export interface JoinOptions extends Cancellable {
   /** Do not deliver user events from before the join. Default `true`. */
   readonly ignoreOldEvents?: boolean;
+  /** Receives what happened at each address, before the call resolves or rejects. */
+  readonly onOutcomes?: (outcomes: readonly AddressOutcome[]) => void;
 }
 
 /** Which members to ask, for how long, and how the answers travel. */
@@ -88,6 +92,8 @@ export interface RunningSerf extends AsyncDisposable {
    * date.
    */
   readonly memberRevision: number;
+  /** Members of the snapshot that have neither come back nor left. They are not in `members`. */
+  readonly missingMembers?: readonly MissingMember[];
   readonly state: "alive" | "leaving" | "left" | "shutdown";
   readonly isEncrypted: boolean;
   /**

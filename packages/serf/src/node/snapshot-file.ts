@@ -135,6 +135,11 @@ export class SnapshotFile {
     this.#note((nowMs) => this.#log.recordClock(memberTime, nowMs));
   }
 
+  /** Records that a member of an earlier run is no longer expected. */
+  recordGone(name: string): void {
+    this.#note((nowMs) => this.#log.recordGone(name, nowMs));
+  }
+
   /** Records this member's network coordinate. Once a minute is enough. */
   recordCoordinate(coordinate: Coordinate): void {
     this.#note((nowMs) => this.#log.recordCoordinate(coordinate, nowMs));

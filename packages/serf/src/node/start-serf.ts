@@ -197,6 +197,7 @@ function snapshotPort(snapshot: SnapshotFile, enter: Enter): SnapshotPort {
     record: (event, memberTime) => snapshot.record(event, memberTime),
     recordClock: (memberTime) => snapshot.recordClock(memberTime),
     recordCoordinate: (coordinate) => snapshot.recordCoordinate(coordinate),
+    recordGone: (name) => snapshot.recordGone(name),
     recordLeave(settled) {
       const tell = (): void => enterUnlessClosed(enter, settled);
       void snapshot.leave().then(tell, tell);

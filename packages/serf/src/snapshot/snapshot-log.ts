@@ -106,6 +106,11 @@ export class SnapshotLog {
     if (lamportTime > this.#state.lamportTime) this.#append({ kind: "clock", lamportTime }, nowMs);
   }
 
+  /** Records that a member of an earlier run is no longer expected. */
+  recordGone(name: string, nowMs: number): void {
+    if (!this.#hasLeft) this.#append({ kind: "not-alive", name }, nowMs);
+  }
+
   /** Records this member's network coordinate. */
   recordCoordinate(coordinate: Coordinate, nowMs: number): void {
     this.#append({ kind: "coordinate", coordinate }, nowMs);

@@ -7,6 +7,7 @@
  * Source: behaviour specification §9.
  */
 import type { Endpoint } from "../endpoint.ts";
+import type { ExchangeFailureCode } from "../swim-report.ts";
 import type { PushPull } from "./push-pull.ts";
 
 /** One address to contact. */
@@ -20,6 +21,7 @@ export interface JoinTarget {
 
 export interface JoinFailure {
   readonly target: JoinTarget;
+  readonly code?: ExchangeFailureCode;
   readonly message: string;
 }
 
@@ -51,7 +53,7 @@ export function joinCluster(
     const partner = { name: target.name ?? "", endpoint: target.endpoint };
     pushPull.exchange(partner, true, atMs, (failure, settledMs) => {
       if (failure === undefined) joinedCount += 1;
-      else failures[place] = { target, message: failure.message };
+      else failures[place] = { target, code: failure.code, message: failure.message };
       pendingCount -= 1;
       if (pendingCount > 0) return contactNext(settledMs);
       settled({ joinedCount, failures: failures.filter((each) => each !== undefined) });

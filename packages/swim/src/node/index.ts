@@ -34,6 +34,12 @@ export {
 export type { InterfaceAddress } from "./private-address.ts";
 export { parseBindAddress, type BindAddress } from "./bind-address.ts";
 export { endpointText } from "./stream-failure.ts";
+export {
+  addressOutcomes,
+  unresolvedOutcome,
+  type AddressOutcome,
+  type AddressOutcomeKind,
+} from "./address-outcome.ts";
 
 // What a core needs of the platform.
 export { nodeAead, prepareAead } from "./aes-gcm.ts";

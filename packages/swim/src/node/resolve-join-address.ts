@@ -9,7 +9,7 @@ import { SwimError } from "../errors.ts";
 import type { JoinTarget } from "../exchange/join.ts";
 import type { Endpoint } from "../core/protocol-core.ts";
 import { isMalformedIpv4, lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
-import { readFirstNameServer } from "./resolver-file.ts";
+import { DEFAULT_DNS_CONFIG_PATH, readFirstNameServer } from "./resolver-file.ts";
 import { queryAddresses } from "./server-query.ts";
 import { endpointText, errorCode } from "./stream-failure.ts";
 
@@ -26,7 +26,6 @@ export interface ResolveOptions {
   readonly systemLookup?: (hostName: string) => Promise<readonly string[]>;
 }
 
-const DEFAULT_DNS_CONFIG_PATH = "/etc/resolv.conf";
 const DEFAULT_DNS_TIMEOUT_MS = 2_000;
 
 /**

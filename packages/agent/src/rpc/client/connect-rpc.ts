@@ -3,7 +3,7 @@ import { checkOptions, numberOf, textOf } from "./arguments.ts";
 import { dial } from "./dial.ts";
 import { RpcClient } from "./rpc-client.ts";
 import { RpcError } from "./rpc-error.ts";
-import { RpcSession } from "./rpc-session.ts";
+import { type Cancellable, RpcSession } from "./rpc-session.ts";
 
 /** The default address of an agent's RPC port. */
 export const DEFAULT_RPC_ADDRESS = "127.0.0.1:7373";
@@ -43,7 +43,15 @@ export async function connectRpc(options: ConnectRpcOptions = {}): Promise<RpcCl
   const authKey = textOf("authKey", options.authKey ?? "");
   const givenMs = numberOf("timeoutMs", options.timeoutMs, DEFAULT_TIMEOUT_MS);
   const timeoutMs = Math.min(givenMs, LONGEST_TIMER_MS);
-  const { signal } = options;
+  const connect = ({ signal }: Cancellable): Promise<RpcSession> =>
+    openSession({ address, authKey, timeoutMs }, signal);
+  return new RpcClient(await connect(options), connect);
+}
+
+async function openSession(
+  { address, authKey, timeoutMs }: Required<Omit<ConnectRpcOptions, "signal">>,
+  signal: AbortSignal | undefined,
+): Promise<RpcSession> {
   const socket = await dial(address, { timeoutMs, signal });
   const session = new RpcSession(socket, { writeTimeoutMs: timeoutMs });
   const patience = new AbortController();
@@ -53,7 +61,7 @@ export async function connectRpc(options: ConnectRpcOptions = {}): Promise<RpcCl
   const either = signal === undefined ? [patience.signal] : [patience.signal, signal];
   try {
     await session.open(authKey, { signal: AbortSignal.any(either) });
-    return new RpcClient(session);
+    return session;
   } catch (error) {
     await session.close();
     throw error;

@@ -21,6 +21,7 @@ export type {
   RpcMember,
   RpcMemberEventKind,
 } from "./client-records.ts";
+export type { Readiness } from "../../readiness.ts";
 export { RpcError } from "./rpc-error.ts";
 export type { RpcErrorCode } from "./rpc-error.ts";
 export { addressText, memberJson } from "./client-records.ts";

@@ -5,7 +5,8 @@
  * `call-table.ts` (assigns messages to calls), `subscription.ts` (streams).
  */
 import type { Coordinate } from "@x/vivaldi";
-import { commandCodecs, recordCodecs } from "../codec/command.ts";
+import type { Readiness } from "../../readiness.ts";
+import { commandCodecs, recordCodecs, UNSUPPORTED_COMMAND } from "../codec/command.ts";
 import type {
   CommandName,
   KeysResponse,
@@ -13,6 +14,7 @@ import type {
   RequestBody,
   ResponseBody,
 } from "../codec/command.ts";
+import { toReadiness } from "../codec/readiness-record.ts";
 import { decodeValue } from "../codec/record-codec.ts";
 import {
   checkNames,
@@ -90,8 +92,14 @@ export class RpcClient implements AsyncDisposable {
   #lastMembers:
     { readonly body: MembersResponse; readonly members: readonly RpcMember[] } | undefined;
 
-  constructor(session: RpcSession) {
+  readonly #connectAgain: ((options: Cancellable) => Promise<RpcSession>) | undefined;
+  /** For the commands that not every agent has: whether this one has them. */
+  readonly #isKnown = new Map<CommandName, boolean>();
+
+  /** @param connectAgain - opens a second connection to the same agent. */
+  constructor(session: RpcSession, connectAgain?: (options: Cancellable) => Promise<RpcSession>) {
     this.#session = session;
+    this.#connectAgain = connectAgain;
   }
 
   /** Resolves when the connection has ended for any reason. */
@@ -236,6 +244,18 @@ export class RpcClient implements AsyncDisposable {
     return this.#fetch("stats", null, options);
   }
 
+  /**
+   * Whether the agent's list of members can be trusted, and why not. Ask before `members`: an
+   * agent may become ready between the two calls.
+   *
+   * @returns `undefined` if the agent cannot say: HashiCorp's, or an older one of this project.
+   */
+  async readiness(options: Cancellable = {}): Promise<Readiness | undefined> {
+    checkOptions("readiness", options);
+    const body = await this.#fetchIfKnown("readiness", null, options);
+    return body && toReadiness(body);
+  }
+
   /** @returns `undefined` if the agent does not know that member's coordinate. */
   async coordinate(name: string, options: Cancellable = {}): Promise<Coordinate | undefined> {
     checkOptions("coordinate", options);
@@ -323,6 +343,36 @@ export class RpcClient implements AsyncDisposable {
     const { error, body } = await this.#session.call(command, request, options);
     if (error !== "" || body === undefined || body === null) throw new RpcError("remote", error);
     return body;
+  }
+
+  /**
+   * Calls a command that not every agent has. An agent closes the connection after an unknown
+   * command, so the first call takes a second connection.
+   *
+   * @returns `undefined` if the agent does not have the command.
+   */
+  async #fetchIfKnown<C extends CommandName>(
+    command: C,
+    request: RequestBody<C>,
+    options: Cancellable,
+  ): Promise<NonNullable<ResponseBody<C>> | undefined> {
+    if (!this.#isKnown.has(command)) {
+      const { runtime } = await this.#fetch("stats", null, options);
+      // HashiCorp's agent would log an error each time.
+      if (runtime?.["version"]?.startsWith("go") === true) this.#isKnown.set(command, false);
+    }
+    const isKnown = this.#isKnown.get(command);
+    if (isKnown === false) return undefined;
+    const trial = isKnown === true ? undefined : await this.#connectAgain?.(options);
+    try {
+      const { error, body } = await (trial ?? this.#session).call(command, request, options);
+      this.#isKnown.set(command, error !== UNSUPPORTED_COMMAND);
+      if (error === UNSUPPORTED_COMMAND) return undefined;
+      if (error !== "" || body === undefined || body === null) throw new RpcError("remote", error);
+      return body;
+    } finally {
+      await trial?.close();
+    }
   }
 
   async #keys(

@@ -16,6 +16,9 @@ export const IPC_VERSION = 1;
 /** After this error, clients expect no body. Source: RPC specification §11 item 2. */
 export const AUTHENTICATION_REQUIRED = "Authentication required";
 
+/** After this error, the agent closes the connection. Source: RPC specification §4. */
+export const UNSUPPORTED_COMMAND = "Unsupported command";
+
 /** The types that a description can name, and their values in a program. */
 interface Types {
   readonly text: string;
@@ -38,6 +41,8 @@ interface Types {
   readonly members: readonly WireMember[];
   readonly coordinate: ValueOf<typeof coordinateFields>;
   readonly keys: KeysResponse;
+  readonly joinAddresses: readonly ValueOf<typeof joinAddressFields>[];
+  readonly missingMembers: readonly ValueOf<typeof missingMemberFields>[];
 }
 
 /** The fields of a record, in the reference's order. */
@@ -82,6 +87,9 @@ const keysFields = {
   NumResp: "int53",
 } as const;
 export type KeysResponse = ValueOf<typeof keysFields>;
+
+const joinAddressFields = { Text: "text", Addr: "text", Outcome: "text", Message: "text" } as const;
+const missingMemberFields = { Name: "text", Addr: "text" } as const;
 
 /** Headers, and the records of streams. */
 const recordFields = {
@@ -149,6 +157,20 @@ export const commandBodies = {
     /** `Ok` says whether the member's coordinate is known. */
     response: { Coord: "coordinate", Ok: "boolean" },
   },
+  /** Not in the reference, which answers an unknown command by closing the connection. */
+  readiness: {
+    request: null,
+    response: {
+      Ready: "boolean",
+      Reason: "text",
+      ToldWhereToJoin: "boolean",
+      MetOthers: "boolean",
+      InDoubt: "boolean",
+      JoinAddresses: "joinAddresses",
+      MissingMembers: "missingMembers",
+      Suspects: "texts",
+    },
+  },
 } as const;
 
 const plainCodecs = {
@@ -176,6 +198,8 @@ const codecs: { readonly [Type in keyof Types]: Codec<Types[Type]> } = {
   members: codec.list(recordOf(memberFields, plainCodecs)),
   coordinate: recordOf(coordinateFields, plainCodecs),
   keys: recordOf(keysFields, plainCodecs),
+  joinAddresses: codec.list(recordOf(joinAddressFields, plainCodecs)),
+  missingMembers: codec.list(recordOf(missingMemberFields, plainCodecs)),
 };
 
 function recordOf<Named extends Fields>(

@@ -5,7 +5,7 @@
  */
 import type { AgentEvent } from "../../../agent-event.ts";
 import { SerfError, type QueryEvent, type Tags } from "@x/serf";
-import type { RunningQuery, RunningSerf } from "@x/serf/node";
+import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
 import { AgentError } from "../../../agent-error.ts";
 import { AgentStats } from "./agent-stats.ts";
@@ -23,6 +23,7 @@ import type {
   Unsubscribe,
 } from "./rpc-backend.ts";
 import type { EventFanout } from "../../../event-fanout.ts";
+import type { Readiness } from "../../../readiness.ts";
 import type { Metrics } from "../../../telemetry/metrics.ts";
 
 /**
@@ -47,6 +48,7 @@ export interface AgentBackendParts {
   readonly persistTags: (tags: Tags) => void | Promise<void>;
   /** Called when a join has reached at least one member. */
   readonly onJoined?: () => void;
+  readonly readiness?: () => Readiness;
   readonly leave: () => Promise<void>;
   readonly shutdown: () => void;
 }
@@ -96,7 +98,7 @@ export class AgentBackend implements RpcBackend {
 
   async join(
     addresses: readonly string[],
-    options: { readonly ignoreOldEvents: boolean },
+    options: JoinOptions & { readonly ignoreOldEvents: boolean },
   ): Promise<number> {
     const replay = !options.ignoreOldEvents;
     this.#log("INFO", `joining: [${addresses.join(" ")}] replay: ${replay}`);
@@ -249,6 +251,10 @@ export class AgentBackend implements RpcBackend {
 
   stats(): BackendStats {
     return this.#stats.read(this.#parts.handlers());
+  }
+
+  readiness(): Readiness | undefined {
+    return this.#parts.readiness?.();
   }
 
   coordinate(name: string): Coordinate | undefined {

@@ -10,6 +10,7 @@ import type { KeyOutcome, RunningQuery } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
 import type { AgentEvent } from "../../../agent-event.ts";
 import type { LogLevel } from "../../../log/log-level.ts";
+import type { Readiness } from "../../../readiness.ts";
 
 /** A query to the cluster. */
 export interface BackendQuery {
@@ -65,6 +66,8 @@ export interface RpcBackend {
   /** Removes `deleted` from the current tags, then adds `set`. A tag that is in both is set. */
   updateTags(change: { readonly set: Tags; readonly deleted: readonly string[] }): Promise<void>;
   stats(): BackendStats;
+  /** Whether the list of members can be trusted. Absent or `undefined`: not known. */
+  readiness?(): Readiness | undefined;
   coordinate(name: string): Coordinate | undefined;
   /** Calls the handler synchronously, in the order of the events. The handler must not throw. */
   subscribeEvents(handler: (event: AgentEvent) => void): Unsubscribe;

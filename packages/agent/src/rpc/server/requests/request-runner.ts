@@ -4,8 +4,9 @@
  * Source: RPC specification §5.
  */
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
-import { commandCodecs } from "../../codec/command.ts";
+import { commandCodecs, UNSUPPORTED_COMMAND } from "../../codec/command.ts";
 import type { CommandName, QueryRequest, Request } from "../../codec/command.ts";
+import { toWireReadiness } from "../../codec/readiness-record.ts";
 import { encodeValue, zeroValue } from "../../codec/record-codec.ts";
 import type { Codec } from "../../codec/record-codec.ts";
 import { compileMembersFilter } from "./members-filter.ts";
@@ -107,6 +108,11 @@ function carryOut(ports: RequestPorts, request: AgentRequest): Answer | Promise<
     }
     case "get-coordinate":
       return { body: toWireCoordinate(backend.coordinate(request.body.Node)) };
+    case "readiness": {
+      const readiness = backend.readiness?.();
+      if (readiness === undefined) throw new Error(UNSUPPORTED_COMMAND);
+      return { body: toWireReadiness(readiness) };
+    }
   }
 }
 
@@ -143,7 +149,7 @@ function toOutcome(command: CommandName, answer: Answer): RequestOutcome {
 function toFailure(command: CommandName, error: unknown): RequestOutcome {
   const codec = commandCodecs[command].response as Codec<unknown> | null;
   const text = toErrorText(error);
-  return codec === null
+  return codec === null || text === UNSUPPORTED_COMMAND
     ? { error: text }
     : { error: text, body: encodeValue(codec, zeroValue(codec)) };
 }

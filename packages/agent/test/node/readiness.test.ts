@@ -1,0 +1,141 @@
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { connectRpc } from "../../src/rpc/client/index.ts";
+import { freePort, RunningAgents } from "../support/running-agents.ts";
+import { until } from "../support/until.ts";
+
+const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
+const OTHER_KEY = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
+const WEB = "ip-10-0-1-185.eu-west-1.compute.internal";
+
+const agents = new RunningAgents();
+const folder = mkdtempSync(join(tmpdir(), "readiness-"));
+afterEach(() => agents.close());
+afterAll(() => rmSync(folder, { recursive: true }));
+
+function snapshotWith(file: string, members: Readonly<Record<string, string>>): string {
+  const lines = Object.entries(members).map(([name, address]) => `alive: ${name} ${address}\n`);
+  writeFileSync(join(folder, file), lines.join(""));
+  return join(folder, file);
+}
+
+describe("the readiness of an agent", () => {
+  it("is given at once if the agent was told nothing", async () => {
+    const { agent } = await agents.start("alone");
+
+    expect(agent.readiness).toEqual({
+      isReady: true,
+      reason: "",
+      isToldWhereToJoin: false,
+      hasMetOthers: false,
+      isInDoubt: false,
+      joinAddresses: [],
+      missingMembers: [],
+      suspects: [],
+    });
+  });
+
+  it("begins when the agent has met another member, and is the same over RPC", async () => {
+    const address = `127.0.0.1:${await freePort()}`;
+    const { agent, address: own } = await agents.start("balancer", { retryJoin: [address] });
+    const changes: boolean[] = [];
+    agent.subscribeReadiness(() => changes.push(agent.readiness.isReady));
+    await agent.startRpc("secret");
+    await using client = await connectRpc({ address: agent.rpcAddress ?? "", authKey: "secret" });
+    await until("an attempt", () => agent.readiness.joinAddresses.length > 0);
+
+    const before = await client.readiness();
+    await agents.start(WEB, { startJoin: [own] });
+
+    expect(before).toMatchObject({
+      isReady: false,
+      isInDoubt: true,
+      reason: expect.stringContaining(`${address} refuses the connection`) as string,
+      joinAddresses: [{ text: address, address, kind: "refused" }],
+    });
+    expect(await client.readiness()).toEqual(agent.readiness);
+    expect(agent.readiness).toMatchObject({ isReady: true, isInDoubt: false, reason: "" });
+    expect(changes).toEqual([true]);
+  });
+
+  it("says for each address why it cannot be joined", async () => {
+    const port = await freePort();
+    const [keyed, plain, labelled] = await Promise.all([
+      agents.start("keyed", { encryptKey: OTHER_KEY }),
+      agents.start("plain"),
+      agents.start("labelled", { encryptKey: KEY, label: "staging" }),
+    ]);
+    const startJoin = [
+      `127.0.0.1:${port}`,
+      keyed.address,
+      plain.address,
+      labelled.address,
+      "10.1.2",
+    ];
+
+    const { agent } = await agents.start("lost", { encryptKey: KEY, startJoin }, port);
+
+    const kinds = new Map(agent.readiness.joinAddresses.map(({ text, kind }) => [text, kind]));
+    expect(startJoin.map((text) => kinds.get(text))).toEqual([
+      "only-itself",
+      "wrong-key",
+      "wrong-key",
+      "other-label",
+      "unresolved",
+    ]);
+  });
+
+  it("comes with a warning after ready_timeout, and stays in doubt only if an address is silent", async () => {
+    const port = await freePort();
+    const silent = [`127.0.0.1:${await freePort()}`];
+    const first = await agents.start(
+      "first",
+      { readyTimeoutMs: 30, startJoin: [`127.0.0.1:${port}`] },
+      port,
+    );
+    const cutOff = await agents.start("cut-off", { readyTimeoutMs: 30, retryJoin: silent });
+
+    await until("both", () => first.agent.readiness.isReady && cutOff.agent.readiness.isReady);
+
+    expect(first.agent.readiness.isInDoubt).toBe(false);
+    expect(cutOff.agent.readiness.isInDoubt).toBe(true);
+    expect(cutOff.log()).toContain("[WARN] agent: Ready without a cluster after 30ms");
+  });
+
+  it("names the members of the snapshot until they return or are forced to leave, also after a restart", async () => {
+    const seed = await agents.start("seed");
+    const gone = `127.0.0.1:${await freePort()}`;
+    const known = { seed: seed.address, [WEB]: gone, db: gone, cache: gone };
+    const snapshotPath = snapshotWith("restart", known);
+    const first = await agents.start("balancer", { snapshotPath });
+    const missing = (of = first) =>
+      of.agent.readiness.missingMembers.map(({ name }) => name).sort();
+    await until("the rejoin", () => first.agent.readiness.isReady);
+    expect(missing()).toEqual(["cache", "db", WEB]);
+
+    const db = await agents.start("db", { startJoin: [seed.address] });
+    await seed.agent.serf.forceLeave("cache");
+    await until("one missing member", () => missing().length === 1);
+    await first.agent.close();
+    await db.agent.close();
+    await seed.agent.close();
+    const second = await agents.start("balancer", { snapshotPath });
+
+    expect(first.agent.readiness.missingMembers).toEqual([{ name: WEB, address: gone }]);
+    expect(missing(second)).toEqual(["db", WEB, "seed"]);
+    expect(second.agent.readiness.isReady).toBe(false);
+  });
+
+  it("gives up a member of the snapshot after reconnect_timeout", async () => {
+    const snapshotPath = snapshotWith("timeout", { [WEB]: `127.0.0.1:${await freePort()}` });
+    const { agent } = await agents.start("balancer", { snapshotPath, reconnectTimeoutMs: 50 });
+
+    await until("no missing member", () => agent.readiness.missingMembers.length === 0);
+    await agent.close();
+
+    const next = await agents.start("balancer", { snapshotPath });
+    expect(next.agent.readiness.isToldWhereToJoin).toBe(false);
+  });
+});

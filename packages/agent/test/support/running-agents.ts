@@ -1,0 +1,71 @@
+/** Real agents on free ports of this machine, in the test's own process. */
+import { createServer } from "node:net";
+import { Agent } from "../../src/agent.ts";
+import type { AgentConfig } from "../../src/config/agent-config.ts";
+import { defaultAgentConfig } from "../../src/config/config-keys.ts";
+import { AgentLog } from "../../src/log/agent-log.ts";
+import { Metrics } from "../../src/telemetry/metrics.ts";
+
+export interface RunningAgent {
+  readonly agent: Agent;
+  /** `ip:port`. */
+  readonly address: string;
+  readonly port: number;
+  readonly log: () => string;
+  /** The names of the members that it sees alive, sorted. */
+  readonly alive: () => string[];
+  readonly isExhausted: () => boolean;
+}
+
+/** Starts agents as the program does, and closes them all. */
+export class RunningAgents {
+  readonly #agents: Agent[] = [];
+
+  async start(
+    nodeName: string,
+    change: Partial<AgentConfig> = {},
+    port = 0,
+  ): Promise<RunningAgent> {
+    const usual = { profile: "local", rpcAddress: "127.0.0.1:0", retryIntervalMs: 20 };
+    const now = (): Date => new Date(0);
+    const log = new AgentLog({ level: "TRACE", format: "text", writeTerminal: () => {}, now });
+    const agent = await Agent.start({
+      config: { ...defaultAgentConfig, ...usual, nodeName, ...change },
+      network: { bind: { address: "127.0.0.1", port } },
+      log,
+      metrics: new Metrics(() => Date.now(), "host"),
+      onShutdownRequest: () => {},
+    });
+    this.#agents.push(agent);
+    let isExhausted = false;
+    if (agent.config.startJoin.length > 0) await agent.startJoin();
+    agent.startRetryJoin(() => (isExhausted = true));
+    const bound = agent.serf.localMember.endpoint.port;
+    return {
+      agent,
+      address: `127.0.0.1:${bound}`,
+      port: bound,
+      log: () =>
+        log.ring
+          .entries()
+          .map(({ line }) => line)
+          .join("\n"),
+      alive: () =>
+        agent.serf.members.flatMap(({ name, status }) => (status === "alive" ? [name] : [])).sort(),
+      isExhausted: () => isExhausted,
+    };
+  }
+
+  async close(): Promise<void> {
+    await Promise.all(this.#agents.splice(0).map((agent) => agent.close()));
+  }
+}
+
+/** A port on which nothing listens at the moment. */
+export async function freePort(): Promise<number> {
+  const server = createServer();
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  const { port } = server.address() as { readonly port: number };
+  await new Promise((resolve) => server.close(resolve));
+  return port;
+}

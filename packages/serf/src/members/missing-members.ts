@@ -1,0 +1,54 @@
+/**
+ * The members that the snapshot knew, and of which this member has not heard since its start.
+ *
+ * A member that fails while this one is down never enters its table, since the others pass on only
+ * living members. Without this list, the cluster would look complete.
+ *
+ * Deviation: the reference says nothing about such members, and keeps them in its snapshot for ever.
+ */
+import type { SerfContext } from "../serf-context.ts";
+
+/** A member of the snapshot that has not come back. */
+export interface MissingMember {
+  readonly name: string;
+  /** `ip:port`, as in the snapshot. */
+  readonly address: string;
+}
+
+/** A member stops being missing when it is back, has left, or after `reconnectTimeoutMs`. */
+export class MissingMembers {
+  readonly #context: SerfContext;
+  readonly #byName = new Map<string, MissingMember>();
+
+  constructor(context: SerfContext) {
+    this.#context = context;
+  }
+
+  start(members: readonly MissingMember[], nowMs: number): void {
+    const { options, timers } = this.#context;
+    for (const { name, address } of members) this.#byName.set(name, { name, address });
+    if (members.length === 0) return;
+    timers.set(nowMs + options.reconnectTimeoutMs, () => {
+      for (const name of this.#byName.keys()) this.giveUp(name);
+    });
+  }
+
+  has(name: string): boolean {
+    return this.#byName.has(name);
+  }
+
+  list(): readonly MissingMember[] {
+    // Old snapshots may have an address without a name, which can never be recognised.
+    return [...this.#byName.values()].filter(({ name }) => name !== "");
+  }
+
+  /** The member is in the table again. */
+  noteFound(name: string): void {
+    this.#byName.delete(name);
+  }
+
+  /** The member will not come back, so the next start must not miss it either. */
+  giveUp(name: string): void {
+    if (this.#byName.delete(name)) this.#context.environment.snapshot?.recordGone?.(name);
+  }
+}

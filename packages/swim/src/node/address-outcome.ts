@@ -1,0 +1,83 @@
+/** Says for each address of a join what became of it, in words that tell an operator what to check. */
+import type { Endpoint } from "../endpoint.ts";
+import type { JoinFailure, JoinOutcome, JoinTarget } from "../exchange/join.ts";
+import { addressBytes, addressText } from "../wire/index.ts";
+import { endpointText } from "./stream-failure.ts";
+
+/** What happened at one address. */
+export type AddressOutcomeKind =
+  /** Another member answered. */
+  | "joined"
+  /** This member itself answered. */
+  | "only-itself"
+  /** The text led to no address. */
+  | "unresolved"
+  /** No answer in time, or no route. */
+  | "unanswered"
+  /** The machine is there, but nothing listens on the port. */
+  | "refused"
+  /** One side could not decrypt the other, or only one side encrypts. */
+  | "wrong-key"
+  /** The other side hung up without a word, as a member with another label does. */
+  | "other-label"
+  /** Any other reason; the message has it. */
+  | "failed";
+
+/** The result of contacting one address. */
+export interface AddressOutcome {
+  /** As it was given. One host name may have several outcomes. */
+  readonly text: string;
+  /** `ip:port`; empty if `unresolved`. */
+  readonly address: string;
+  readonly kind: AddressOutcomeKind;
+  /** Why it failed; otherwise empty. It may hold text from the other side. */
+  readonly message: string;
+}
+
+/** The member that has joined, after the join. */
+export interface JoiningMember {
+  readonly endpoint: Endpoint;
+  /** Whether it knows another live member. If not, whatever answered was the member itself. */
+  readonly hasCompany: boolean;
+}
+
+/** The outcome of each target of a join, in their order. */
+export function addressOutcomes(
+  targets: readonly JoinTarget[],
+  { failures }: JoinOutcome,
+  self: JoiningMember,
+): AddressOutcome[] {
+  const failureOf = new Map(failures.map((failure) => [failure.target, failure]));
+  return targets.map((target) => {
+    const place = { text: target.text, address: addressKey(target.endpoint) };
+    const failure = failureOf.get(target);
+    if (failure !== undefined) return { ...place, kind: kindOf(failure), message: failure.message };
+    const isSelf = !self.hasCompany || place.address === addressKey(self.endpoint);
+    return { ...place, kind: isSelf ? "only-itself" : "joined", message: "" };
+  });
+}
+
+/** The outcome of a text that led to no address. */
+export function unresolvedOutcome(text: string, message: string): AddressOutcome {
+  return { text, address: "", kind: "unresolved", message };
+}
+
+/**
+ * One text for all ways to write an endpoint.
+ *
+ * @example
+ * addressKey({ address: "FD00:0::1", port: 7946 }); // => "[fd00::1]:7946"
+ */
+export function addressKey({ address, port }: Endpoint): string {
+  return endpointText({ address: addressText(addressBytes(address)), port });
+}
+
+function kindOf({ code, message }: JoinFailure): AddressOutcomeKind {
+  if (code === "refused") return "refused";
+  if (code === "timed-out" || code === "unreachable") return "unanswered";
+  // Closing a connection with unread bytes resets it.
+  if (code === "closed" || code === "reset") return "other-label";
+  // An error reply has only a text. Both programs use the same ones (wire specification §13).
+  const isUnreadable = code === "remote-error" || code === "malformed";
+  return isUnreadable && /encrypt|decrypt/i.test(message) ? "wrong-key" : "failed";
+}
