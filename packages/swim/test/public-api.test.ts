@@ -51,6 +51,7 @@ describe("@x/swim", () => {
       "resolveJoinAddress",
       "startLongTimer",
       "startSwim",
+      "systemClock",
       "unresolvedOutcome",
       "whereFound",
     ]);

@@ -133,6 +133,7 @@ describe("sources", () => {
       "gossip-broadcast": [],
       swim: ["gossip-broadcast"],
       serf: ["swim", "gossip-broadcast", "vivaldi"],
+      shards: ["serf", "swim"],
       agent: ["serf", "swim", "vivaldi"],
       gateway: ["agent", "serf", "swim", "vivaldi"],
       cli: ["agent", "gateway", "vivaldi"],

@@ -48,3 +48,4 @@ export { fillRandom } from "./random-pool.ts";
 // What programs on this platform share.
 export { decodeText, type DecodedText } from "./decode-text.ts";
 export { longDelay, startLongTimer, type LongTimer, type LongTimerOptions } from "./long-timer.ts";
+export { systemClock, type Clock } from "./clock.ts";

@@ -1,0 +1,6 @@
+/** Owners among a list of names that comes from anywhere. */
+import { Ownership } from "@x/shards";
+
+const caches = new Ownership(["cache-1", "cache-2", "cache-3"]);
+console.log(caches.owner("user:42"));
+console.log(caches.owners("user:42", 2)); // the owner, then the one that would follow it

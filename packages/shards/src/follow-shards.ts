@@ -1,0 +1,103 @@
+/** Keeps {@link Shards} up to date with the members of a running cluster. */
+import { argumentKinds, checkOptions } from "@x/swim";
+import { systemClock, type Clock, type LongTimer } from "@x/swim/node";
+import { candidates, type ListedMember, type Selection } from "./candidates.ts";
+import { Shards } from "./shards.ts";
+
+/** What `startSerf` and `startSwim` return, in a thread or on a test network too. */
+export interface RunningMember<Member extends ListedMember> {
+  readonly localMember: Member;
+  readonly members: readonly Member[];
+  readonly clock?: Clock;
+  events(options: { readonly signal: AbortSignal }): AsyncIterable<{ readonly kind: string }>;
+}
+
+/** Who takes part, and how quickly changes count. */
+export interface FollowShardsOptions<Member = ListedMember> extends Selection<Member> {
+  /**
+   * Changes count when no further one has come for this long, and after four times as long at the
+   * latest. So a burst of changes moves keys once. Default 250 ms.
+   */
+  readonly settleMs?: number;
+}
+
+const DEFAULT_SETTLE_MS = 250;
+const LONGEST_WAIT_FACTOR = 4;
+
+const { callback, number, record, text } = argumentKinds;
+const KINDS = {
+  tags: record,
+  service: text,
+  where: callback,
+  minMembers: number,
+  settleMs: number,
+};
+
+/**
+ * Shares out keys among the living members of a cluster, until the member or the result is closed.
+ *
+ * @throws {TypeError | RangeError} naming a wrong option.
+ *
+ * @example
+ * const shards = followShards(serf, { tags: { role: "worker" }, minMembers: 2 });
+ * if (shards.isMine("user:42")) serve("user:42");
+ */
+export function followShards<Member extends ListedMember>(
+  member: RunningMember<Member>,
+  options: FollowShardsOptions<Member> = {},
+): Shards {
+  checkFollowOptions(member.localMember, options);
+  const { settleMs = DEFAULT_SETTLE_MS } = options;
+  const { clock = systemClock } = member;
+  const shards = new Shards(member.localMember.name);
+  const { signal } = shards;
+  let quiet: LongTimer | undefined;
+  let latest: LongTimer | undefined;
+
+  const stopTimers = (): void => {
+    quiet?.cancel();
+    latest?.cancel();
+    latest = undefined;
+  };
+  const update = (): void => {
+    stopTimers();
+    shards.update(candidates(member.members, options));
+  };
+  const follow = async (): Promise<void> => {
+    try {
+      for await (const { kind } of member.events({ signal })) {
+        // An overflow may hide a change.
+        if (!kind.startsWith("member-") && kind !== "overflow") continue;
+        quiet?.cancel();
+        quiet = clock.startTimer(update, settleMs);
+        latest ??= clock.startTimer(update, LONGEST_WAIT_FACTOR * settleMs);
+      }
+    } catch (error) {
+      if (!signal.aborted) throw error;
+    } finally {
+      stopTimers();
+      shards.close();
+    }
+  };
+
+  update();
+  void follow();
+  return shards;
+}
+
+function checkFollowOptions<Member>(
+  local: ListedMember,
+  options: FollowShardsOptions<Member>,
+): void {
+  checkOptions("followShards", options, KINDS);
+  for (const name of ["minMembers", "settleMs"] as const) {
+    const value = options[name] ?? 0;
+    if (!(value >= 0 && value < Infinity))
+      throw new RangeError(`${name} is ${value}: give 0 or more`);
+  }
+  if (local.tags === undefined && (options.tags ?? options.service) !== undefined) {
+    throw new TypeError(
+      "members of @x/swim have no tags and no services: select them with `where`",
+    );
+  }
+}

@@ -1,0 +1,12 @@
+/**
+ * Which member of a cluster owns a key.
+ *
+ * Read `ownership.ts` (owners among a list of names), `shards.ts` (owners that change), then
+ * `follow-shards.ts` and `candidates.ts` (the members of a running cluster).
+ *
+ * @packageDocumentation
+ */
+export type { ListedMember, Selection } from "./candidates.ts";
+export { followShards, type FollowShardsOptions, type RunningMember } from "./follow-shards.ts";
+export { Ownership } from "./ownership.ts";
+export { Shards, type ShardChange, type Stoppable } from "./shards.ts";

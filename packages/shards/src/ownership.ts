@@ -1,0 +1,97 @@
+/**
+ * Which of some names owns a key. Each name has a score for each key, and the highest score wins:
+ *
+ *     score(key, name) = (hash(key) xor hash(name)) · (hash("*" + name) or 1)   as a signed 32-bit number
+ *
+ * A score depends on no other name. So when a name comes or goes, only its own keys move.
+ *
+ * Source: rendezvous hashing (Thaler and Ravishankar, 1996).
+ */
+import { argumentKinds, checkArgument, shownValue } from "@x/swim";
+import { hashText } from "./hash.ts";
+
+/** For how many keys the owner is remembered; a power of two. The README says what this gains. */
+const REMEMBERED_KEYS = 16_384;
+
+/**
+ * The owners of all keys among a fixed list of names. It never changes.
+ *
+ * @example
+ * new Ownership(["web-1", "web-2", "web-3"]).owners("user:42", 2);
+ */
+export class Ownership {
+  /** The names, sorted and without repeats. */
+  readonly members: readonly string[];
+  readonly #masks: Int32Array;
+  readonly #factors: Int32Array;
+  /** Pairs of the hash of a key, and the index of its owner plus one. */
+  #remembered: Int32Array | undefined;
+
+  /** @param names - in any order. @throws {TypeError} unless they are texts. */
+  constructor(names: Iterable<string>) {
+    const given = typeof names === "string" ? names : [...new Set(names)];
+    checkArgument("names", given, argumentKinds.texts);
+    this.members = Object.freeze([...given].sort());
+    this.#masks = Int32Array.from(this.members, hashText);
+    this.#factors = Int32Array.from(this.members, (name) => hashText(`*${name}`) | 1);
+  }
+
+  /** @returns `undefined` if there are no names. @throws {TypeError} unless the key is text. */
+  owner(key: string): string | undefined {
+    const hash = hashKey(key);
+    const remembered = (this.#remembered ??= new Int32Array(2 * REMEMBERED_KEYS));
+    const at = 2 * (hash & (REMEMBERED_KEYS - 1));
+    if (remembered[at] !== hash || remembered[at + 1] === 0) {
+      remembered[at] = hash;
+      remembered[at + 1] = this.#best(hash) + 1;
+    }
+    return this.members[(remembered[at + 1] as number) - 1];
+  }
+
+  /**
+   * The owner, then those who would follow it, in that order. Use it for copies, or for a second try.
+   *
+   * @returns `count` different names, or all if there are fewer.
+   * @throws {RangeError} unless `count` is a whole number from 0 up, or `Infinity`.
+   */
+  owners(key: string, count: number): string[] {
+    if (!(count >= 0 && Math.floor(count) === count)) {
+      throw new RangeError(`count is ${shownValue(count)}: give a whole number from 0 up`);
+    }
+    const hash = hashKey(key);
+    const names: string[] = [];
+    const scores: number[] = [];
+    for (let index = 0; index < this.members.length; index += 1) {
+      const score = this.#score(hash, index);
+      let place = scores.length;
+      while (place > 0 && (scores[place - 1] as number) < score) place -= 1;
+      if (place >= count) continue;
+      names.splice(place, 0, this.members[index] as string);
+      scores.splice(place, 0, score);
+      names.length = scores.length = Math.min(count, scores.length);
+    }
+    return names;
+  }
+
+  /** Of equal scores the first name wins. */
+  #best(hash: number): number {
+    let best = 0;
+    let bestScore = -0x8000_0000;
+    for (let index = 0; index < this.#masks.length; index += 1) {
+      const score = this.#score(hash, index);
+      if (score <= bestScore) continue;
+      best = index;
+      bestScore = score;
+    }
+    return best;
+  }
+
+  #score(hash: number, index: number): number {
+    return Math.imul(hash ^ (this.#masks[index] as number), this.#factors[index] as number);
+  }
+}
+
+function hashKey(key: string): number {
+  if (typeof key !== "string") checkArgument("key", key, argumentKinds.text);
+  return hashText(key);
+}

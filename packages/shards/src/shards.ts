@@ -1,0 +1,199 @@
+/**
+ * The owners of keys as they change, seen from one member.
+ *
+ * Read next: `follow-shards.ts`, which feeds it.
+ */
+import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
+import { Ownership } from "./ownership.ts";
+
+/** The step from one list of owners to another. */
+export interface ShardChange {
+  readonly before: Ownership;
+  readonly after: Ownership;
+  /** Whether this member owns the key now, and did not before. */
+  gained(key: string): boolean;
+  /** Whether this member owned the key before, and does not now. */
+  lost(key: string): boolean;
+}
+
+/** Options of a call that goes on until the shards are closed. */
+export interface Stoppable {
+  /** Aborting ends the call earlier. It then rejects with `signal.reason`. */
+  readonly signal?: AbortSignal;
+}
+
+const NOBODY = new Ownership([]);
+
+/**
+ * Who owns which key, as far as this member knows. Other members may disagree for a while: a key can
+ * have two owners, or none.
+ */
+export class Shards implements Disposable {
+  readonly #name: string;
+  readonly #closing = new AbortController();
+  /** Called after each change, and at the end. */
+  readonly #listeners = new Set<() => void>();
+  #ownership = NOBODY;
+
+  /** @param name - the name of this member. Programs with a running member use `followShards`. */
+  constructor(name: string) {
+    this.#name = name;
+  }
+
+  /** The owners at this moment. The object never changes. */
+  get ownership(): Ownership {
+    return this.#ownership;
+  }
+
+  /** The sorted names of the members that own keys. */
+  get members(): readonly string[] {
+    return this.#ownership.members;
+  }
+
+  /** Aborts when the shards are closed. */
+  get signal(): AbortSignal {
+    return this.#closing.signal;
+  }
+
+  /** @returns `undefined` while no member may own keys. */
+  owner(key: string): string | undefined {
+    return this.#ownership.owner(key);
+  }
+
+  /** See {@link Ownership.owners}. */
+  owners(key: string, count: number): string[] {
+    return this.#ownership.owners(key, count);
+  }
+
+  isMine(key: string): boolean {
+    return this.owner(key) === this.#name;
+  }
+
+  /** Replaces the members. Does nothing if they are the same, or after `close`. */
+  update(names: Iterable<string>): void {
+    const next = new Ownership(names);
+    if (this.signal.aborted || hasSameMembers(next, this.#ownership)) return;
+    this.#ownership = next;
+    for (const listener of this.#listeners) listener();
+  }
+
+  /**
+   * The changes from now on. A slow reader misses nothing: it gets one change from what it saw last to
+   * what holds now. In the last change, at `close`, this member loses all its keys.
+   */
+  changes(options: Stoppable = {}): AsyncIterableIterator<ShardChange> {
+    checkOptions("changes", options, { signal: argumentKinds.signal });
+    return this.#changesSince(this.#ownership, options.signal);
+  }
+
+  /**
+   * Runs a task each time that this member becomes the owner of a key. The task's signal aborts when the
+   * key moves away. A new run waits until the last one has ended.
+   *
+   * @returns resolves when the shards are closed and the last run has ended. If a run fails for another
+   *   reason than its signal, rejects with that error and starts no further run.
+   */
+  async whileOwner(
+    key: string,
+    task: (signal: AbortSignal) => unknown,
+    options: Stoppable = {},
+  ): Promise<void> {
+    checkArgument("task", task, argumentKinds.callback);
+    checkOptions("whileOwner", options, { signal: argumentKinds.signal });
+    const { signal } = options;
+    const isMine = (): boolean => this.isMine(key);
+    for (;;) {
+      await this.#until(isMine, signal);
+      signal?.throwIfAborted();
+      if (this.signal.aborted) return;
+      if (!isMine()) continue;
+      const run = new AbortController();
+      const lost = this.#until(() => !isMine(), signal, run);
+      try {
+        await task(run.signal);
+        await lost;
+      } catch (error) {
+        if (!isAbortOf(run.signal, error)) throw error;
+      } finally {
+        run.abort();
+      }
+    }
+  }
+
+  /** Gives up all keys and stops following. Closing the member does this too. Idempotent. */
+  close(): void {
+    this.#ownership = NOBODY;
+    this.#closing.abort();
+    for (const listener of this.#listeners) listener();
+  }
+
+  [Symbol.dispose](): void {
+    this.close();
+  }
+
+  async *#changesSince(first: Ownership, signal?: AbortSignal): AsyncGenerator<ShardChange> {
+    let seen = first;
+    const hasChanged = (): boolean => !hasSameMembers(seen, this.#ownership);
+    while (hasChanged() || !this.signal.aborted) {
+      await this.#until(hasChanged, signal);
+      signal?.throwIfAborted();
+      if (!hasChanged()) continue;
+      const before = seen;
+      seen = this.#ownership;
+      yield changeOf(this.#name, { before, after: seen });
+    }
+  }
+
+  /**
+   * Resolves when the condition holds, the shards are closed or the signal aborts.
+   *
+   * @param done - is aborted at that very moment. Aborting it ends the wait.
+   */
+  #until(
+    condition: () => boolean,
+    signal: AbortSignal | undefined,
+    done = new AbortController(),
+  ): Promise<void> {
+    return new Promise((resolve) => {
+      const look = (): void => {
+        if (signal?.aborted === true || this.signal.aborted || condition()) done.abort();
+      };
+      look();
+      if (done.signal.aborted) return resolve();
+      this.#listeners.add(look);
+      signal?.addEventListener("abort", look);
+      done.signal.addEventListener("abort", () => {
+        this.#listeners.delete(look);
+        signal?.removeEventListener("abort", look);
+        resolve();
+      });
+    });
+  }
+}
+
+function changeOf(
+  name: string,
+  { before, after }: Pick<ShardChange, "before" | "after">,
+): ShardChange {
+  return {
+    before,
+    after,
+    gained: (key) => after.owner(key) === name && before.owner(key) !== name,
+    lost: (key) => before.owner(key) === name && after.owner(key) !== name,
+  };
+}
+
+function hasSameMembers({ members }: Ownership, other: Ownership): boolean {
+  return (
+    members.length === other.members.length &&
+    members.every((name, index) => name === other.members[index])
+  );
+}
+
+/** Node's own functions throw a new `AbortError` instead of the signal's reason. */
+function isAbortOf(signal: AbortSignal, error: unknown): boolean {
+  return (
+    signal.aborted &&
+    (error === signal.reason || (error as Error | undefined)?.name === "AbortError")
+  );
+}
