@@ -11,6 +11,9 @@ importers:
       '@hono/node-server':
         specifier: ^2.1.13
         version: 2.1.13(hono@4.13.27)
+      '@msgpack/msgpack':
+        specifier: ^3.1.3
+        version: 3.1.3
       dns-packet:
         specifier: ^5.6.1
         version: 5.6.1
@@ -63,6 +66,9 @@ importers:
       '@x/serf':
         specifier: workspace:^
         version: link:packages/serf
+      '@x/shards':
+        specifier: workspace:^
+        version: link:packages/shards
       '@x/swim':
         specifier: workspace:^
         version: link:packages/swim
@@ -256,6 +262,9 @@ importers:
 
   packages/serf:
     dependencies:
+      '@msgpack/msgpack':
+        specifier: ^3.1.3
+        version: 3.1.3
       '@x/gossip-broadcast':
         specifier: workspace:^
         version: link:../gossip-broadcast
@@ -272,6 +281,19 @@ importers:
       '@x/simulator':
         specifier: workspace:^
         version: link:../../tools/simulator
+
+  packages/shards:
+    dependencies:
+      '@x/serf':
+        specifier: workspace:^
+        version: link:../serf
+      '@x/swim':
+        specifier: workspace:^
+        version: link:../swim
+    devDependencies:
+      hashring:
+        specifier: 3.2.0
+        version: 3.2.0
 
   packages/swim:
     dependencies:
@@ -314,6 +336,33 @@ importers:
         version: 0.2.1
 
   tools/mutation: {}
+
+  tools/releases:
+    devDependencies:
+      '@x/agent':
+        specifier: workspace:^
+        version: link:../../packages/agent
+      '@x/agent-app':
+        specifier: workspace:^
+        version: link:../../apps/agent
+      '@x/cli':
+        specifier: workspace:^
+        version: link:../../packages/cli
+      '@x/gateway':
+        specifier: workspace:^
+        version: link:../../packages/gateway
+      '@x/gossip-broadcast':
+        specifier: workspace:^
+        version: link:../../packages/gossip-broadcast
+      '@x/serf':
+        specifier: workspace:^
+        version: link:../../packages/serf
+      '@x/swim':
+        specifier: workspace:^
+        version: link:../../packages/swim
+      '@x/vivaldi':
+        specifier: workspace:^
+        version: link:../../packages/vivaldi
 
   tools/simulate:
     dependencies:
@@ -1548,6 +1597,9 @@ packages:
     resolution: {integrity: sha512-H+y0Jo/T1RZ9qPP4Eh1pkcQcLRglraJaSLoyOtHxu6AapkjWVCy2Sit1QQ4x3Dng8qDlSsZEet7g5Pq06MvTgw==}
     engines: {node: '>=20'}
 
+  connection-parse@0.0.7:
+    resolution: {integrity: sha512-bTTG28diWg7R7/+qE5NZumwPbCiJOT8uPdZYu674brDjBWQctbaQbYlDKhalS+4i5HxIx+G8dZsnBHKzWpp01A==}
+
   convert-source-map@2.0.0:
     resolution: {integrity: sha512-Kvp459HrV2FEJ1CAsi1Ku+MY3kasH19TFykTz2xWmMeq6bk2NU3XXvfJ+Q61m0xktWwt+1HSYf3JZsTms3aRJg==}
 
@@ -1744,6 +1796,9 @@ packages:
   has-symbols@1.1.0:
     resolution: {integrity: sha512-1cDNdwJ2Jaohmb3sg4OmKaMBwuC48sYni5HUw2DvsC8LjGTLK9h+eb1X6RyuOHe4hT0ULCW68iomhjUoKUqlPQ==}
     engines: {node: '>= 0.4'}
+
+  hashring@3.2.0:
+    resolution: {integrity: sha512-xCMovURClsQZ+TR30icCZj+34Fq1hs0y6YCASD6ZqdRfYRybb5Iadws2WS+w09mGM/kf9xyA5FCdJQGcgcraSA==}
 
   hasown@2.0.4:
     resolution: {integrity: sha512-T2UbfbBEF32wiepXIsMlTW9+dDYC6wMh/t/vYA4tuOMKqWz/n3vr1NFSxQiyP+zk2mXsoMA/i/7qV6LKut1t1A==}
@@ -2220,6 +2275,9 @@ packages:
   signal-exit@4.1.0:
     resolution: {integrity: sha512-bzyZ1e88w9O1iNJbKnOlvYTrWPDl46O1bG0D3XInv+9tkPrxrN8jUUTiFlDkkmKWgn1M6CfIA13SuGqOa9Korw==}
     engines: {node: '>=14'}
+
+  simple-lru-cache@0.0.2:
+    resolution: {integrity: sha512-uEv/AFO0ADI7d99OHDmh1QfYzQk/izT1vCmu/riQfh7qjBVUUgRT87E5s5h7CxWCA/+YoZerykpEthzVrW3LIw==}
 
   slash@3.0.0:
     resolution: {integrity: sha512-g9Q1haeby36OSStwb4ntCGGGaKsaVSjQ68fBxoQcutl5fS1vuY18H3wSt3jFyFtrkx+Kz0V1G85A4MyAdDMi2Q==}
@@ -3552,6 +3610,8 @@ snapshots:
 
   commander@14.0.3: {}
 
+  connection-parse@0.0.7: {}
+
   convert-source-map@2.0.0: {}
 
   cross-spawn@7.0.6:
@@ -3776,6 +3836,11 @@ snapshots:
   graceful-fs@4.2.12: {}
 
   has-symbols@1.1.0: {}
+
+  hashring@3.2.0:
+    dependencies:
+      connection-parse: 0.0.7
+      simple-lru-cache: 0.0.2
 
   hasown@2.0.4:
     dependencies:
@@ -4167,6 +4232,8 @@ snapshots:
   siginfo@2.0.0: {}
 
   signal-exit@4.1.0: {}
+
+  simple-lru-cache@0.0.2: {}
 
   slash@3.0.0: {}
 

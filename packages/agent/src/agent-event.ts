@@ -21,6 +21,12 @@ export interface SuspicionEvent {
 /** An event as the agent delivers it: after coalescing, and without internal queries. */
 export type AgentEvent = SerfEvent | PartitionEvent | SuspicionEvent;
 
+/**
+ * Receives the events of an agent. It is declared as a method, so that a function that takes only a
+ * `SerfEvent` is accepted too. To that one, the other events are member events of further kinds.
+ */
+export type AgentEventHandler = { handle(event: AgentEvent): void }["handle"];
+
 /** @returns the event for a report, if there is one. */
 export function reportedEvent(
   report: SerfReport | SwimReport,

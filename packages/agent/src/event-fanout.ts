@@ -3,7 +3,7 @@
  *
  * Source: agent specification §4 (`Received event`), §5.
  */
-import type { AgentEvent } from "./agent-event.ts";
+import type { AgentEvent, AgentEventHandler } from "./agent-event.ts";
 import type { LogLevel } from "./log/log-level.ts";
 import { LineLimit } from "./log/line-limit.ts";
 import { shownName } from "./log/log-line.ts";
@@ -41,7 +41,7 @@ export class EventFanout {
   }
 
   /** @returns a function that ends the subscription. */
-  subscribe(handler: (event: AgentEvent) => void): () => void {
+  subscribe(handler: AgentEventHandler): () => void {
     this.#handlers.add(handler);
     return () => {
       this.#handlers.delete(handler);

@@ -18,7 +18,7 @@ import { LamportClock } from "./core/lamport-clock.ts";
 import type { SerfQuantity } from "./core/measure.ts";
 import { MemberRegistry } from "./members/member-registry.ts";
 import type { LamportTime, SerfEvent } from "./serf-event.ts";
-import type { SerfOptions } from "./serf-options.ts";
+import type { ResolvedSerfOptions } from "./serf-options.ts";
 import { provokedReports, serfReportLevel, type SerfReport } from "./serf-report.ts";
 
 /** The information that the snapshot keeps about a query. */
@@ -108,7 +108,7 @@ export class Outbox {
 
 /** Shared by all parts of one member. */
 export class SerfContext {
-  readonly options: SerfOptions;
+  readonly options: ResolvedSerfOptions;
   readonly environment: SerfEnvironment;
   readonly swim: Swim;
   readonly registry: MemberRegistry = new MemberRegistry();
@@ -128,7 +128,7 @@ export class SerfContext {
   /** Time of the last call to the core. */
   nowMs: number = 0;
 
-  constructor(options: SerfOptions, environment: SerfEnvironment, swim: Swim) {
+  constructor(options: ResolvedSerfOptions, environment: SerfEnvironment, swim: Swim) {
     this.options = options;
     this.environment = environment;
     this.swim = swim;

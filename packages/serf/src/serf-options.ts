@@ -113,9 +113,9 @@ export interface SerfOptions {
   /** For how many members failures are remembered; 1 to 1,048,576. Default 4096. */
   readonly flapMemberLimit: number;
   /** Share of members whose common failure is a partition; at most 1. Default 0.3; 0 = never. */
-  readonly partitionShare: number;
+  readonly partitionShare?: number;
   /** When silent addresses of a successful join are tried again. Default 60 s; 0 = never. */
-  readonly seedRetryMs: number;
+  readonly seedRetryMs?: number;
   /** Wait between tries to rejoin; it doubles each time, up to 64-fold. Default 2 s. */
   readonly rejoinRetryMs: number;
 
@@ -154,7 +154,11 @@ export interface SerfOptionsInput extends Partial<Omit<SerfOptions, "name" | "sw
   readonly swim: Omit<SwimOptionsInput, "name" | "meta">;
 }
 
-type Settings = Omit<SerfOptions, "name" | "tags" | "swim">;
+/** Options with every field that has a default. A program that lists all fields may leave out newer ones. */
+export type ResolvedSerfOptions = SerfOptions &
+  Required<Pick<SerfOptions, "partitionShare" | "seedRetryMs">>;
+
+type Settings = Omit<ResolvedSerfOptions, "name" | "tags" | "swim">;
 
 /** Option → default, least and greatest value. */
 const NUMBERS = {
@@ -234,7 +238,7 @@ export const serfOptionKinds: Readonly<Record<string, ArgumentKind>> = {
  * const swim = { advertiseEndpoint: { address: "127.0.0.1", port: 7946 } };
  * resolveSerfOptions({ name: "a", swim }).eventBufferSlots; // => 512
  */
-export function resolveSerfOptions(input: SerfOptionsInput): SerfOptions {
+export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions {
   checkOptions("a member", input, { ...serfOptionKinds, swim: record });
   const given = Object.fromEntries(
     Object.entries(input).filter(([, value]) => value !== undefined),
@@ -258,13 +262,18 @@ export function resolveSerfOptions(input: SerfOptionsInput): SerfOptions {
   const lingerMs = swimOptions.eagerGossip
     ? swimOptions.gossipIntervalMs / 4
     : settings.leavePropagateDelayMs;
-  const resolved: SerfOptions = {
+  const resolved: ResolvedSerfOptions = {
     ...settings,
     leavePropagateDelayMs: rest.leavePropagateDelayMs ?? lingerMs,
     tags: Object.freeze(tags),
     swim: swimOptions,
   };
   return Object.freeze(resolved);
+}
+
+/** Gives their defaults to the fields that a program with its own list of options has left out. */
+export function withNewerDefaults(options: SerfOptions): ResolvedSerfOptions {
+  return Object.freeze({ ...DEFAULTS, ...options });
 }
 
 /** Encodes tags. @throws {SerfError} `tags-too-large`, with the reference's text. */

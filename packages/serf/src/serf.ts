@@ -53,7 +53,12 @@ import {
   type SnapshotPort,
 } from "./serf-context.ts";
 import type { SerfEvent } from "./serf-event.ts";
-import { checkedTags, type SerfOptions } from "./serf-options.ts";
+import {
+  checkedTags,
+  withNewerDefaults,
+  type ResolvedSerfOptions,
+  type SerfOptions,
+} from "./serf-options.ts";
 import type { QueueName, SerfReport } from "./serf-report.ts";
 import { serfStatistics } from "./statistics.ts";
 import { swimHooks, type HookParts } from "./inbound/swim-hooks.ts";
@@ -82,8 +87,9 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   /** Installs, uses, removes and lists keys on all members. */
   readonly keys: KeyManager;
 
-  /** @param options - from `resolveSerfOptions`. */
-  constructor(options: SerfOptions, environment: SerfEnvironment) {
+  /** @param given - from `resolveSerfOptions`. */
+  constructor(given: SerfOptions, environment: SerfEnvironment) {
+    const options = withNewerDefaults(given);
     const hooks = swimHooks(options, () => parts);
     this.#swim = new Swim(options.swim, environment, hooks);
     const context = new SerfContext(options, environment, this.#swim);
@@ -233,7 +239,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   get state(): InstanceState {
     return this.#context.state;
   }
-  get options(): SerfOptions {
+  get options(): ResolvedSerfOptions {
     return this.#context.options;
   }
   /** The SWIM core. */

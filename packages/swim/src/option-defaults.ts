@@ -11,8 +11,11 @@ const PROFILES: readonly SwimProfile[] = ["lan", "wan", "local"];
 const DAY_MS = 86_400_000;
 
 type NumericOption = {
-  [Name in keyof SwimOptions]-?: SwimOptions[Name] extends number ? Name : never;
+  [Name in keyof SwimOptions]-?: ResolvedSwimOptions[Name] extends number ? Name : never;
 }[keyof SwimOptions];
+
+/** Options with every field that has a default. A program that lists all fields may leave out newer ones. */
+export type ResolvedSwimOptions = SwimOptions & Required<Pick<SwimOptions, "repeatedPingCount">>;
 
 /**
  * The default value, or one for each of `PROFILES`; the least value; the greatest value. The default
@@ -98,7 +101,7 @@ const KINDS = Object.fromEntries(
  * @example
  * resolveSwimOptions({ name: "a", advertiseEndpoint: { address: "127.0.0.1", port: 7946 } }).probeIntervalMs; // => 1_000
  */
-export function resolveSwimOptions(input: SwimOptionsInput): SwimOptions {
+export function resolveSwimOptions(input: SwimOptionsInput): ResolvedSwimOptions {
   checkOptions("the membership layer", input, KINDS);
   const { profile = "lan", ...given } = input;
   const column = PROFILES.indexOf(profile);
@@ -115,14 +118,14 @@ export function resolveSwimOptions(input: SwimOptionsInput): SwimOptions {
     bindPort: input.advertiseEndpoint.port,
     // An option that is `undefined` gets its default value.
     ...Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
-  } as SwimOptions;
+  } as ResolvedSwimOptions;
   checkNumbers(options);
   checkIdentity(options);
   checkTexts(options);
   return Object.freeze(options);
 }
 
-function checkNumbers(options: SwimOptions): void {
+function checkNumbers(options: ResolvedSwimOptions): void {
   for (const [name, [, least, greatest]] of Object.entries(NUMBERS)) {
     const value = options[name as NumericOption];
     const hasFractions = name.endsWith("Ms") || name === "userBroadcastShare";

@@ -42,8 +42,11 @@ export interface SwimOptions {
   readonly probeTimeoutMs: number;
   /** How many relays are asked to ping a silent member, 0 to 255. More relays help if packets are lost. */
   readonly indirectPingCount: number;
-  /** How often a direct ping without an answer is repeated within `probeTimeoutMs`, 0 to 8. */
-  readonly repeatedPingCount: number;
+  /**
+   * How often a direct ping without an answer is repeated within `probeTimeoutMs`, 0 to 8. Default 2; in
+   * options that were not resolved, 0.
+   */
+  readonly repeatedPingCount?: number;
   /**
    * Ignore acks from addresses that were not asked. If it is off, such acks are accepted and reported,
    * because members with several addresses, or behind address translation, may answer from another one.

@@ -40,16 +40,6 @@ describe("resolveSwimOptions", () => {
     });
   });
 
-  it("refuses an option that it does not know", () => {
-    const input = { ...MINIMUM, porbeIntervalMs: 5 };
-
-    expect(() => resolveSwimOptions(input)).toThrow(
-      new TypeError(
-        "porbeIntervalMs is no option of the membership layer: did you mean probeIntervalMs?",
-      ),
-    );
-  });
-
   it("has the profile lan and the advertised port by default, and is frozen", () => {
     const options = resolveSwimOptions(MINIMUM);
 

@@ -80,8 +80,8 @@ export interface KeyManager {
 /**
  * A running member. The objects it returns never change; a newer state is a new object.
  *
- * Every call throws or rejects with a `TypeError` if an argument has the wrong type or an option is
- * unknown. The error names it.
+ * Every call throws or rejects with a `TypeError` if an argument has the wrong type. The error
+ * names it. Unknown options are ignored, with one process warning if they look misspelt.
  */
 export interface RunningSerf extends AsyncDisposable {
   readonly localMember: Member;

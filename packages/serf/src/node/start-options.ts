@@ -113,7 +113,7 @@ const START_KINDS: Readonly<
   signal,
 };
 
-/** @throws {TypeError} naming an option that is unknown or of another type. */
+/** @throws {TypeError} naming an option of another type. */
 export function checkStartOptions(options: StartSerfOptions): void {
   checkOptions("startSerf", options, { ...serfOptionKinds, ...START_KINDS });
 }

@@ -60,9 +60,6 @@ describe("checkOptions", () => {
   });
 
   it.each([
-    [{ porfile: "wan" }, "porfile is no option of x: did you mean profile?"],
-    [{ Profile: "wan" }, "Profile is no option of x: did you mean profile?"],
-    [{ toString: "wan" }, "toString is no option of x: look for a typing error"],
     [{ coalesce: "no" }, 'coalesce is "no": give true or false'],
     ["wan", 'argument "options" of x is "wan": give an object'],
     [null, 'argument "options" of x is null: give an object'],

@@ -70,21 +70,16 @@ describe("a member called from plain JavaScript", () => {
   it.each([
     ["join", [5], "addresses is 5: give text, or an array of texts"],
     ["join", [["a:1", 5]], 'addresses is ["a:1", 5]: give text, or an array of texts'],
-    ["join", ["a:1", { ignoreOldEvent: true }], "ignoreOldEvent is no option of join"],
-    ["leave", [{ timeout: 5 }], "timeout is no option of leave"],
     ["forceLeave", [undefined], "name of the member is undefined: give text"],
     ["forceLeave", ["x", true], 'argument "options" of forceLeave is true: give an object'],
     ["setTags", [{ port: 80 }], 'tags["port"] is 80: give text'],
     ["userEvent", [7], "name of the event is 7: give text"],
     ["userEvent", ["x", 7], "payload is 7: give text or a Uint8Array"],
-    ["userEvent", ["x", "y", { coalesec: true }], "did you mean coalesce?"],
     ["query", [undefined], "name of the query is undefined: give text"],
-    ["query", ["x", "y", { timeout: 5 }], "timeout is no option of query"],
     ["query", ["x", "y", { timeoutMs: "5s" }], 'timeoutMs is "5s": give a number'],
     ["query", ["x", "y", { filterNodes: "a" }], 'filterNodes is "a": give an array of texts'],
     ["query", ["x", "y", { filterTags: ["a"] }], 'filterTags is ["a"]: give an object or a Map'],
     ["query", ["x", "y", { signal: 5 }], "signal is 5: give an AbortSignal"],
-    ["events", [{ limit: 5 }], "limit is no option of events"],
     ["coordinate", [5], "name is 5: give text"],
     ["rtt", [undefined], "from is undefined: give text"],
   ])("refuses a mistaken %s(%j)", async (call, given, message) => {
@@ -93,22 +88,17 @@ describe("a member called from plain JavaScript", () => {
     await expect((async () => unchecked[call]?.(...given))()).rejects.toThrow(message);
   });
 
-  it.each([
-    ["install", [5], "key is 5: give text"],
-    ["list", [{ relay: 1 }], "relay is no option of keys.list"],
-  ])("refuses a mistaken keys.%s(%j)", async (call, given, message) => {
+  it("refuses a key that is no text", async () => {
     const unchecked = serf.keys as unknown as Unchecked;
 
-    await expect((async () => unchecked[call]?.(...given))()).rejects.toThrow(message);
+    await expect((async () => unchecked["install"]?.(5))()).rejects.toThrow("key is 5: give text");
   });
 
   it.each([
-    [{ porfile: "wan" }, "porfile is no option of startSerf: did you mean profile?"],
     [{ name: 5 }, "name is 5: give text"],
     [{ tags: { port: 80 } }, 'tags["port"] is 80: give text'],
     [{ disableCoordinates: "no" }, 'disableCoordinates is "no": give true or false'],
     [{ memberCoalesce: { quiescentPeriodMs: 1 } }, "coalescePeriodMs must be positive"],
-    [{ swim: { porbeIntervalMs: 5 } }, "porbeIntervalMs is no option of"],
     [{ onEvent: "log" }, 'onEvent is "log": give a function'],
   ])("refuses to start with %j", async (options, message) => {
     const start = startSerf as (options: unknown) => Promise<RunningSerf>;

@@ -3,6 +3,7 @@
  * mistakes. A wrong argument throws a `TypeError` with its name and value.
  */
 import { encodeName } from "../wire/index.ts";
+import { warnOfMisspelling } from "./unknown-option.ts";
 
 /** What a caller can send. Text is sent as UTF-8. */
 export type Payload = string | Uint8Array;
@@ -49,7 +50,12 @@ export function checkArgument(name: string, value: unknown, kind: ArgumentKind):
   throw new TypeError(`${name} is ${shownValue(value)}: give ${kind.expected}`);
 }
 
-/** @param call - what the options are for. @throws {TypeError} naming an unknown or wrong option. */
+/**
+ * Unknown options are ignored, with one warning if they look misspelt.
+ *
+ * @param call - what the options are for.
+ * @throws {TypeError} naming an option of the wrong type.
+ */
 export function checkOptions(
   call: string,
   options: unknown,
@@ -62,12 +68,8 @@ export function checkOptions(
   for (const name of Object.keys(options as object)) {
     const value = (options as Record<string, unknown>)[name];
     const kind = Object.hasOwn(kinds, name) ? kinds[name] : undefined;
-    if (kind === undefined) {
-      const meant = Object.keys(kinds).find((known) => lettersOf(known) === lettersOf(name));
-      const advice = meant === undefined ? "look for a typing error" : `did you mean ${meant}?`;
-      throw new TypeError(`${name} is no option of ${call}: ${advice}`);
-    }
-    if (value !== undefined) checkArgument(name, value, kind);
+    if (kind === undefined) warnOfMisspelling(call, options as object, Object.keys(kinds));
+    else if (value !== undefined) checkArgument(name, value, kind);
   }
 }
 
@@ -113,9 +115,4 @@ export function shownValue(value: unknown): string {
 
 function tagOf(value: unknown): string {
   return Object.prototype.toString.call(value).slice("[object ".length, -1);
-}
-
-/** The sorted letters of a word: equal for two words that differ only in the order or case of letters. */
-function lettersOf(word: string): string {
-  return [...word.toLowerCase()].toSorted().join("");
 }

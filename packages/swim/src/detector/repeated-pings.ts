@@ -45,7 +45,7 @@ export class RepeatedPings {
 
   #plan(nowMs: number): void {
     const { options, timers } = this.#context;
-    if (this.#sequenceNumbers.length >= options.repeatedPingCount) return;
+    if (this.#sequenceNumbers.length >= (options.repeatedPingCount ?? 0)) return;
     this.#timer = timers.set((nowMs + this.#probe.indirectMs) / 2, (dueMs) => this.#repeat(dueMs));
   }
 

@@ -219,6 +219,14 @@ export class MemberRecordPool {
     this.expectedMembers = expectedMembers;
   }
 
+  /** @deprecated Does nothing: a pool needs no count of the tables that use it. */
+  addUser(): void {}
+
+  /** @deprecated Always `undefined`, as it was for a pool with one table: no encodings are shared. */
+  get shared(): { readonly nodes: never; readonly claims: never } | undefined {
+    return undefined;
+  }
+
   /** How many names the pool has. */
   get size(): number {
     return this.#names.size;

@@ -152,8 +152,7 @@ const START_KINDS: Readonly<
 /** @throws {TypeError} naming an option of another type. Those of the protocol are checked there. */
 function checkStartOptions(options: StartSwimOptions): void {
   checkArgument("options of startSwim", options, record);
-  const own = Object.entries(options).filter(([name]) => Object.hasOwn(START_KINDS, name));
-  checkOptions("startSwim", Object.fromEntries(own), START_KINDS);
+  checkOptions("startSwim", options, START_KINDS);
 }
 
 /** All other options are options of the protocol, which are checked there. */

@@ -11,7 +11,6 @@ describe("startSwim", () => {
   const start = startSwim as Untyped;
 
   it.each([
-    [{ porfile: "wan" }, "porfile"],
     [{ bind: 7946 }, "bind is 7946: give text"],
     [{ onReport: true }, "onReport is true: give a function"],
     [{ profile: "lna", bind: "127.0.0.1:0" }, 'profile is "lna"'],
@@ -56,7 +55,6 @@ describe("the calls of a member", () => {
 
   it.each<[keyof RunningSwim, readonly unknown[], string]>([
     ["join", [7946], "addresses of join is 7946"],
-    ["join", [["a"], { singal: 1 }], "singal is no option of join: did you mean signal?"],
     ["leave", [{ timeoutMs: "5s" }], 'timeoutMs is "5s": give a number'],
     ["updateMeta", [{ a: 1 }], "payload is of type Object: give text or a Uint8Array"],
     ["ping", [undefined], "target of ping is undefined"],

@@ -4,6 +4,7 @@
  *
  * This does not use the checks of `@x/swim`, since the client does not load the protocol.
  */
+import { warnOfMisspelling } from "@x/swim/options";
 import { encodeName } from "@x/swim/wire";
 
 /** The payload of a caller. Text is sent as UTF-8. */
@@ -87,12 +88,10 @@ export function checkOptions(call: string, options: unknown, names: readonly str
   }
 }
 
-/** @throws {TypeError} for an unknown option, which would otherwise be ignored silently. */
+/** Unknown options are ignored, with one warning if they look misspelt. */
 export function checkNames(call: string, options: unknown, known: readonly string[]): void {
   if (typeof options !== "object" || options === null) throw fault(call, options, "an object");
-  const unknown = Object.keys(options).find((name) => !known.includes(name));
-  if (unknown === undefined) return;
-  throw new TypeError(`${unknown} is no option of ${call}: there are ${known.join(", ")}`);
+  warnOfMisspelling(call, options, known);
 }
 
 function fault(name: string, value: unknown, expected: string): TypeError {

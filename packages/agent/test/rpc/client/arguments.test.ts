@@ -18,7 +18,6 @@ describe("an agent's parts called from plain JavaScript", () => {
 
     await expect(start({ port: 0, backend })).rejects.toThrow("host is undefined: give text");
     await expect(start({ host: "127.0.0.1", port: "0", backend })).rejects.toThrow('port is "0"');
-    await expect(start({ hots: "127.0.0.1" })).rejects.toThrow("did you mean host?");
     await expect(resolve({ ...defaultAgentConfig, bind: 7946 })).rejects.toThrow(
       "config.bind is 7946: give text",
     );
@@ -55,12 +54,7 @@ describe("a client called from plain JavaScript", () => {
     await expect(untyped.userEvent("x", { a: 1 })).rejects.toThrow(
       "payload is an object: give text",
     );
-    await expect(untyped.updateTags({ role: "web" })).rejects.toThrow(
-      "role is no option of change",
-    );
     await expect(untyped.updateTags({ set: { a: 1 } })).rejects.toThrow('change.set["a"] is 1');
-    expect(() => untyped.query({ name: "x", nodes: ["a"] })).toThrow("nodes is no option of query");
-    await expect(connectRpc({ adress: address } as object)).rejects.toThrow("adress is no option");
     expect(backend.calls).toEqual([]);
   });
 
@@ -73,7 +67,6 @@ describe("a client called from plain JavaScript", () => {
     const query = (more: object) => () => untyped.query({ name: "x", ...more });
 
     await expect(untyped.join("a", { replay: "no" })).rejects.toThrow('replay is "no": give true');
-    await expect(untyped.join("a", { reply: true })).rejects.toThrow("reply is no option of join");
     await expect(untyped.forceLeave("a", { prune: 1 })).rejects.toThrow("prune is 1: give true");
     await expect(untyped.userEvent("a", "b", true)).rejects.toThrow("userEvent is true: give an");
     await expect(untyped.leave({ signal: 5 })).rejects.toThrow("signal is 5: give an AbortSignal");

@@ -3,7 +3,7 @@
  *
  * Source: RPC specification §5.1 (rules and texts), agent specification §4 (log lines).
  */
-import type { AgentEvent } from "../../../agent-event.ts";
+import type { AgentEventHandler } from "../../../agent-event.ts";
 import { SerfError, type QueryEvent, type Tags } from "@x/serf";
 import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
@@ -261,7 +261,7 @@ export class AgentBackend implements RpcBackend {
     return this.#parts.serf.coordinate(name);
   }
 
-  subscribeEvents(handler: (event: AgentEvent) => void): Unsubscribe {
+  subscribeEvents(handler: AgentEventHandler): Unsubscribe {
     return this.#parts.events.subscribe(handler);
   }
 

@@ -8,7 +8,7 @@
 import type { Member, QueryEvent, Tags } from "@x/serf";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
-import type { AgentEvent } from "../../../agent-event.ts";
+import type { AgentEventHandler } from "../../../agent-event.ts";
 import type { LogLevel } from "../../../log/log-level.ts";
 import type { Readiness } from "../../../readiness.ts";
 
@@ -70,7 +70,7 @@ export interface RpcBackend {
   readiness?(): Readiness | undefined;
   coordinate(name: string): Coordinate | undefined;
   /** Calls the handler synchronously, in the order of the events. The handler must not throw. */
-  subscribeEvents(handler: (event: AgentEvent) => void): Unsubscribe;
+  subscribeEvents(handler: AgentEventHandler): Unsubscribe;
   /**
    * Calls the handler for log lines of all levels, without the newline at the end. A line is
    * formatted when it is first read, so do not read lines that nobody needs.

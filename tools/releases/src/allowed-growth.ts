@@ -1,0 +1,24 @@
+/** The types that may grow in a way that others may not. */
+
+/**
+ * Reports, error codes, measured quantities, and events that a client gets only if it asks for them
+ * by name get new kinds. None of their kinds may go.
+ */
+export function isOpenUnion(name: string): boolean {
+  return /(Report|Code|Quantity|^RpcMemberEventKind)$/.test(name);
+}
+
+/** Programs write these and our packages read them, so a field may accept more than it did. */
+export function isOnlyWritten(name: string): boolean {
+  return /(Options|Input|Parameters|Filter|Config|^RpcQuery)$/.test(name);
+}
+
+/** Only our packages make values of these types, so they may get fields that are always there. */
+const ONLY_READ: Readonly<Record<string, readonly string[]>> = {
+  "@x/agent": ["LoadedConfig"],
+};
+
+/** See {@link ONLY_READ}. */
+export function isOnlyRead(entry: string, name: string): boolean {
+  return ONLY_READ[entry]?.includes(name) ?? false;
+}

@@ -1,0 +1,8 @@
+/** Finds the project's TypeScript compiler. */
+import { createRequire } from "node:module";
+import { dirname, join } from "node:path";
+
+const manifest = createRequire(import.meta.url).resolve("typescript/package.json");
+
+/** The script that Node runs for `tsc`. */
+export const compilerScript: string = join(dirname(manifest), "bin", "tsc");

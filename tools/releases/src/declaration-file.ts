@@ -1,0 +1,74 @@
+/**
+ * Reads a declaration file as the compiler writes it without comments: every statement begins in the
+ * first column, and every member of a class or interface in the fifth.
+ */
+
+/** A function, constant, type, interface or class. */
+export interface Declaration {
+  readonly name: string;
+  /** All of it; of a class or interface, the part before the body. Without `export declare`. */
+  readonly head: string;
+  /** The members of a class or interface, or further signatures of a function. */
+  readonly members: readonly string[];
+}
+
+/** A name that comes from another module. */
+export interface Link {
+  readonly from: string;
+  readonly name: string;
+  /** Whether only the type comes along, and not the class itself. */
+  readonly isType: boolean;
+}
+
+/** The names of one module. */
+export interface DeclarationFile {
+  readonly declarations: ReadonlyMap<string, Declaration>;
+  readonly imports: ReadonlyMap<string, Link>;
+  /** A name that the module declares itself has no link. */
+  readonly exports: ReadonlyMap<string, Link | undefined>;
+  /** The modules of `export * from`. */
+  readonly exportsAllOf: readonly string[];
+}
+
+const LIST = /^(import|export)( type)? \{([^}]*)\}(?: from "([^"]+)")?/;
+const EXPORT_ALL = /^export \* from "([^"]+)"/;
+const DECLARATION = /^(export )?(?:declare )?((function|const|let|type|interface|class) (\w+).*)/s;
+
+/** Sorts the statements of a file by their kind. */
+export function parseDeclarationFile(text: string): DeclarationFile {
+  const declarations = new Map<string, Declaration>();
+  const imports = new Map<string, Link>();
+  const exports = new Map<string, Link | undefined>();
+  const exportsAllOf: string[] = [];
+  for (const statement of text.split(/\n(?=[a-z])/)) {
+    const [, direction, allTypes, list = "", from] = LIST.exec(statement) ?? [];
+    for (const [, oneType, name = "", alias = name] of list.matchAll(
+      /(type )?(\w+)(?: as (\w+))?/g,
+    )) {
+      const isType = (allTypes ?? oneType) !== undefined;
+      if (from === undefined) exports.set(alias, imports.get(name));
+      else (direction === "import" ? imports : exports).set(alias, { from, name, isType });
+    }
+    exportsAllOf.push(...(EXPORT_ALL.exec(statement)?.slice(1) ?? []));
+    const [, isExported, source = "", kind = "", name] = DECLARATION.exec(statement) ?? [];
+    if (name === undefined) continue;
+    if (isExported !== undefined) exports.set(name, undefined);
+    const [head = "", ...members] = partsOf(kind, source);
+    const first = declarations.get(name);
+    const overloaded = first && { ...first, members: [...first.members, head] };
+    declarations.set(name, overloaded ?? { name, head, members });
+  }
+  return { declarations, imports, exports, exportsAllOf };
+}
+
+function partsOf(kind: string, source: string): string[] {
+  const hasBody = kind === "interface" || kind === "class";
+  // The bound of a type parameter may take several lines too.
+  const text = source.replace(/^.*<.*\{\n[^]*?\n\}>/, (head) => head.replaceAll(/\s+/g, " "));
+  const parts = hasBody ? text.replace(/\n\}\s*$/, "").split(/\n {4}(?=[\w#["(<])/) : [source];
+  return parts
+    .map((part) => part.replaceAll(/\s+/g, " ").replace(/( \{|;) ?$/, ""))
+    .map((part) => part.replace(/^(const \w+) = \d+$/, "$1: number"))
+    .map((part) => part.replace(/^(readonly \w+) = /, "$1: "))
+    .filter((part) => !/^(#private|private |protected )/.test(part));
+}

@@ -1,0 +1,18 @@
+/** `npm run record:release NAME [CHECKOUT]`: records what a release exports. */
+import { writeFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { recordRelease } from "./record-release.ts";
+import { readReleases, recordFolder } from "./release-record.ts";
+
+const [name, checkout = "."] = process.argv.slice(2);
+if (name === undefined) {
+  console.error("Usage: npm run record:release NAME [CHECKOUT]");
+  process.exit(1);
+}
+
+const releases = [...readReleases().values()];
+const known = new Set(releases.at(-1));
+const lines = recordRelease(resolve(checkout)).filter((line) => !known.has(line));
+const file = join(recordFolder, `${String(releases.length + 1).padStart(3, "0")}-${name}.tsv`);
+writeFileSync(file, `${lines.join("\n")}\n`);
+console.log(`${lines.length} new or changed declarations are in ${file}`);

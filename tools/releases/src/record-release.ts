@@ -1,0 +1,176 @@
+/**
+ * Lists what the packages of a checkout export, one declaration to a line:
+ *
+ *     @x/swim/node ⇥ interface Timed extends swim_node.Cancellable ⇥ readonly timeoutMs?: number
+ *
+ * A line refers to other exports by their entry point, so each line can be checked alone against
+ * today's packages. Types that exports use but that are not exported have `-` as their entry point.
+ *
+ * Read next: `promise-program.ts`.
+ */
+import { execFileSync } from "node:child_process";
+import { existsSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { dirname, join } from "node:path";
+import { compilerScript } from "./compiler.ts";
+import {
+  parseDeclarationFile,
+  type Declaration,
+  type DeclarationFile,
+} from "./declaration-file.ts";
+import { namespaceOf, STATIC, UNEXPORTED } from "./release-record.ts";
+
+interface Manifest {
+  readonly name: string;
+  readonly private?: boolean;
+  readonly exports?: Readonly<Record<string, { readonly "@x/source"?: string }>>;
+}
+
+/** A declaration and the path of its file. */
+interface Found {
+  readonly path: string;
+  readonly declaration: Declaration;
+  /** Whether it was reached through `export type`. */
+  readonly isType?: boolean;
+}
+
+/** A quoted text, or a name that is not that of a property or parameter. */
+const REFERENCE = /"[^"]*"|(?<![\w.])(?:(?<=typeof )\w+|[A-Z]\w*\b(?!\??:))/g;
+
+/** @param checkout - the root folder of the sources. It needs no installation and no build. */
+export function recordRelease(checkout: string): string[] {
+  const folder = mkdtempSync(join(tmpdir(), "serf-release-"));
+  try {
+    const sources = entrySources(checkout);
+    writeDeclarations(checkout, [...sources.values()], folder);
+    const declared = (source: string): string => join(folder, source.replace(/ts$/, "d.ts"));
+    return new Exports(new Map([...sources].map(([name, path]) => [name, declared(path)]))).lines();
+  } finally {
+    rmSync(folder, { recursive: true, force: true });
+  }
+}
+
+/** The source file of each published entry point, from the root of the checkout. */
+function entrySources(checkout: string): Map<string, string> {
+  const sources = new Map<string, string>();
+  for (const group of ["packages", "apps"]) {
+    for (const folder of readdirSync(join(checkout, group)).toSorted()) {
+      const text = readFileSync(join(checkout, group, folder, "package.json"), "utf8");
+      const manifest = JSON.parse(text) as Manifest;
+      if (manifest.private === true) continue;
+      for (const [path, { "@x/source": source }] of Object.entries(manifest.exports ?? {})) {
+        if (source) sources.set(manifest.name + path.slice(1), join(group, folder, source));
+      }
+    }
+  }
+  return sources;
+}
+
+function writeDeclarations(checkout: string, sources: readonly string[], outDir: string): void {
+  const project = join(outDir, "tsconfig.json");
+  const compilerOptions = {
+    noCheck: true,
+    emitDeclarationOnly: true,
+    composite: false,
+    declaration: true,
+    declarationMap: false,
+    removeComments: true,
+    rootDir: checkout,
+    outDir,
+  };
+  const files = sources.map((source) => join(checkout, source));
+  const base = join(checkout, "tsconfig.base.json");
+  writeFileSync(project, JSON.stringify({ extends: base, compilerOptions, files }));
+  execFileSync(process.execPath, [compilerScript, "-p", project], { stdio: "inherit" });
+}
+
+/** Follows the imports and exports of declaration files. */
+class Exports {
+  readonly #entries: ReadonlyMap<string, string>;
+  readonly #files = new Map<string, DeclarationFile>();
+  /** How lines refer to each declaration. */
+  readonly #references = new Map<Declaration, string>();
+  /** What gets a line. It grows while the lines are written. */
+  readonly #listed: (Found & { readonly entry: string; readonly name: string })[] = [];
+
+  constructor(entries: ReadonlyMap<string, string>) {
+    this.#entries = entries;
+  }
+
+  lines(): string[] {
+    for (const [entry, path] of this.#entries) {
+      for (const name of this.#namesOf(path)) {
+        const found = this.#find(path, name);
+        if (found === undefined) throw new Error(`${entry} exports ${name}, which was not found`);
+        this.#listed.push({ ...found, entry, name });
+        if (this.#references.has(found.declaration)) continue;
+        this.#references.set(found.declaration, `${namespaceOf(entry)}.${name}`);
+      }
+    }
+    const lines: string[] = [];
+    for (const { entry, name, path, declaration, isType } of this.#listed) {
+      const [, kind, rest = ""] = /^(\w+) \w+(.*)/.exec(declaration.head) ?? [];
+      const members = declaration.members.filter((member) => !(isType && STATIC.test(member)));
+      const parts = [rest, ...members].map((part) => this.#qualified(part, path));
+      lines.push(`${entry}\t${kind} ${name}${parts.join("\t")}`);
+    }
+    return lines.toSorted();
+  }
+
+  #qualified(text: string, path: string): string {
+    return text.replaceAll(REFERENCE, (word) => {
+      const link = this.#file(path).imports.get(word);
+      const found = this.#find(path, word);
+      if (found !== undefined) return this.#referenceTo(found);
+      if (link === undefined) return word;
+      return link.from.startsWith("node:") ? `import("${link.from}").${link.name}` : "Unnamed";
+    });
+  }
+
+  #referenceTo(found: Found): string {
+    const { declaration } = found;
+    const known = this.#references.get(declaration);
+    if (known !== undefined) return known;
+    // Programs can neither name nor create an instance of a class that is not exported.
+    if (declaration.head.startsWith("class ")) return "Unnamed";
+    let { name } = declaration;
+    while ([...this.#references.values()].includes(name)) name += "_";
+    this.#references.set(declaration, name);
+    this.#listed.push({ ...found, entry: UNEXPORTED, name });
+    return name;
+  }
+
+  #namesOf(path: string): string[] {
+    const { exports, exportsAllOf } = this.#file(path);
+    const others = exportsAllOf.flatMap((from) => this.#resolve(path, from) ?? []);
+    return [...exports.keys(), ...others.flatMap((other) => this.#namesOf(other))];
+  }
+
+  #find(path: string, name: string): Found | undefined {
+    const file = this.#file(path);
+    const declaration = file.declarations.get(name);
+    if (declaration !== undefined) return { path, declaration };
+    const link = file.imports.get(name) ?? file.exports.get(name);
+    for (const next of link
+      ? [link]
+      : file.exportsAllOf.map((from) => ({ from, name, isType: false }))) {
+      const other = this.#resolve(path, next.from);
+      const found = other === undefined ? undefined : this.#find(other, next.name);
+      if (found !== undefined) return next.isType ? { ...found, isType: true } : found;
+    }
+    return undefined;
+  }
+
+  /** @returns `undefined` for a module of others. */
+  #resolve(path: string, from: string): string | undefined {
+    if (!from.startsWith(".")) return this.#entries.get(from);
+    const target = join(dirname(path), from.replace(/ts$/, "d.ts"));
+    return existsSync(target) ? target : undefined;
+  }
+
+  #file(path: string): DeclarationFile {
+    const file = this.#files.get(path) ?? parseDeclarationFile(readFileSync(path, "utf8"));
+    this.#files.set(path, file);
+    return file;
+  }
+}

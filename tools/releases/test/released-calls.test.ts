@@ -1,0 +1,103 @@
+/** Calls as programs for the first release make them. The compiler checks this file too. */
+import { EventFanout, type AgentBackend, type RpcBackend } from "@x/agent";
+import { connectRpc } from "@x/agent/rpc-client";
+import { resolveSerfOptions, Serf, type SerfEvent, type SerfOptions } from "@x/serf";
+import { startSerf } from "@x/serf/node";
+import { MemberRecordPool } from "@x/swim";
+import { fillRandom, startSwim } from "@x/swim/node";
+import { afterEach, beforeEach, describe, expect, expectTypeOf, it, vi } from "vitest";
+
+const warnings: unknown[] = [];
+beforeEach(() => {
+  warnings.length = 0;
+  vi.spyOn(process, "emitWarning").mockImplementation((text) => void warnings.push(text));
+});
+afterEach(() => void vi.restoreAllMocks());
+
+describe("an object with more keys than a call knows", () => {
+  const settings = { name: "web-1", bind: "127.0.0.1:0", httpPort: 8080, label: "" };
+  const patience = { signal: new AbortController().signal, timeoutMs: 1_000 };
+
+  it("is accepted by a member of Serf, without a warning", async () => {
+    await using serf = await startSerf(settings);
+
+    serf.query("load", "", patience).close();
+    await serf.setTags({ role: "web" }, patience);
+    await serf.keys.list(patience);
+    await serf.leave(patience);
+
+    expect(serf.localMember).toMatchObject({ name: "web-1", tags: { role: "web" } });
+    expect(warnings).toEqual([]);
+  });
+
+  it("is accepted by a member of SWIM, without a warning", async () => {
+    await using swim = await startSwim(settings);
+
+    await swim.ping("web-1", patience);
+    await swim.leave(patience);
+
+    expect(warnings).toEqual([]);
+  });
+
+  it.each([
+    ["porfile", "profile"],
+    ["Tags", "tags"],
+    ["tag", "tags"],
+    ["snapshot", "snapshotPath"],
+    ["encrypt_key", "encryptKey"],
+    ["encryptionKey", "encryptKey"],
+  ])("gets one warning if it has %s and no %s", async (name, meant) => {
+    const misspelt = { ...settings, [name]: "x" };
+
+    await (await startSerf(misspelt)).close();
+    await (await startSerf(misspelt)).close();
+
+    expect(warnings).toEqual([
+      `${name} is no option of startSerf and is ignored: did you mean ${meant}?`,
+    ]);
+  });
+
+  it("is accepted by the RPC client, which warns in the same way", async () => {
+    const options = { signal: AbortSignal.abort(new Error("early")), retries: 3, adress: "x" };
+
+    await expect(connectRpc(options)).rejects.toThrow("early");
+
+    expect(warnings).toEqual([expect.stringContaining("did you mean address?")]);
+  });
+});
+
+describe("a handler of the events of Serf", () => {
+  it("can subscribe to those of an agent", () => {
+    const heard: string[] = [];
+    const handler = (event: SerfEvent): void => void heard.push(event.kind);
+    const events = new EventFanout(() => undefined);
+
+    events.subscribe(handler);
+    events.handle({ kind: "member-join", members: [] });
+
+    expect(heard).toEqual(["member-join"]);
+    expectTypeOf<AgentBackend["subscribeEvents"]>().toBeCallableWith(handler);
+    expectTypeOf<RpcBackend["subscribeEvents"]>().toBeCallableWith(handler);
+  });
+});
+
+describe("options that list every field of the first release", () => {
+  it("get the defaults of newer fields", () => {
+    const swim = { advertiseEndpoint: { address: "192.0.2.1", port: 7946 } };
+    const { partitionShare, seedRetryMs, ...older } = resolveSerfOptions({ name: "web-1", swim });
+
+    const serf = new Serf(older satisfies SerfOptions, { random: () => 0.5, fillRandom });
+
+    expect(serf.options).toMatchObject({ partitionShare, seedRetryMs });
+  });
+});
+
+describe("a pool of records", () => {
+  it("still takes users", () => {
+    const pool = new MemberRecordPool();
+
+    pool.addUser();
+
+    expect("shared" in pool).toBe(true);
+  });
+});
