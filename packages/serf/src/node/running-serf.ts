@@ -9,6 +9,7 @@ import type { Payload, TagsInput } from "../core/arguments.ts";
 import type { KeyOutcome } from "../keys/key-manager.ts";
 import type { Member, Tags } from "../member.ts";
 import type { MissingMember } from "../members/missing-members.ts";
+import type { PathProbe } from "../queries/path-probe.ts";
 import type { LamportTime, SerfEvent } from "../serf-event.ts";
 
 /** Options of every call that waits. */
@@ -38,6 +39,8 @@ export interface QueryOptions extends Cancellable {
   readonly ack?: boolean;
   /** End as soon as every member expected to answer has acked and responded. Default `true`. */
   readonly endEarly?: boolean;
+  /** @internal Sends this in place of the query. For the doctor of the agent. */
+  readonly probe?: PathProbe;
 }
 
 /**

@@ -1,6 +1,7 @@
 /** The parameters of a query, and their checks. Source: Serf specification §10.1. */
 import { argumentKinds, checkOptions, type ArgumentKind } from "../core/arguments.ts";
 import type { Tags } from "../member.ts";
+import type { PathProbe } from "./path-probe.ts";
 
 /** The parameters of a query. */
 export interface QueryParameters {
@@ -13,6 +14,8 @@ export interface QueryParameters {
   readonly ack?: boolean;
   /** Default true. */
   readonly endEarly?: boolean;
+  /** @internal Sends this in place of the query. For the doctor of the agent. */
+  readonly probe?: PathProbe;
 }
 
 const { flag, number, texts, unchecked } = argumentKinds;
@@ -24,6 +27,7 @@ const PARAMETER_KINDS: Readonly<Record<keyof QueryParameters, ArgumentKind>> = {
   relayFactor: number,
   ack: flag,
   endEarly: flag,
+  probe: unchecked,
 };
 
 /** The field is a signed 64-bit number. Source: Serf specification §3.5. */

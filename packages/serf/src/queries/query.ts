@@ -23,6 +23,7 @@ import {
 } from "../core/arguments.ts";
 import { ownedBytes } from "../core/owned-bytes.ts";
 import { FilterBudget, FilterBudgetSpent } from "./filter-budget.ts";
+import { sendProbe } from "./path-probe.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
 import { checkParameters, nanoseconds, type QueryParameters } from "./query-parameters.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -156,6 +157,11 @@ export class Queries {
     }
     const query = this.#register(message, parameters, listener, nowMs);
     this.#deliverLocally(message, encoded, nowMs);
+    if (parameters.probe !== undefined) {
+      const answered = (answer: QueryResponseMessage): void =>
+        this.handleResponse(answer, this.#context.nowMs);
+      sendProbe(this.#context, parameters.probe, message, answered, nowMs);
+    }
     return this.#handle(query);
   }
 
@@ -216,7 +222,9 @@ export class Queries {
         nodes: filterNodes,
         tags: filterTags && plainTags("filterTags", filterTags),
       }),
-      flags: parameters.ack === true ? QueryFlag.ack : 0,
+      flags:
+        (parameters.ack === true ? QueryFlag.ack : 0) |
+        (parameters.probe === undefined ? 0 : QueryFlag.noBroadcast),
       relayFactor,
       timeoutNs: nanoseconds(timeoutMs),
       name,
@@ -244,7 +252,7 @@ export class Queries {
       timers: [],
     };
     query.timers.push(timers.set(query.deadlineMs, () => this.#end(query, "deadline")));
-    if (options.reaskMemberLimit > 0) {
+    if (options.reaskMemberLimit > 0 && parameters.probe === undefined) {
       for (const part of options.reaskAt) {
         const reask = (atMs: number): void => this.#reask(query, atMs);
         query.timers.push(timers.set(nowMs + part * timeoutMs, reask));
@@ -255,6 +263,7 @@ export class Queries {
   }
 
   #expected(query: string, parameters: QueryParameters): ReadonlySet<string> {
+    if (parameters.probe !== undefined) return new Set(parameters.probe.names);
     try {
       return this.#passing(query, parameters, new FilterBudget(EXPECTED_WORK_LIMIT));
     } catch (error) {
