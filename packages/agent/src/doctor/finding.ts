@@ -20,17 +20,38 @@ export type FindingKind =
   | "file-not-writable"
   | "system-limit";
 
-/** One problem. */
+/** One problem. Its texts are single lines, in which text from other members is escaped. */
 export interface Finding {
   readonly kind: FindingKind;
   /** The affected member, or an address if it is not a member. */
   readonly member: string;
+  /** Set if the problem is one of a service on that member. */
+  readonly service?: string;
   /** The problem in one sentence. */
   readonly problem: string;
   /** The observation that shows it. */
   readonly evidence: string;
+  /** Set if the evidence has text from the agent's log, which not every reader may see. */
+  readonly quotesLog?: true;
   /**
    * The command that fixes it or finds the cause. A comment after the command says where to run it.
    */
   readonly fix: string;
+}
+
+/** How many instances of a service get traffic. */
+export interface ServiceCount {
+  readonly name: string;
+  readonly usable: number;
+  readonly total: number;
+}
+
+/** The result of an examination. */
+export interface Diagnosis {
+  /** One for each cause, the most likely first. */
+  readonly findings: readonly Finding[];
+  readonly memberCount: number;
+  readonly services?: readonly ServiceCount[];
+  /** One sentence for each check that could not be made. Without findings, it is all that is left in doubt. */
+  readonly unchecked?: readonly string[];
 }

@@ -9,12 +9,14 @@
 import type { RpcClient } from "../rpc/client/rpc-client.ts";
 import { findAgentProcess } from "./agent-process.ts";
 import { examine } from "./examination.ts";
-import type { Finding } from "./finding.ts";
+import type { Diagnosis, Finding } from "./finding.ts";
 import { hostFindings, readCounters } from "./host-findings.ts";
 import { logFindings } from "./log-findings.ts";
 import { memberFindings } from "./member-findings.ts";
 
-export type { Finding, FindingKind } from "./finding.ts";
+export type { Diagnosis, Finding, FindingKind, ServiceCount } from "./finding.ts";
+export { fetchPrograms } from "./member-programs.ts";
+export type { AckedQuery, MemberProgram } from "./member-programs.ts";
 
 export interface DiagnoseOptions {
   /**
@@ -23,13 +25,6 @@ export interface DiagnoseOptions {
    */
   readonly rpcAddress?: string;
   readonly signal?: AbortSignal;
-}
-
-/** The problems, and how many members were examined. */
-export interface Diagnosis {
-  /** The worst problem first. Empty if the cluster is healthy. */
-  readonly findings: readonly Finding[];
-  readonly memberCount: number;
 }
 
 /**

@@ -1,0 +1,46 @@
+/**
+ * The query with which each agent says what program it is.
+ *
+ * Its name does not start with `_serf_`, since HashiCorp's agent would refuse to send it. That agent
+ * does not answer it, unless it has the handler `query:serf.version=serf version`.
+ */
+import { programVersion } from "./config/program-version.ts";
+import type { AgentEvent } from "./agent-event.ts";
+import type { LogLevel } from "./log/log-level.ts";
+
+/** The name of the query. */
+export const VERSION_QUERY = "serf.version";
+/** How this program calls itself in its answer. */
+export const PROGRAM_NAME = "TypeScript Serf";
+
+/** The answer, as JSON. */
+export interface VersionAnswer {
+  readonly program: string;
+  readonly version: string;
+  /** Such as `node v22.12.0`. */
+  readonly runtime: string;
+  readonly packet_size: number;
+}
+
+/** @returns whether the event was this query. Scripts do not get it then. */
+export function answerVersionQuery(
+  event: AgentEvent,
+  packetSizeBytes: number,
+  log: (level: LogLevel, text: string) => void,
+): boolean {
+  if (event.kind !== "query" || event.name !== VERSION_QUERY) return false;
+  const { bun } = process.versions;
+  const answer: VersionAnswer = {
+    program: PROGRAM_NAME,
+    version: programVersion,
+    runtime: bun === undefined ? `node ${process.version}` : `bun v${bun}`,
+    packet_size: packetSizeBytes,
+  };
+  try {
+    event.respond(JSON.stringify(answer));
+  } catch (error) {
+    // Others choose the deadline of a query, so this must not fill the log.
+    log("DEBUG", `Failed to answer ${VERSION_QUERY}: ${(error as Error).message}`);
+  }
+  return true;
+}
