@@ -1,38 +1,11 @@
-/** An agent inside your own program: with a script, an RPC port, and its log on the screen. */
-import {
-  Agent,
-  AgentLog,
-  type AgentConfig,
-  defaultAgentConfig,
-  Metrics,
-  resolveNetwork,
-} from "@x/agent";
+/** An agent inside your own program, with a script and an RPC port. It logs to standard error. */
+import { Agent } from "@x/agent";
 import { connectRpc } from "@x/agent/rpc-client";
 
-const config: AgentConfig = {
-  ...defaultAgentConfig,
-  nodeName: "blue",
-  bind: "127.0.0.1:0",
-  rpcAddress: "127.0.0.1:0",
-  profile: "local",
-  eventHandlers: ["query:load=uptime"],
-};
-const log = new AgentLog({
-  level: "INFO",
-  format: "text",
-  writeTerminal: (text) => process.stdout.write(text),
-  now: () => new Date(),
-});
-log.openGate();
-
 const agent = await Agent.start({
-  config,
-  network: await resolveNetwork(config),
-  log,
-  metrics: new Metrics(() => Date.now(), "localhost"),
-  onShutdownRequest: () => void agent.close(),
+  config: { bind: "127.0.0.1:0", rpcAddress: "127.0.0.1:0", eventHandlers: ["query:load=uptime"] },
 });
-await agent.startRpc(config.rpcAuth);
+await agent.startRpc(""); // without a token
 
 const client = await connectRpc({ address: `127.0.0.1:${agent.rpcPort}` });
 for await (const answer of client.query({ name: "load" })) {

@@ -13,10 +13,11 @@ import { prepareAead } from "@x/swim/node";
 import { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
 import type { AgentNetwork } from "./agent-network.ts";
-import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
+import { type AgentStartOptions, completeParts } from "./agent-defaults.ts";
+import type { CompleteAgentParts } from "./agent-parts.ts";
 import { setUpAgent } from "./agent-setup.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
-import { completeConfig } from "./config/complete-config.ts";
+
 import { reloadedConfig } from "./config/running-config.ts";
 import { parsePort, splitHostPort } from "./go-text/host-port.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
@@ -94,8 +95,8 @@ export class Agent {
    * @throws {AgentError} `setup-failed` or `start-failed`, with the text for the operator.
    * @throws {TypeError} naming a configuration field that has the wrong type.
    */
-  static async start(given: AgentParts): Promise<Agent> {
-    const parts = { ...given, config: completeConfig(given.config) };
+  static async start(given: AgentStartOptions = {}): Promise<Agent> {
+    const parts = await completeParts(given, () => void agent.close());
     const { config, network, log } = parts;
     const setup = await setUpAgent(config, (level, text) => log.log(level, "agent", text));
     log.log("INFO", "agent", "Serf agent starting");
@@ -132,7 +133,7 @@ export class Agent {
         "Messages that are not encrypted are accepted (encrypt_verify_incoming)",
       );
     }
-    const agent = new Agent(parts, serf, events);
+    const agent: Agent = new Agent(parts, serf, events);
     readiness = agent.#readiness;
     deliver = (event) => events.handle(event);
     for (const event of early.splice(0)) deliver(event);

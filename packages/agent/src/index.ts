@@ -9,6 +9,7 @@
  */
 export { Agent } from "./agent.ts";
 export type { AgentEvent, PartitionEvent, SuspicionEvent } from "./agent-event.ts";
+export type { AgentStartOptions } from "./agent-defaults.ts";
 export type { AgentParts } from "./agent-parts.ts";
 export { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
 export type { AgentBackendParts } from "./rpc/server/backend/agent-backend.ts";

@@ -13,7 +13,8 @@ export interface ProtocolVersions {
   readonly delegateCurrent: number;
 }
 
-/** What is known about a member at one moment. Immutable: a change creates a new object. */
+/** What is known about a member at one moment. Plain data that must not be changed: a change
+ * of the member creates a new object. */
 export interface Member {
   readonly name: string;
   readonly endpoint: Endpoint;

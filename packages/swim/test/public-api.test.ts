@@ -42,6 +42,7 @@ describe("@x/swim", () => {
       "endpointText",
       "fillRandom",
       "isMalformedIpv4",
+      "joinResolver",
       "longDelay",
       "lookupHost",
       "malformedIpv4Advice",

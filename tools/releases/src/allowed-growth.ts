@@ -8,9 +8,12 @@ export function isOpenUnion(name: string): boolean {
   return /(Report|Code|Quantity|^RpcMemberEventKind)$/.test(name);
 }
 
-/** Programs write these and our packages read them, so a field may accept more than it did. */
+/**
+ * Our packages read these, and programs at most write them, so a field may accept more than it did.
+ * Only the RPC client gets an `RpcSession`, whose type grows with every command.
+ */
 export function isOnlyWritten(name: string): boolean {
-  return /(Options|Input|Parameters|Filter|Config|^RpcQuery)$/.test(name);
+  return /(Options|Input|Parameters|Filter|Config|^RpcQuery|^RpcSession)$/.test(name);
 }
 
 /** Only our packages make values of these types, so they may get fields that are always there. */

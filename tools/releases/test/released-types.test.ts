@@ -8,8 +8,6 @@ const CONTRADICTIONS = [
   "38cab67: @x/agent AgentBackend: gives",
   "38cab67: @x/agent EventFanout: gives",
   "38cab67: @x/agent RpcBackend: gives",
-  // `call` has another result. Only the client itself can get a session.
-  "38cab67: @x/agent/rpc-client RpcSession: gives",
   // `recovered.coordinate` is absent instead of `undefined`.
   "38cab67: @x/serf/node SnapshotFile: gives",
   // A stand-in for the file system is asked to "create" a file instead of to "truncate" it.

@@ -10,6 +10,7 @@ export type { SnapshotRecoveryReport, StartSerfOptions } from "./start-options.t
 export { startSerf } from "./start-serf.ts";
 export type {
   Cancellable,
+  CloseReason,
   JoinOptions,
   KeyManager,
   KeyOutcome,
@@ -17,6 +18,7 @@ export type {
   QueryOptions,
   RunningQuery,
   RunningSerf,
+  StartedSerf,
 } from "./running-serf.ts";
 export {
   KeyringFileError,

@@ -7,7 +7,13 @@
  * Read next: `running-serf.ts` (the interface), `start-serf.ts` (creates one).
  */
 import { SwimError, type JoinOutcome, type JoinTarget } from "@x/swim";
-import { endpointText, type EventBuffer, type NodeDriver, PendingCalls } from "@x/swim/node";
+import {
+  type Clock,
+  endpointText,
+  type EventBuffer,
+  type NodeDriver,
+  PendingCalls,
+} from "@x/swim/node";
 import { type AddressOutcome, addressOutcomes, unresolvedOutcome } from "@x/swim/node";
 import type { SwimReport } from "@x/swim";
 import type { Coordinate } from "@x/vivaldi";
@@ -30,11 +36,12 @@ import type { DeliveryGate } from "./delivery-gate.ts";
 import { QueryAnswers } from "./query-answers.ts";
 import type {
   Cancellable,
+  CloseReason,
   JoinOptions,
   KeyManager,
   QueryOptions,
   RunningQuery,
-  RunningSerf,
+  StartedSerf,
 } from "./running-serf.ts";
 import type { SnapshotFile } from "./snapshot-file.ts";
 
@@ -52,7 +59,7 @@ export interface LiveSerfParts {
 }
 
 /** See the head of this file. */
-export class LiveSerf implements RunningSerf {
+export class LiveSerf implements StartedSerf {
   readonly #core: Serf;
   readonly #driver: LiveSerfParts["driver"];
   readonly #events: EventBuffer<SerfEvent>;
@@ -64,6 +71,7 @@ export class LiveSerf implements RunningSerf {
   readonly closed: Promise<void>;
   #markClosed: () => void = () => undefined;
   #closing: Promise<void> | undefined;
+  #closeReason: CloseReason | undefined;
 
   constructor(parts: LiveSerfParts) {
     this.#core = parts.core;
@@ -92,6 +100,12 @@ export class LiveSerf implements RunningSerf {
   }
   get state(): InstanceState {
     return this.#core.state;
+  }
+  get closeReason(): CloseReason | undefined {
+    return this.#closeReason;
+  }
+  get clock(): Clock {
+    return this.#driver.clock;
   }
   get isEncrypted(): boolean {
     return this.#core.isEncrypted;
@@ -203,6 +217,12 @@ export class LiveSerf implements RunningSerf {
   }
 
   close(): Promise<void> {
+    return this.closeBecause("requested");
+  }
+
+  /** As `close`. The first reason counts. */
+  closeBecause(reason: CloseReason): Promise<void> {
+    this.#closeReason ??= reason;
     this.#closing ??= this.#close();
     return this.#closing;
   }

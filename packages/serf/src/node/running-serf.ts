@@ -3,7 +3,7 @@
  *
  * Read next: `start-serf.ts`, which creates one.
  */
-import type { AddressOutcome } from "@x/swim/node";
+import type { AddressOutcome, Clock } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import type { Payload, TagsInput } from "../core/arguments.ts";
 import type { KeyOutcome } from "../keys/key-manager.ts";
@@ -81,6 +81,12 @@ export interface KeyManager {
 }
 
 /**
+ * Why a member has shut down: `close` was called, or the cluster has given its name to another
+ * member, or the thread of `startSerfThread` has ended with an error.
+ */
+export type CloseReason = "requested" | "name-conflict" | "thread-failed";
+
+/**
  * A running member. The objects it returns never change; a newer state is a new object.
  *
  * Every call throws or rejects with a `TypeError` if an argument has the wrong type. The error
@@ -137,8 +143,17 @@ export interface RunningSerf extends AsyncDisposable {
   rtt(from: string, to?: string): number | undefined;
   /** The same keys and text values as the reference. Source: Serf specification §16 rule 7. */
   stats(): Readonly<Record<string, string>>;
-  /** Resolves when this member has shut down for any reason, e.g. a lost name conflict. */
+  /** Resolves when this member has shut down for any reason. `closeReason` says which. */
   readonly closed: Promise<void>;
+  /** `undefined` while this member runs. */
+  readonly closeReason?: CloseReason | undefined;
   /** Stops at once. Without a `leave` before, the other members report a failure. */
   close(): Promise<void>;
+}
+
+/** A member as this package starts it. It has everything that a stand-in for one may leave out. */
+export interface StartedSerf extends RunningSerf {
+  readonly closeReason: CloseReason | undefined;
+  /** This member's time. Timers that are started here follow a test network too. */
+  readonly clock: Clock;
 }

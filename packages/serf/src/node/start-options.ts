@@ -63,7 +63,7 @@ export interface StartSerfOptions extends ProtocolOptions {
   readonly onEvent?: (event: SerfEvent) => void;
   /**
    * Reports for the log. `serfReportLevel` and `swimReportLevel` return their level. Default:
-   * dropped.
+   * dropped, except that a lost name conflict causes a process warning.
    */
   readonly onReport?: (report: SerfReport | SwimReport) => void;
   /** Reports about the snapshot file. Default: dropped. */

@@ -8,10 +8,10 @@ import { Keyring, type SwimReport } from "@x/swim";
 import {
   EventBuffer,
   fillRandom,
+  joinResolver,
   nodeAead,
   NodeDriver,
   parseBindAddress,
-  resolveJoinAddress,
   SocketTransport,
   type Transport,
   whereFound,
@@ -25,7 +25,7 @@ import type { SerfReport } from "../serf-report.ts";
 import { Serf } from "../serf.ts";
 import { readKeyringFile, writeKeyringFile } from "./keyring-file.ts";
 import { LiveSerf } from "./live-serf.ts";
-import type { RunningSerf } from "./running-serf.ts";
+import type { StartedSerf } from "./running-serf.ts";
 import { DeliveryGate } from "./delivery-gate.ts";
 import { openSnapshot } from "./open-snapshot.ts";
 import type { SnapshotFile } from "./snapshot-file.ts";
@@ -55,7 +55,7 @@ interface Opened {
  * serf.userEvent("deploy", "v1");
  * await serf.close();
  */
-export async function startSerf(options: StartSerfOptions = {}): Promise<RunningSerf> {
+export async function startSerf(options: StartSerfOptions = {}): Promise<StartedSerf> {
   checkStartOptions(options);
   options.signal?.throwIfAborted();
   const keyring = await keyringOf(options);
@@ -123,32 +123,36 @@ function launch(opened: Opened): LiveSerf {
       // After a lost name conflict the core stops by itself. Then the sockets and files are closed
       // too.
       if (report.kind !== "shut-down" || report.reason !== "name-conflict") return;
+      if (options.onReport === undefined) warnOfLostName(core.options.name);
       // The files have reported their own errors. `closed` resolves nevertheless.
-      live?.close().catch(() => undefined);
+      live?.closeBecause(report.reason).catch(() => undefined);
     },
     ...(options.onTransportReport && { onTransportReport: options.onTransportReport }),
     ...(options.onMeasure && { onMeasure: options.onMeasure }),
   });
-  const { dnsConfigPath } = options;
   live = new LiveSerf({
     core,
     driver,
     events,
     snapshot,
     gate,
-    resolve: (text, signal) =>
-      resolveJoinAddress(text, {
-        defaultPort: transport.localEndpoint.port,
-        ...(dnsConfigPath === undefined ? {} : { dnsConfigPath }),
-        ...(signal === undefined ? {} : { signal }),
-      }),
+    resolve: joinResolver(transport, options.dnsConfigPath),
   });
   reportRecovery(opened);
   driver.call((nowMs) => core.start(nowMs));
   return live;
 }
 
-function environmentOf({ options, snapshot, keyring }: Opened, enter: Enter): SerfEnvironment {
+function warnOfLostName(name: string): void {
+  process.emitWarning(
+    `this member has shut down, because another one is called ${JSON.stringify(name)} too: ` +
+      "give each process a name of its own",
+    { code: "NAME_CONFLICT" },
+  );
+}
+
+function environmentOf(opened: Opened, enter: Enter): SerfEnvironment {
+  const { options, snapshot, keyring, transport } = opened;
   const { keyringPath } = options;
   const saveKeyring = (
     path: string,
@@ -162,7 +166,7 @@ function environmentOf({ options, snapshot, keyring }: Opened, enter: Enter): Se
     );
   };
   return {
-    random: Math.random,
+    random: transport.simulation?.random ?? Math.random,
     fillRandom,
     aead: nodeAead,
     enter,

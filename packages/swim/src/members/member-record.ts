@@ -45,7 +45,7 @@ export class MemberRecord {
   readonly #versions: SharedVersions;
   #endpoint: Endpoint | undefined;
   /** The last `Member` that was created. Most cores see the same incarnation and state, and can share it. */
-  #lastMember: SharedMember | undefined;
+  #lastMember: Member | undefined;
 
   constructor(key: NameKey, description: MemberDescription) {
     this.key = key;
@@ -148,41 +148,15 @@ export class MemberRecord {
   member(incarnation: number, state: MemberState): Member {
     const last = this.#lastMember;
     if (last !== undefined && last.incarnation === incarnation && last.state === state) return last;
-    this.#lastMember = new SharedMember(this, incarnation, state);
+    const { name, endpoint, versions } = this;
+    const addressBytes = last?.addressBytes ?? this.address;
+    const meta = last?.meta ?? this.meta;
+    this.#lastMember = { name, endpoint, addressBytes, meta, incarnation, state, versions };
     return this.#lastMember;
   }
 
   get #metaStart(): number {
     return VERSION_COUNT + 1 + this.#packed.charCodeAt(VERSION_COUNT);
-  }
-}
-
-/** A `Member` with only three fields. It reads everything else from the shared record. */
-class SharedMember implements Member {
-  readonly #record: MemberRecord;
-  readonly incarnation: number;
-  readonly state: MemberState;
-
-  constructor(record: MemberRecord, incarnation: number, state: MemberState) {
-    this.#record = record;
-    this.incarnation = incarnation;
-    this.state = state;
-  }
-
-  get name(): string {
-    return this.#record.name;
-  }
-  get endpoint(): Endpoint {
-    return this.#record.endpoint;
-  }
-  get addressBytes(): Uint8Array {
-    return this.#record.address;
-  }
-  get meta(): Uint8Array {
-    return this.#record.meta;
-  }
-  get versions(): ProtocolVersions {
-    return this.#record.versions;
   }
 }
 

@@ -18,12 +18,18 @@ export { EventBuffer, type Overflow, type SubscribeOptions } from "./event-buffe
 export { PendingCalls } from "./pending-calls.ts";
 
 // Carrying its traffic.
-export type { Transport, TransportHandler, TransportReport } from "./transport.ts";
+export type {
+  Transport,
+  TransportHandler,
+  TransportReport,
+  TransportSimulation,
+} from "./transport.ts";
 export { SocketTransport, type SocketTransportOptions } from "./socket-transport.ts";
 export { defaultTcpStreamLimits, type TcpStreamLimits } from "./tcp-streams.ts";
 
 // Addresses.
 export { isMalformedIpv4, lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
+export { joinResolver, type JoinResolver } from "./join-resolver.ts";
 export { resolveJoinAddress, type ResolveOptions } from "./resolve-join-address.ts";
 export {
   advertisedAddress,
@@ -46,6 +52,6 @@ export { nodeAead, prepareAead } from "./aes-gcm.ts";
 export { fillRandom } from "./random-pool.ts";
 
 // What programs on this platform share.
+export { systemClock, type Clock } from "./clock.ts";
 export { decodeText, type DecodedText } from "./decode-text.ts";
 export { longDelay, startLongTimer, type LongTimer, type LongTimerOptions } from "./long-timer.ts";
-export { systemClock, type Clock } from "./clock.ts";

@@ -7,11 +7,12 @@
  *
  * Read next: `transport.ts` (below it), `start-swim.ts` (above it).
  */
-import { performance } from "node:perf_hooks";
 import type { Directive } from "../core/directive.ts";
 import type { TrafficQuantity } from "../core/measure.ts";
 import { InvariantError } from "../errors.ts";
 import type { Endpoint, ProtocolCore } from "../core/protocol-core.ts";
+import { systemClock, type Clock } from "./clock.ts";
+import type { LongTimer } from "./long-timer.ts";
 import { LoopDelayMeter, type LoopDelay } from "./loop-delay.ts";
 import type { Transport, TransportHandler, TransportReport } from "./transport.ts";
 
@@ -52,12 +53,14 @@ const STALL_MS = 10;
  * const driver = new NodeDriver(core, transport, { onEvent: (event) => console.log(event) });
  */
 export class NodeDriver<Event, Report> implements AsyncDisposable {
+  /** The time that the core gets: real, or that of a simulated transport. */
+  readonly clock: Clock;
   readonly #core: ProtocolCore<Event, Report>;
   readonly #transport: Transport;
   readonly #listener: DriverListener<Event, Report>;
   readonly #loopDelay = new LoopDelayMeter();
   /** The time of the current call, for the core. */
-  #lastNowMs = performance.now();
+  #lastNowMs: number;
   /**
    * How many calls of the core are running, one inside the other. Above 0 its directives are not complete.
    */
@@ -66,6 +69,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   #isClosed = false;
   #timer: NodeJS.Timeout | undefined;
   #immediate: NodeJS.Immediate | undefined;
+  #simulatedTimer: LongTimer | undefined;
   /** When the timer fires. Never later than the next deadline of the core. */
   #timerDueMs = Infinity;
 
@@ -75,6 +79,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     transport: Transport,
     listener: DriverListener<Event, Report> = {},
   ) {
+    this.clock = transport.simulation?.clock ?? systemClock;
+    this.#lastNowMs = this.clock.nowMs();
     this.#core = core;
     this.#transport = transport;
     this.#listener = listener;
@@ -98,7 +104,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
 
   /** The current time, as the core gets it. */
   nowMs(): number {
-    return this.#advance(performance.now());
+    return this.#advance(this.clock.nowMs());
   }
 
   /**
@@ -110,7 +116,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   call<Result>(enter: (nowMs: number) => Result): Result {
     if (this.#isClosed)
       throw new InvariantError("call after close: the core is not driven any more");
-    return this.#enter(performance.now(), enter);
+    return this.#enter(this.clock.nowMs(), enter);
   }
 
   /**
@@ -241,6 +247,10 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     // Node's timers also count from the beginning of the current turn of the event loop.
     const waitMs = dueMs - this.#lastNowMs;
     this.#timerDueMs = dueMs;
+    if (this.clock !== systemClock) {
+      this.#simulatedTimer = this.clock.startTimer(() => this.#fire(), Math.ceil(waitMs));
+      return;
+    }
     if (waitMs <= 0) {
       // Sockets that are ready come first, so that they never wait for a core with much work.
       this.#immediate = setImmediate(() => this.#fire());
@@ -253,6 +263,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   #disarm(): void {
     clearTimeout(this.#timer);
     clearImmediate(this.#immediate);
+    this.#simulatedTimer?.cancel();
     this.#timer = undefined;
     this.#immediate = undefined;
     this.#timerDueMs = Infinity;

@@ -23,7 +23,9 @@ import type { PingOutcome, Recipient } from "../calls/direct-messages.ts";
 import type { Swim } from "../swim.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import type { SwimReport } from "../swim-report.ts";
+import type { Clock } from "./clock.ts";
 import type { EventBuffer, Overflow, SubscribeOptions } from "./event-buffer.ts";
+import type { JoinResolver } from "./join-resolver.ts";
 import type { LoopDelay } from "./loop-delay.ts";
 import type { NodeDriver } from "./node-driver.ts";
 import { PendingCalls } from "./pending-calls.ts";
@@ -45,10 +47,7 @@ export interface RunningSwimParts {
   readonly core: Swim;
   readonly driver: NodeDriver<SwimEvent, SwimReport>;
   readonly events: EventBuffer<SwimEvent>;
-  readonly resolve: (
-    text: string,
-    signal: AbortSignal | undefined,
-  ) => Promise<readonly JoinTarget[]>;
+  readonly resolve: JoinResolver;
 }
 
 const DEFAULT_BROADCAST_TIMEOUT_MS = 5_000;
@@ -59,7 +58,7 @@ export class RunningSwim implements AsyncDisposable {
   readonly #core: Swim;
   readonly #driver: NodeDriver<SwimEvent, SwimReport>;
   readonly #events: EventBuffer<SwimEvent>;
-  readonly #resolve: RunningSwimParts["resolve"];
+  readonly #resolve: JoinResolver;
   readonly #pending = new PendingCalls();
   #closing: Promise<void> | undefined;
 
@@ -104,6 +103,11 @@ export class RunningSwim implements AsyncDisposable {
   /** How late the event loop of this process runs. */
   get loopDelay(): LoopDelay {
     return this.#driver.loopDelay;
+  }
+
+  /** This member's time. Timers that are started here follow a test network too. */
+  get clock(): Clock {
+    return this.#driver.clock;
   }
 
   /** The keyring. Changes take effect with the next packet. `undefined` without encryption. */

@@ -20,11 +20,12 @@ import { whereFound } from "./advertised-address.ts";
 import { nodeAead } from "./aes-gcm.ts";
 import { parseBindAddress } from "./bind-address.ts";
 import { EventBuffer } from "./event-buffer.ts";
+import { joinResolver } from "./join-resolver.ts";
 import { NodeDriver, type DriverListener } from "./node-driver.ts";
 import { fillRandom } from "./random-pool.ts";
-import { resolveJoinAddress } from "./resolve-join-address.ts";
 import { RunningSwim } from "./running-swim.ts";
 import { SocketTransport } from "./socket-transport.ts";
+import { endpointText } from "./stream-failure.ts";
 import type { Transport, TransportReport } from "./transport.ts";
 
 /** All options of the protocol, and where to listen. All are optional. */
@@ -44,7 +45,8 @@ export interface StartSwimOptions extends Omit<
   readonly transport?: Transport;
   /** Hooks of the layer above. */
   readonly delegate?: SwimDelegate;
-  /** Receives facts for the log; `swimReportLevel` returns their level. Default: they are dropped. */
+  /** Receives facts for the log; `swimReportLevel` returns their level. Default: they are dropped,
+   * except that another member with the same name causes a process warning. */
   readonly onReport?: (report: SwimReport) => void;
   /** Receives facts about the sockets for the log. Default: they are dropped. */
   readonly onTransportReport?: (report: TransportReport) => void;
@@ -80,7 +82,8 @@ export async function startSwim(options: StartSwimOptions = {}): Promise<Running
   let driver: NodeDriver<SwimEvent, SwimReport> | undefined;
   try {
     options.signal?.throwIfAborted();
-    const environment = { random: Math.random, fillRandom, aead: nodeAead };
+    const random = transport.simulation?.random ?? Math.random;
+    const environment = { random, fillRandom, aead: nodeAead };
     core = new Swim(completeOptions(options, transport), environment, options.delegate);
     driver = new NodeDriver(core, transport, listener(options, events));
     driver.call((nowMs) => core.start(nowMs));
@@ -88,18 +91,8 @@ export async function startSwim(options: StartSwimOptions = {}): Promise<Running
     await (driver ?? transport).close();
     throw error;
   }
-  const { dnsConfigPath } = options;
-  return new RunningSwim({
-    core,
-    driver,
-    events,
-    resolve: (text, signal) =>
-      resolveJoinAddress(text, {
-        defaultPort: transport.localEndpoint.port,
-        ...(dnsConfigPath === undefined ? {} : { dnsConfigPath }),
-        ...(signal === undefined ? {} : { signal }),
-      }),
-  });
+  const resolve = joinResolver(transport, options.dnsConfigPath);
+  return new RunningSwim({ core, driver, events, resolve });
 }
 
 async function bindSockets(options: StartSwimOptions): Promise<Transport> {
@@ -168,10 +161,24 @@ function listener(
   options: StartSwimOptions,
   events: EventBuffer<SwimEvent>,
 ): DriverListener<SwimEvent, SwimReport> {
-  const { onReport, onTransportReport } = options;
+  const { onReport = conflictWarner(options.name ?? hostname()), onTransportReport } = options;
   return {
     onEvent: (event) => events.push(event),
-    ...(onReport === undefined ? {} : { onReport }),
+    onReport,
     ...(onTransportReport === undefined ? {} : { onTransportReport }),
+  };
+}
+
+/** Warns once: the others ignore one of two members with one name, and nothing else would show it. */
+function conflictWarner(name: string): (report: SwimReport) => void {
+  let hasWarned = false;
+  return (report) => {
+    if (hasWarned || report.kind !== "name-conflict" || report.name !== name) return;
+    hasWarned = true;
+    process.emitWarning(
+      `the member at ${endpointText(report.other)} is called ${JSON.stringify(name)} too: ` +
+        "give each process a name of its own",
+      { code: "NAME_CONFLICT" },
+    );
   };
 }

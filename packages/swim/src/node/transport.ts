@@ -17,8 +17,11 @@ import type {
   StreamEvent,
   StreamId,
 } from "../core/protocol-core.ts";
+import type { JoinTarget } from "../exchange/join.ts";
+import type { Clock } from "./clock.ts";
 
-/** Receives everything that happens on a transport. All times come from `performance.now()`. */
+/** Receives everything that happens on a transport. All times come from `performance.now()`, or
+ * from the clock of its simulation. */
 export interface TransportHandler {
   /** @param receivedAtMs - when the packet was read, before it was decoded. */
   handleDatagram(datagram: Datagram, receivedAtMs: number): void;
@@ -40,7 +43,18 @@ export type TransportReport =
   /** The UDP socket has an error. It may still send and receive datagrams. */
   | { readonly kind: "datagram-socket-failed"; readonly message: string };
 
+/** What a simulated network gives a member in place of the system's time, chance and name servers. */
+export interface TransportSimulation {
+  readonly clock: Clock;
+  /** A number from 0 to below 1. Keys and nonces never come from here. */
+  readonly random: () => number;
+  /** @throws {SwimError} if `[name/]host[:port]` is no address of the network. */
+  resolve(text: string): readonly JoinTarget[];
+}
+
 export interface Transport {
+  /** Absent on a real network. */
+  readonly simulation?: TransportSimulation;
   /** The address, and the port for both datagrams and streams. */
   readonly localEndpoint: Endpoint;
   /** Sets the handler, which is not called before. `start` is called once. */

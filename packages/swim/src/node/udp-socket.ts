@@ -116,7 +116,9 @@ export class UdpSocket {
       this.#fail(target, "port 0 cannot be sent to");
       return;
     }
-    if (this.#socket.getSendQueueSize() + bytes.length > this.#sendQueueLimitBytes) {
+    // Deno does not tell the size of its queue.
+    const queuedBytes = (this.#socket as Partial<Socket>).getSendQueueSize?.() ?? 0;
+    if (queuedBytes + bytes.length > this.#sendQueueLimitBytes) {
       this.#fail(target, `send queue is full (${this.#sendQueueLimitBytes} bytes)`);
       return;
     }

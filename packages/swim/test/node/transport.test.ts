@@ -2,6 +2,7 @@ import { networkInterfaces } from "node:os";
 import { describe } from "vitest";
 import { MemoryTransport, type MemoryNetwork } from "../../examples/memory-transport.ts";
 import { SocketTransport } from "../../src/node/socket-transport.ts";
+import { createTestNetwork } from "../../src/node/testing/index.ts";
 import type { Endpoint } from "../../src/core/protocol-core.ts";
 import { describeTransport } from "./support/transport-suite.ts";
 
@@ -41,5 +42,13 @@ describeTransport({
     nextPort += 1;
     return new MemoryTransport(network, { address: "192.0.2.1", port: nextPort });
   },
+  deserted: async () => ({ address: "192.0.2.2", port: 1 }),
+});
+
+const testNetwork = createTestNetwork();
+
+describeTransport({
+  name: "of a test network",
+  open: async () => testNetwork.transport(`host-${(nextPort += 1)}`),
   deserted: async () => ({ address: "192.0.2.2", port: 1 }),
 });

@@ -1,6 +1,7 @@
 /** The test suite that every implementation of a transport must pass. */
 import { afterEach, describe, expect, it } from "vitest";
 import type { Endpoint } from "../../../src/core/protocol-core.ts";
+import { systemClock } from "../../../src/node/clock.ts";
 import type { Transport } from "../../../src/node/transport.ts";
 import { record, type Recorded } from "./recorder.ts";
 import { turns, until } from "./until.ts";
@@ -183,7 +184,8 @@ export function describeTransport({ name, open, deserted }: TransportCase): void
       await until(() => heard.datagrams.length === 1);
 
       expect(heard.timesMs).toEqual([...heard.timesMs].sort((first, second) => first - second));
-      expect(Math.abs(performance.now() - (heard.timesMs.at(-1) ?? 0))).toBeLessThan(60_000);
+      const nowMs = (transport.simulation?.clock ?? systemClock).nowMs();
+      expect(Math.abs(nowMs - (heard.timesMs.at(-1) ?? 0))).toBeLessThan(60_000);
     });
 
     it("can be closed twice, reports nothing more, and frees its address", async () => {

@@ -1,0 +1,29 @@
+/**
+ * A network in memory for the tests of your program: with a clock that the test advances, and with
+ * loss, partitions and crashes. It is that of `@x/swim/testing`, with members of Serf.
+ *
+ * @packageDocumentation
+ */
+import { TestNetwork, type TestNetworkOptions } from "@x/swim/testing";
+import type { StartedSerf } from "../running-serf.ts";
+import type { StartSerfOptions } from "../start-options.ts";
+import { startSerf } from "../start-serf.ts";
+
+export type { TestNetworkOptions } from "@x/swim/testing";
+
+/** A test network whose members come from `startSerf`. */
+export type SerfTestNetwork = TestNetwork<StartedSerf, StartSerfOptions>;
+
+/**
+ * @example
+ * const network = createTestNetwork();
+ * const [blue] = await network.startCluster(["blue", "green"], { tags: { role: "web" } });
+ * network.crash("green");
+ * await network.until(() => blue.members.some(({ status }) => status === "failed"));
+ */
+export function createTestNetwork(options: TestNetworkOptions = {}): SerfTestNetwork {
+  return new TestNetwork(
+    (given: StartSerfOptions, host) => startSerf({ ...given, ...host }),
+    options,
+  );
+}

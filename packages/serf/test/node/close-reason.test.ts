@@ -1,0 +1,31 @@
+import { afterEach, expect, it, vi } from "vitest";
+import { startSerf } from "@x/serf/node";
+import { createTestNetwork } from "@x/serf/testing";
+
+afterEach(() => void vi.restoreAllMocks());
+
+it("is `requested` after `close`, and absent before", async () => {
+  const [serf] = await createTestNetwork().startCluster(["web-1"]);
+  const before = serf.closeReason;
+
+  await serf.close();
+
+  expect([before, serf.closeReason]).toEqual([undefined, "requested"]);
+});
+
+it.each([
+  ["with a warning", {}, 1],
+  ["without a warning if the program takes reports", { onReport: () => undefined }, 0],
+])("tells of a lost name conflict, %s", async (_, options, warningCount) => {
+  const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+  await using network = createTestNetwork();
+  const [first] = await network.startCluster(["web-1", "web-2", "web-3"]);
+  const transport = network.transport("twin");
+  const twin = await startSerf({ ...options, name: "web-1", transport, join: "web-2" });
+
+  expect(await network.until(twin.closed)).toBeUndefined();
+  await twin.close();
+
+  expect([twin.closeReason, first.closeReason]).toEqual(["name-conflict", undefined]);
+  expect(warned).toHaveBeenCalledTimes(warningCount);
+});

@@ -1,0 +1,51 @@
+import { expect, it } from "vitest";
+import type { RunningSerf } from "@x/serf/node";
+import { createTestNetwork } from "@x/serf/testing";
+
+const statusOf = (serf: RunningSerf, name: string): string | undefined =>
+  serf.members.find((member) => member.name === name)?.status;
+
+it("tells a crash from a leave", async () => {
+  await using network = createTestNetwork();
+  const [first, second] = await network.startCluster(["web-1", "web-2", "web-3"]);
+
+  await network.until(second.leave());
+  network.crash("web-3");
+  await network.advance(30_000);
+
+  expect([statusOf(first, "web-2"), statusOf(first, "web-3")]).toEqual(["left", "failed"]);
+});
+
+it("carries encrypted queries, and ends them by its own clock", async () => {
+  await using network = createTestNetwork();
+  const encryptKey = Buffer.alloc(32, 1).toString("base64");
+  const [first] = await network.startCluster(["web-1", "web-2", "web-3"], {
+    encryptKey,
+    onEvent: (event) => event.kind === "query" && event.respond("0.5"),
+  });
+  network.partition(["web-3"]);
+  const query = first.query("load", "", { timeoutMs: 3_000 });
+  const startMs = network.clock.nowMs();
+  const answered: string[] = [];
+
+  await network.until(
+    (async () => {
+      for await (const { from } of query) answered.push(from);
+    })(),
+  );
+
+  expect([answered.sort(), query.missing()]).toEqual([["web-1", "web-2"], ["web-3"]]);
+  expect(network.clock.nowMs() - startMs).toBe(3_000);
+});
+
+it("heals after a partition without a new join", async () => {
+  await using network = createTestNetwork();
+  const [first, , third] = await network.startCluster(["web-1", "web-2", "web-3"]);
+
+  network.partition(["web-3"]);
+  await network.until(() => statusOf(first, "web-3") === "failed");
+  network.heal();
+  await network.until(() => statusOf(first, "web-3") === "alive");
+
+  expect(statusOf(third, "web-1")).toBe("alive");
+});

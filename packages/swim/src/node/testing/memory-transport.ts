@@ -1,0 +1,161 @@
+/** The sockets of one process on a test network. */
+import type { Endpoint, StreamEvent, StreamFailure, StreamId } from "../../core/protocol-core.ts";
+import type { Clock } from "../clock.ts";
+import type { Transport, TransportHandler, TransportSimulation } from "../transport.ts";
+
+/** What a transport needs of its network. Hosts are named by their addresses. */
+export interface Wires extends TransportSimulation {
+  readonly latencyMs: number;
+  /** The open transport at this endpoint. */
+  find(endpoint: Endpoint): MemoryTransport | undefined;
+  isCut(source: string, target: string): boolean;
+  /** Decides by chance about one datagram. */
+  losesDatagram(): boolean;
+}
+
+/** One end of a connection. */
+interface StreamEnd {
+  readonly transport: MemoryTransport;
+  readonly streamId: StreamId;
+  other?: StreamEnd;
+  /** Whether something for this end was lost in a partition. Then nothing arrives any more. */
+  isBroken?: boolean;
+}
+
+const RESET: StreamFailure = { code: "reset", message: "connection reset by peer" };
+const REFUSED: StreamFailure = { code: "refused", message: "connection refused" };
+const TIMED_OUT: StreamFailure = { code: "timed-out", message: "i/o timeout" };
+
+/** See the head of this file. */
+export class MemoryTransport implements Transport {
+  readonly localEndpoint: Endpoint;
+  readonly simulation: TransportSimulation;
+  readonly #wires: Wires;
+  readonly #ends = new Map<StreamId, StreamEnd>();
+  #handler: TransportHandler | undefined;
+  #lastAcceptedId = 0;
+  #state: "open" | "closed" | "crashed" = "open";
+
+  constructor(wires: Wires, localEndpoint: Endpoint) {
+    this.localEndpoint = localEndpoint;
+    this.#wires = wires;
+    const clock: Clock = {
+      nowMs: () => wires.clock.nowMs(),
+      startTimer: (callback, delayMs) =>
+        wires.clock.startTimer(() => {
+          if (this.#state !== "crashed") callback();
+        }, delayMs),
+    };
+    this.simulation = { clock, random: wires.random, resolve: (text) => wires.resolve(text) };
+  }
+
+  get isOpen(): boolean {
+    return this.#state === "open";
+  }
+
+  start(handler: TransportHandler): void {
+    this.#handler = handler;
+  }
+
+  sendDatagram(target: Endpoint, bytes: Uint8Array): void {
+    if (!this.isOpen || this.#wires.losesDatagram()) return;
+    const datagram = { bytes: Uint8Array.from(bytes), source: this.localEndpoint };
+    this.#later((nowMs) => {
+      const receiver = this.#isCutFrom(target) ? undefined : this.#wires.find(target);
+      if (receiver !== undefined) receiver.#handler?.handleDatagram(datagram, nowMs);
+    });
+  }
+
+  openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void {
+    if (!this.isOpen) return;
+    const end: StreamEnd = { transport: this, streamId };
+    this.#ends.set(streamId, end);
+    this.#later(() => {
+      if (this.#ends.get(streamId) !== end) return;
+      const acceptor = this.#wires.find(target);
+      if (this.#isCutFrom(target)) {
+        const fail = (): void =>
+          this.#receive(end, { kind: "failed", streamId, failure: TIMED_OUT });
+        this.#wires.clock.startTimer(fail, timeoutMs - this.#wires.latencyMs);
+      } else if (acceptor === undefined) {
+        this.#send(end, { kind: "failed", streamId, failure: REFUSED });
+      } else {
+        this.#send(end, { kind: "opened", streamId });
+        acceptor.#accept(end);
+      }
+    });
+  }
+
+  writeStream(streamId: StreamId, bytes: Uint8Array): void {
+    const other = this.#ends.get(streamId)?.other;
+    if (other === undefined) return;
+    this.#send(other, { kind: "data", streamId: other.streamId, bytes: Uint8Array.from(bytes) });
+  }
+
+  closeStream(streamId: StreamId): void {
+    const other = this.#drop(streamId);
+    if (other !== undefined) this.#send(other, { kind: "ended", streamId: other.streamId });
+  }
+
+  resetStream(streamId: StreamId): void {
+    const other = this.#drop(streamId);
+    if (other === undefined) return;
+    this.#send(other, { kind: "failed", streamId: other.streamId, failure: RESET });
+  }
+
+  close(): Promise<void> {
+    if (this.isOpen) this.#end("closed");
+    return Promise.resolve();
+  }
+
+  /** As `close`, and the timers of this transport's clock never run again. */
+  crash(): void {
+    this.#end("crashed");
+  }
+
+  #end(state: "closed" | "crashed"): void {
+    this.#state = state;
+    for (const streamId of this.#ends.keys()) this.resetStream(streamId);
+  }
+
+  #accept(other: StreamEnd): void {
+    this.#lastAcceptedId += 2;
+    const streamId = this.#lastAcceptedId;
+    other.other = { transport: this, streamId, other };
+    this.#ends.set(streamId, other.other);
+    this.#receive(other.other, {
+      kind: "accepted",
+      streamId,
+      remote: other.transport.localEndpoint,
+    });
+  }
+
+  /** @returns the other end. */
+  #drop(streamId: StreamId): StreamEnd | undefined {
+    const other = this.#ends.get(streamId)?.other;
+    this.#ends.delete(streamId);
+    return other;
+  }
+
+  #send(end: StreamEnd, event: StreamEvent): void {
+    this.#later(() => {
+      end.isBroken ||= this.#isCutFrom(end.transport.localEndpoint);
+      if (!end.isBroken) end.transport.#receive(end, event);
+    });
+  }
+
+  #receive(end: StreamEnd, event: StreamEvent): void {
+    if (this.#ends.get(end.streamId) !== end) return;
+    if (event.kind === "failed") this.#ends.delete(end.streamId);
+    this.#handler?.handleStream(event, this.#wires.clock.nowMs());
+  }
+
+  #isCutFrom(target: Endpoint): boolean {
+    return this.#wires.isCut(this.localEndpoint.address, target.address);
+  }
+
+  #later(arrive: (nowMs: number) => void): void {
+    const { clock, latencyMs } = this.#wires;
+    clock.startTimer(() => arrive(clock.nowMs()), latencyMs);
+  }
+}

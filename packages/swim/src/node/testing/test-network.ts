@@ -1,0 +1,260 @@
+/**
+ * A network in memory, with a clock that the test advances. It opens no socket and asks no name server.
+ *
+ * Each member runs on a host of its own, whose host name is the member's name.
+ *
+ * Read next: `memory-transport.ts`, `virtual-clock.ts`.
+ */
+import { parseJoinAddress } from "../../calls/address-syntax.ts";
+import { argumentKinds, checkArgument, checkOptions, shownValue } from "../../core/arguments.ts";
+import { SwimError } from "../../errors.ts";
+import type { JoinTarget } from "../../exchange/join.ts";
+import type { Clock } from "../clock.ts";
+import type { Transport } from "../transport.ts";
+import { MemoryTransport, type Wires } from "./memory-transport.ts";
+import { VirtualClock } from "./virtual-clock.ts";
+
+/** How a test network behaves. */
+export interface TestNetworkOptions {
+  /** A whole number. The same seed and the same calls give the same run. Default 1. */
+  readonly seed?: number;
+  /**
+   * How long a packet takes. Default 0: then calls that only wait for answers, such as `join`, end
+   * without the clock being moved.
+   */
+  readonly latencyMs?: number;
+  /** The share of datagrams that get lost, 0 to 1. Connections lose nothing. Default 0. */
+  readonly lossRatio?: number;
+}
+
+/** What the network needs of a running member. */
+export interface TestMember {
+  join(address: string): Promise<unknown>;
+  close(): Promise<void>;
+}
+
+/** One member for each name of a list. */
+export type MembersNamed<Names extends readonly string[], Member> = {
+  -readonly [Index in keyof Names]: Member;
+};
+
+interface Host<Member> {
+  readonly address: string;
+  transport: MemoryTransport;
+  member?: Member;
+}
+
+const PORT = 7946;
+const DEFAULT_WAIT_MS = 600_000;
+/** How long a new cluster runs before a test gets it, so that news of its joins has spread. */
+const SETTLE_MS = 2_000;
+
+/** See the head of this file. `createTestNetwork` makes one. */
+export class TestNetwork<Member extends TestMember, Options> implements AsyncDisposable {
+  readonly #start: (
+    options: Options,
+    host: { name: string; transport: Transport },
+  ) => Promise<Member>;
+  readonly #clock = new VirtualClock();
+  readonly #wires: Wires;
+  readonly #hosts = new Map<string, Host<Member>>();
+  readonly #hostsByAddress = new Map<string, Host<Member>>();
+  /** The side of a partition for each address. Those without one are together. */
+  #sides = new Map<string, number>();
+  #lossRatio = 0;
+
+  /** @param start - starts a member on a host. @throws {TypeError | RangeError} naming an option. */
+  constructor(
+    start: (options: Options, host: { name: string; transport: Transport }) => Promise<Member>,
+    options: TestNetworkOptions = {},
+  ) {
+    const { number } = argumentKinds;
+    checkOptions("a test network", options, { seed: number, latencyMs: number, lossRatio: number });
+    const { seed = 1, latencyMs = 0, lossRatio = 0 } = options;
+    const random = seededRandom(seed);
+    this.#start = start;
+    this.lossRatio = lossRatio;
+    this.#wires = {
+      clock: this.#clock,
+      random,
+      latencyMs: checkedTime("latencyMs", latencyMs),
+      resolve: (text) => this.#resolve(text),
+      find: ({ address, port }) => {
+        const transport = this.#hostsByAddress.get(address)?.transport;
+        return port === PORT && transport?.isOpen === true ? transport : undefined;
+      },
+      isCut: (source, target) => this.#sides.get(source) !== this.#sides.get(target),
+      losesDatagram: () => this.#lossRatio > 0 && random() < this.#lossRatio,
+    };
+  }
+
+  /** The time of this network. It begins at 0. */
+  get clock(): Clock {
+    return this.#clock;
+  }
+
+  /** The share of datagrams that get lost from now on, 0 to 1. */
+  get lossRatio(): number {
+    return this.#lossRatio;
+  }
+
+  set lossRatio(ratio: number) {
+    if (!(ratio >= 0 && ratio <= 1)) throw new RangeError(`lossRatio is ${ratio}: give 0 to 1`);
+    this.#lossRatio = ratio;
+  }
+
+  /**
+   * The transport for a member that your program starts itself. After a crash or a close, the same name
+   * gets the same address again.
+   *
+   * @throws {RangeError} while a member of this name runs.
+   */
+  transport(name: string): Transport {
+    checkArgument("name", name, argumentKinds.text);
+    const old = this.#hosts.get(name);
+    if (old?.transport.isOpen === true) {
+      throw new RangeError(`${shownValue(name)} is running: crash or close it first`);
+    }
+    const address = old?.address ?? addressNumber(this.#hosts.size + 1);
+    const host = { address, transport: new MemoryTransport(this.#wires, { address, port: PORT }) };
+    this.#hosts.set(name, host);
+    this.#hostsByAddress.set(address, host);
+    return host.transport;
+  }
+
+  /** Starts a member on a host of its name. Others join it by that name. */
+  async start(options: Options & { readonly name: string }): Promise<Member> {
+    const { name } = options;
+    const transport = this.transport(name);
+    try {
+      const member = await this.until(this.#start(options, { name, transport }));
+      this.#host(name).member = member;
+      return member;
+    } catch (error) {
+      await transport.close();
+      throw error;
+    }
+  }
+
+  /** Starts a member for each name, joins them, and lets two seconds pass. */
+  async startCluster<const Names extends readonly string[]>(
+    names: Names,
+    options?: Options,
+  ): Promise<MembersNamed<Names, Member>> {
+    checkArgument("names", names, argumentKinds.texts);
+    const members: Member[] = [];
+    for (const name of names) {
+      const member = await this.start({ ...(options as Options), name });
+      if (members.length > 0) await this.until(member.join(this.#host(names[0] ?? "").address));
+      members.push(member);
+    }
+    await this.advance(SETTLE_MS);
+    return members as MembersNamed<Names, Member>;
+  }
+
+  /** Lets time pass. Your program's promises run between the steps. */
+  async advance(durationMs: number): Promise<void> {
+    const endMs = this.#clock.nowMs() + checkedTime("durationMs", durationMs);
+    await this.#clock.runUntil(endMs, () => false);
+  }
+
+  /**
+   * Lets time pass until a condition holds or a promise has settled. Calls that wait for gossip, such as
+   * `leave`, need this. The promise must not wait for anything real, such as a file.
+   *
+   * @param options.withinMs - default ten minutes.
+   * @returns the value of the promise.
+   * @throws {SwimError} `timed-out`; or the reason of the promise.
+   */
+  until<Value>(
+    promise: PromiseLike<Value>,
+    options?: { readonly withinMs?: number },
+  ): Promise<Value>;
+  until(condition: () => boolean, options?: { readonly withinMs?: number }): Promise<void>;
+  async until(
+    goal: PromiseLike<unknown> | (() => boolean),
+    { withinMs = DEFAULT_WAIT_MS }: { readonly withinMs?: number } = {},
+  ): Promise<unknown> {
+    const endMs = this.#clock.nowMs() + checkedTime("withinMs", withinMs);
+    let isSettled = false;
+    const settle = (): void => void (isSettled = true);
+    if (typeof goal !== "function") void goal.then(settle, settle);
+    if (await this.#clock.runUntil(endMs, typeof goal === "function" ? goal : () => isSettled)) {
+      return typeof goal === "function" ? undefined : goal;
+    }
+    const what = typeof goal === "function" ? `${String(goal)} is false` : "the promise is pending";
+    throw new SwimError("timed-out", `${what} after ${withinMs} ms on the test network`);
+  }
+
+  /**
+   * Kills the process of a member, as `kill -9` does: it says nothing, its timers stop, and its host
+   * refuses connections. For a host that falls silent, use `partition`.
+   */
+  crash(name: string): void {
+    const { member, transport } = this.#host(name);
+    transport.crash();
+    void member?.close();
+  }
+
+  /**
+   * Splits the network. Members hear only those of their own group; all that are not named form one
+   * more group. Replaces an earlier partition.
+   */
+  partition(...groups: readonly (readonly string[])[]): void {
+    for (const group of groups) checkArgument("group", group, argumentKinds.texts);
+    this.#sides = new Map(
+      groups.flatMap((group, side) =>
+        group.map((name) => [this.#host(name).address, side] as const),
+      ),
+    );
+  }
+
+  /** Ends the partition. */
+  heal(): void {
+    this.partition();
+  }
+
+  /** Closes all members that `start` has started. Nothing keeps the process running even without it. */
+  async close(): Promise<void> {
+    await Promise.all([...this.#hosts.values()].flatMap(({ member }) => member?.close() ?? []));
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
+  #host(name: string): Host<Member> {
+    const host = this.#hosts.get(name);
+    if (host !== undefined) return host;
+    throw new RangeError(`no member of the test network is called ${shownValue(name)}`);
+  }
+
+  #resolve(text: string): readonly JoinTarget[] {
+    const { host, port, ...rest } = parseJoinAddress(text, PORT);
+    const address = (this.#hosts.get(host) ?? this.#hostsByAddress.get(host))?.address;
+    if (address !== undefined) return [{ ...rest, endpoint: { address, port } }];
+    throw new SwimError("unresolved-address", `the test network has no host ${shownValue(host)}`);
+  }
+}
+
+/** Source: RFC 2544, which reserves 198.18.0.0/15 for tests. */
+function addressNumber(number: number): string {
+  return `198.18.${number >> 8}.${number & 0xff}`;
+}
+
+function checkedTime(name: string, ms: number): number {
+  if (typeof ms === "number" && ms >= 0 && ms < Infinity) return ms;
+  throw new RangeError(`${name} is ${shownValue(ms)}: give milliseconds from 0 up`);
+}
+
+/** A counter, mixed by the finaliser of MurmurHash3 (Austin Appleby). */
+function seededRandom(seed: number): () => number {
+  if (!Number.isSafeInteger(seed)) throw new RangeError(`seed is ${seed}: give a whole number`);
+  let counter = seed | 0;
+  return () => {
+    counter = (counter + 0x9e37_79b9) | 0;
+    let mixed = Math.imul(counter ^ (counter >>> 16), 0x85eb_ca6b);
+    mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2_ae35);
+    return ((mixed ^ (mixed >>> 16)) >>> 0) / 2 ** 32;
+  };
+}
