@@ -21,6 +21,12 @@ const re2 = { name: "re2.cjs", entry: "re2js" };
  * may take longer.
  */
 const gateway = { name: "gateway.cjs", entry: "apps/agent/src/gateway.ts", keepsCode: false };
+/** Loaded by agents with services, and by `serf check`. */
+const checks = {
+  name: "checks.cjs",
+  entry: "packages/agent/src/services/checks/index.ts",
+  keepsCode: false,
+};
 /** Loaded by agents with `-discover`. */
 const mdns = { name: "mdns.cjs", entry: "packages/agent/src/discovery/mdns.ts", keepsCode: false };
 /**
@@ -30,6 +36,7 @@ export const serfBundles = [
   re2,
   gateway,
   mdns,
+  checks,
   { name: "serf.cjs", entry: "apps/cli/src/main.ts" },
   { name: "agent.cjs", entry: "apps/cli/src/agent-bundle.ts" },
 ];
@@ -37,6 +44,7 @@ export const agentBundles = [
   re2,
   gateway,
   mdns,
+  checks,
   { name: "serf-agent.cjs", entry: "apps/agent/src/main.ts" },
 ];
 
@@ -102,6 +110,7 @@ function laterBundles(own) {
       };
       if (own === "serf.cjs") leaveTo("agent.cjs", /^@x\/agent-app$/);
       leaveTo(gateway.name, /^(\.\/gateway\.ts|@x\/gateway)$/);
+      leaveTo(checks.name, /^(\.\.\/services\/checks\/index\.ts|@x\/agent\/checks)$/);
       leaveTo(mdns.name, /^\.\/discovery\/mdns\.ts$/);
       if (own === re2.name) return;
       build.onResolve({ filter: /^re2js$/ }, () => ({ path: "re2js", namespace: "later" }));

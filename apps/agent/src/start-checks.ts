@@ -8,6 +8,7 @@
 import {
   type AgentConfig,
   AgentError,
+  checkServices,
   type CompleteAgentConfig,
   type ExaminedConfig,
 } from "@x/agent";
@@ -27,7 +28,11 @@ export interface StartCheck {
 }
 
 /** In the order of a start. */
-export const startChecks: readonly StartCheck[] = [{ run: openNetwork }, { run: readAuthKey }];
+export const startChecks: readonly StartCheck[] = [
+  { run: openNetwork },
+  { run: readAuthKey },
+  { field: "services", isForReload: true, run: checkServices },
+];
 
 /** @returns every fault, each with the flag, or the key and file, of its value. */
 export async function runChecks(

@@ -19,6 +19,7 @@ export interface ProcessTerminal extends Terminal {
 export function processTerminal(): ProcessTerminal {
   let interrupt: AbortSignal | undefined;
   let quit: AbortSignal | undefined;
+  let stop: AbortSignal | undefined;
   const opened = new Set<NodeJS.WriteStream>();
   const write = (stream: NodeJS.WriteStream, text: string): void => {
     if (!opened.has(stream)) {
@@ -52,13 +53,18 @@ export function processTerminal(): ProcessTerminal {
     },
     // Ctrl-C is only handled differently if a command uses this.
     get interrupt(): AbortSignal {
-      interrupt ??= abortOnInterrupt();
+      interrupt ??= abortOn("SIGINT");
       return interrupt;
     },
     get quit(): AbortSignal {
       quit ??= AbortSignal.any([this.interrupt, abortOnQuitKey(process.stdin)]);
       return quit;
     },
+    get stop(): AbortSignal {
+      stop ??= abortOn("SIGINT", "SIGTERM");
+      return stop;
+    },
+    onHangUp: (listener) => void process.on("SIGHUP", listener),
     randomBytes: (length) => crypto.getRandomValues(new Uint8Array(length)),
     readFile: (path) => readFileSync(path, "utf8"),
     readBytes: readInputFile,
@@ -77,9 +83,9 @@ export function processTerminal(): ProcessTerminal {
   };
 }
 
-function abortOnInterrupt(): AbortSignal {
+function abortOn(...signals: readonly NodeJS.Signals[]): AbortSignal {
   const controller = new AbortController();
-  process.once("SIGINT", () => controller.abort());
+  for (const signal of signals) process.once(signal, () => controller.abort());
   return controller.signal;
 }
 

@@ -7,7 +7,6 @@
  * Source: agent specification §3 (sequence).
  */
 import { hostname } from "node:os";
-import type { Tags } from "@x/serf";
 import { errnoText, type RunningSerf, startSerf } from "@x/serf/node";
 import { prepareAead } from "@x/swim/node";
 import { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
@@ -27,7 +26,7 @@ import { HandlerRunner } from "./handler/handler-runner.ts";
 import { parseHandlerSpec } from "./handler/handler-spec.ts";
 import { parseUnixAddress } from "./rpc/unix-address.ts";
 import { type RpcServer, startRpcServer } from "./rpc/server/session/rpc-server.ts";
-import { writeTagsFile } from "./state/tags-file.ts";
+import { OwnTags } from "./state/own-tags.ts";
 import { JoinRetries } from "./join-retries.ts";
 import { memberOptions } from "./member-options.ts";
 import type { Readiness } from "./readiness.ts";
@@ -45,6 +44,7 @@ export class Agent {
   readonly #serf: RunningSerf;
   readonly #handlers: HandlerRunner;
   readonly #events: EventFanout;
+  readonly #tags: OwnTags;
   readonly #readiness: ReadinessWatch;
   #config: CompleteAgentConfig;
   #rpc: RpcServer | undefined;
@@ -53,11 +53,18 @@ export class Agent {
   #leaving: Promise<void> | undefined;
   #closing: Promise<void> | undefined;
 
-  private constructor(parts: CompleteAgentParts, serf: RunningSerf, events: EventFanout) {
+  private constructor(
+    parts: CompleteAgentParts,
+    serf: RunningSerf,
+    events: EventFanout,
+    tags: OwnTags,
+  ) {
     this.#parts = parts;
     this.#config = parts.config;
     this.#serf = serf;
     this.#events = events;
+    this.#tags = tags;
+    tags.attach(serf);
     const { config, log, metrics } = parts;
     this.#handlers = new HandlerRunner(config.eventHandlers.flatMap(parseHandlerSpec), {
       self: () => serf.localMember,
@@ -78,7 +85,9 @@ export class Agent {
       metrics,
       events,
       handlers: () => this.#handlers.handlers,
-      persistTags: (tags) => this.#persistTags(tags),
+      persistTags: (next) => tags.save(next),
+      completeTags: (next) => tags.withChecks(next),
+      agentStats: () => tags.drainStats(),
       onJoined: () => {
         // A join that has reached only this member itself does not count.
         if (this.#hasCompany()) this.#retries?.stop();
@@ -99,6 +108,8 @@ export class Agent {
     const parts = await completeParts(given, () => void agent.close());
     const { config, network, log } = parts;
     const setup = await setUpAgent(config, (level, text) => log.log(level, "agent", text));
+    const ownTags = new OwnTags(config, (level, text) => log.log(level, "agent", text));
+    const tags = await ownTags.start(setup.tags, network);
     log.log("INFO", "agent", "Serf agent starting");
     const events = new EventFanout((level, text) => log.log(level, "agent", text));
     // Events may come before the agent's constructor has run. They wait for its listeners.
@@ -107,7 +118,7 @@ export class Agent {
     let serf: RunningSerf;
     let readiness: ReadinessWatch | undefined;
     try {
-      const options = memberOptions(parts, setup);
+      const options = memberOptions(parts, { ...setup, tags });
       serf = await startSerf({
         ...options,
         onEvent: (event) => deliver(event),
@@ -119,6 +130,7 @@ export class Agent {
         },
       });
     } catch (error) {
+      ownTags.close();
       const context = { bind: network.bind, snapshotPath: config.snapshotPath };
       const { text, field } = startFault(error, context);
       throw new AgentError("start-failed", text, { cause: error, field });
@@ -133,9 +145,11 @@ export class Agent {
         "Messages that are not encrypted are accepted (encrypt_verify_incoming)",
       );
     }
-    const agent: Agent = new Agent(parts, serf, events);
+    const agent: Agent = new Agent(parts, serf, events, ownTags);
     readiness = agent.#readiness;
-    deliver = (event) => events.handle(event);
+    deliver = (event) => {
+      if (event.kind !== "query" || !ownTags.answers(event)) events.handle(event);
+    };
     for (const event of early.splice(0)) deliver(event);
     return agent;
   }
@@ -315,13 +329,12 @@ export class Agent {
    */
   async reload(next: AgentConfig): Promise<void> {
     const config = reloadedConfig(this.#config, next);
-    const { eventHandlers, tags } = config;
+    const { eventHandlers } = config;
     this.#config = config;
     this.#handlers.setHandlers(eventHandlers.flatMap(parseHandlerSpec));
     this.#retries?.reload(config);
-    // With a tags file, the file's tags are used and not those of the configuration. Deviation: the
-    // reference empties the file here (agent specification §7).
-    if (this.#config.tagsFile === "") await this.backend.setTags(tags);
+    const change = await this.#tags.reload(config, this.#serf);
+    if (change !== undefined) await this.backend.updateTags(change);
   }
 
   /**
@@ -336,6 +349,7 @@ export class Agent {
     const { log } = this.#parts;
     this.#retries?.stop();
     this.#readiness.close();
+    this.#tags.close();
     this.#mdns?.close();
     await this.#rpc?.close();
     log.log("INFO", "agent", "requesting serf shutdown");
@@ -343,11 +357,6 @@ export class Agent {
     this.#events.close();
     await this.#serf.close();
     log.log("INFO", "agent", "shutdown complete");
-  }
-
-  async #persistTags(tags: Tags): Promise<void> {
-    const { tagsFile } = this.#parts.config;
-    if (tagsFile !== "") await writeTagsFile(tagsFile, tags);
   }
 }
 

@@ -15,6 +15,7 @@ describe("@x/agent", () => {
       "Metrics",
       "NetworkError",
       "agentFlags",
+      "checkServices",
       "configChanges",
       "defaultAgentConfig",
       "defaultRpcAddress",

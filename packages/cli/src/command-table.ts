@@ -8,6 +8,11 @@ import type { CommandEntry } from "./command.ts";
 /** In the order of the help text. */
 export const commandTable: readonly CommandEntry[] = [
   {
+    name: "check",
+    synopsis: "Checks services beside an agent that cannot do it itself",
+    load: async () => (await import("./commands/check.ts")).checkCommand,
+  },
+  {
     name: "dns",
     synopsis: "Answers DNS queries about the members of a cluster",
     load: async () => (await import("./commands/dns.ts")).dnsCommand,
@@ -16,6 +21,11 @@ export const commandTable: readonly CommandEntry[] = [
     name: "doctor",
     synopsis: "Finds problems of the cluster, and says how to fix them",
     load: async () => (await import("./commands/doctor.ts")).doctorCommand,
+  },
+  {
+    name: "drain",
+    synopsis: "Stops new traffic to the services of this member",
+    load: async () => (await import("./commands/drain.ts")).drainCommand,
   },
   {
     name: "event",
@@ -81,6 +91,11 @@ export const commandTable: readonly CommandEntry[] = [
     name: "rtt",
     synopsis: "Estimates network round trip time between nodes",
     load: async () => (await import("./commands/rtt.ts")).rttCommand,
+  },
+  {
+    name: "services",
+    synopsis: "Lists services, and why an instance is not usable",
+    load: async () => (await import("./commands/services.ts")).servicesCommand,
   },
   {
     name: "tags",

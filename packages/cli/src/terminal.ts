@@ -25,6 +25,10 @@ export interface Terminal {
   readonly interrupt: AbortSignal;
   /** Aborted when the user presses q or Ctrl-C; absent = only Ctrl-C. */
   readonly quit?: AbortSignal;
+  /** Aborted by Ctrl-C or SIGTERM, as a supervisor sends it; absent = only Ctrl-C. */
+  readonly stop?: AbortSignal;
+  /** Calls the listener for every SIGHUP, which then no longer ends the process. */
+  onHangUp?(listener: () => void): void;
   /** Random bytes for new keys. @throws if the system has none. */
   randomBytes(length: number): Uint8Array;
   /** Reads a small file that a flag names. @throws the system's error. */

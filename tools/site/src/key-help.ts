@@ -16,6 +16,8 @@ export const keyHelp: Readonly<Record<string, string>> = {
   rpc_auth_file: "File that holds the token.",
   profile: "Timing for the network: `lan`, `wan`, or `local` for one machine.",
   snapshot_path: "File that remembers the cluster, so that a restarted agent finds it again.",
+  services:
+    "The [services](services.md) of this member: objects with `name`, `port` and `check`, or texts as for the flag.",
   tags_file: "File that keeps the tags that were set while running.",
   discover: "Finds members by mDNS on the local network that use the same word here.",
   "mdns.interface": "Interface for mDNS.",

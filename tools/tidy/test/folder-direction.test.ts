@@ -56,6 +56,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "discovery",
       "rpc/client",
       "services",
+      "services/checks",
       "doctor",
       "state",
       "telemetry",

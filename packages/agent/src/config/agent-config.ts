@@ -1,3 +1,5 @@
+import type { ServiceEntry } from "../service-entry.ts";
+
 /**
  * The configuration that a program gives to an agent. `config-keys.ts` has the defaults, and the
  * names in files and flags.
@@ -107,6 +109,8 @@ export interface AgentConfig {
    */
   readonly encryptVerifyOutgoing?: boolean;
   readonly tags: Readonly<Record<string, string>>;
+  /** The services of this member, with their checks. */
+  readonly services?: readonly ServiceEntry[];
   /** How long resolvers may cache a DNS answer; whole seconds. */
   readonly dnsTtlSeconds?: number;
   /** The most bytes of a UDP packet that carries several messages, without IP and UDP headers. */

@@ -79,6 +79,12 @@ export const agentFlags: readonly FlagSpec[] = [
   ),
   valueFlag("list", "tag", "tag", "Tag of this member: key=value. May be repeated."),
   valueFlag("text", "tags-file", "path", "File to keep the tags in."),
+  valueFlag(
+    "list",
+    "service",
+    "name:port[:/path]",
+    "Service to announce, checked by a TCP connection or an HTTP GET of the path. May be repeated.",
+  ),
   valueFlag("text", "discover", "name", "Find the members of the cluster with this name by mDNS."),
   valueFlag("text", "mdns-iface", "name", "Interface for mDNS."),
   { name: "mdns-disable-ipv4", kind: "boolean", help: "No mDNS over IPv4." },

@@ -116,6 +116,7 @@ const SETTINGS: {
   tombstoneTimeoutMs: setting("tombstone_timeout", "duration", 24 * 3_600_000),
   handlerTimeoutMs: setting("handler_timeout", "duration", 0),
   eventHandlers: reloaded(setting("event_handlers", "list", [], "event-handler")),
+  services: reloaded(setting("services", "items", [], "service")),
   startJoin: setting("start_join", "list", [], "join"),
   retryJoin: reloaded(setting("retry_join", "list", [], "retry-join")),
   httpNames: reloaded(setting("http_names", "list", [], "http-name")),

@@ -31,6 +31,8 @@ export interface ScriptRun {
   readonly timeoutMs: number;
   /** Called once if the script still runs after `SLOW_SCRIPT_MS`. */
   readonly onSlow: () => void;
+  /** Kills the script and everything it started, also after the script itself has ended. */
+  readonly signal?: AbortSignal;
 }
 
 /** How a run ended, with its output. */
@@ -43,6 +45,8 @@ export interface ScriptOutcome {
   readonly outputBytes: number;
   /** The script has ended, but a process that it started still holds its output. */
   readonly isOutputHeld: boolean;
+  /** The exit status, if the script has failed with one. */
+  readonly exitCode?: number;
   /** Absent if the exit status was 0: `exit status 3`, `signal: killed`, … */
   readonly failure?: string;
   /** The script did not read all of its input. That alone is no failure. */
@@ -65,7 +69,7 @@ export function runScript(run: ScriptRun): Promise<ScriptOutcome> {
         env: { ...process.env, ...run.environment },
         mergesOutput: true,
         // A process group is only needed to kill the script with everything it started.
-        hasOwnGroup: run.timeoutMs > 0,
+        hasOwnGroup: run.timeoutMs > 0 || run.signal !== undefined,
       });
     } catch (error) {
       // For example, the system does not accept the environment.
@@ -73,6 +77,7 @@ export function runScript(run: ScriptRun): Promise<ScriptOutcome> {
       resolve({ output: new Uint8Array(0), outputBytes: 0, isOutputHeld: false, failure });
       return;
     }
+    run.signal?.addEventListener("abort", () => killShell(child), { once: true });
     const tail = new OutputTail(SCRIPT_OUTPUT_LIMIT);
     let inputFailure: string | undefined;
     let systemFailure: string | undefined;
@@ -118,6 +123,7 @@ export function runScript(run: ScriptRun): Promise<ScriptOutcome> {
         outputBytes: tail.totalBytes,
         isOutputHeld,
         ...(failure === undefined ? {} : { failure }),
+        ...(code === null || code <= 0 ? {} : { exitCode: code }),
         ...(inputFailure === undefined ? {} : { inputFailure }),
       });
     };

@@ -2,12 +2,14 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { joinHostPort } from "@x/agent/flags";
 import type { RpcClient, RpcEvent, RpcMember } from "@x/agent/rpc-client";
+import { CHECK_QUERY, servicesOf } from "@x/agent/services";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
 import { LiveLines, paint } from "../format/live-lines.ts";
 import { tagsText } from "../format/member-line.ts";
+import { ServiceOverview } from "../format/service-overview.ts";
 import { shownText } from "../format/shown-text.ts";
 
 /** How often values that cause no events are read, in milliseconds. */
@@ -21,8 +23,8 @@ export const topCommand: Command = {
   name: "top",
   usageWords: "[options]",
   description:
-    "Shows the members (those with problems first), health, queues and the last events, until " +
-    "you press q. If the output is not a terminal, it prints them once.",
+    "Shows the services, the members (those with problems first), health, queues and the last " +
+    "events, until you press q. If the output is not a terminal, it prints them once.",
   flags: connectionFlags,
   run: (invocation) =>
     withAgent(invocation, "Error querying agent", (client) => watch(client, invocation)),
@@ -42,8 +44,13 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
   const events: string[] = [];
   const screen = new LiveLines(terminal);
   const quit = (terminal.isInteractive ? terminal.quit : undefined) ?? terminal.interrupt;
+  const services = new ServiceOverview((query) => client.query(query));
   const show = async (): Promise<void> => {
-    const lines = overviewLines(await readOverview(client, events), invocation);
+    const overview = await readOverview(client, events);
+    const lines = [
+      ...(await services.lines(servicesOf(overview.members), terminal)),
+      ...overviewLines(overview, invocation),
+    ];
     if (terminal.isInteractive) screen.show(lines);
     else terminal.writeOut(`${lines.join("\n")}\n`);
   };
@@ -67,6 +74,7 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
 
 async function follow(stream: AsyncIterable<RpcEvent>, events: string[]): Promise<void> {
   for await (const event of stream) {
+    if (event.kind === "query" && event.name === CHECK_QUERY) continue;
     events.push(`${new Date().toTimeString().slice(0, 8)}  ${eventText(event)}`);
     if (events.length > EVENT_COUNT) events.shift();
   }

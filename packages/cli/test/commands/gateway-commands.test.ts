@@ -26,6 +26,7 @@ describe("serf top", () => {
 
     expect(exitCode).toBe(0);
     expect(stdout.split("\n")).toEqual([
+      "Services web 1/1",
       "Members  1 alive, 1 failed, 0 leaving, 0 left",
       "Agent    b, in trouble (2)",
       "Queues   intent 7, event 0, query 0",

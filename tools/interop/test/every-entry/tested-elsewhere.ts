@@ -9,6 +9,9 @@ const turnsOn =
 const doctor = "packages/cli/test/commands/doctor.test.ts";
 const syslog = "packages/agent/test/log/syslog-socket.test.ts";
 const mdns = "packages/agent/test/discovery/mdns.test.ts";
+const services = "tools/interop/test/services.long.test.ts";
+const announces = [services, "announces the services of flags, files and directories"] as const;
+const drains = [services, "drains one service or all, waits, and ends the drain"] as const;
 
 export const testedElsewhere: Readonly<Record<string, readonly [file: string, title: string]>> = {
   "key log_format": [agentStart, "writes JSON log lines on request"],
@@ -26,6 +29,21 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "key encrypt_verify_incoming": [encryption, turnsOn],
   "key encrypt_verify_outgoing": [encryption, turnsOn],
   "key label": [encryption, "keeps clusters with other labels apart, and says what may be wrong"],
+  "key services": announces,
+  "command check": announces,
+  "command check -service": announces,
+  "command check -config-file": announces,
+  "command check -config-dir": announces,
+  "command services": announces,
+  "command services -format": [
+    services,
+    "follows a service that fails, and tells why as text, as JSON and in top",
+  ],
+  "command drain": drains,
+  "command drain -service": drains,
+  "command drain -reason": drains,
+  "command drain -wait": drains,
+  "command drain -off": drains,
   "command doctor": [doctor, "finds nothing in a healthy cluster, and exits with 0"],
   "command doctor -format": [
     doctor,

@@ -46,6 +46,10 @@ export interface AgentBackendParts {
   readonly handlers: () => readonly HandlerSpec[];
   /** Saves the tags, so that they survive a restart. Throws an error with the reference's text. */
   readonly persistTags: (tags: Tags) => void | Promise<void>;
+  /** Adds the tags that no client can change, at the moment when a change is announced. */
+  readonly completeTags?: (tags: Tags) => Tags;
+  /** Further keys for the group `agent` of the statistics. */
+  readonly agentStats?: () => Tags | undefined;
   /** Called when a join has reached at least one member. */
   readonly onJoined?: () => void;
   readonly readiness?: () => Readiness;
@@ -219,7 +223,7 @@ export class AgentBackend implements RpcBackend {
       const tags = next(serf.localMember.tags);
       await this.#persistTags(tags);
       // Not awaited here, so that the next change need not wait until the cluster knows this one.
-      return { told: serf.setTags(tags) };
+      return { told: serf.setTags(this.#parts.completeTags?.(tags) ?? tags) };
     });
     try {
       await told;
@@ -250,7 +254,7 @@ export class AgentBackend implements RpcBackend {
   }
 
   stats(): BackendStats {
-    return this.#stats.read(this.#parts.handlers());
+    return this.#stats.read(this.#parts.handlers(), this.#parts.agentStats?.());
   }
 
   readiness(): Readiness | undefined {

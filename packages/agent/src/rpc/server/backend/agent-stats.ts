@@ -39,8 +39,11 @@ export class AgentStats {
     this.#serf = serf;
   }
 
-  /** @returns the groups `agent`, `runtime`, `serf`, `tags` and `event_handlers`. All values are texts. */
-  read(handlers: readonly HandlerSpec[]): BackendStats {
+  /**
+   * @param more - further keys of the group `agent`.
+   * @returns the groups `agent`, `runtime`, `serf`, `tags` and `event_handlers`. All values are texts.
+   */
+  read(handlers: readonly HandlerSpec[], more?: Group): BackendStats {
     const revision = this.#serf.memberRevision;
     if (this.#self?.revision !== revision) {
       const { name, tags } = this.#serf.localMember;
@@ -49,7 +52,7 @@ export class AgentStats {
     if (this.#scripts?.of !== handlers)
       this.#scripts = { of: handlers, group: scriptsOf(handlers) };
     return {
-      agent: this.#self.agent,
+      agent: more === undefined ? this.#self.agent : { ...this.#self.agent, ...more },
       runtime: (machine ??= machineFacts()),
       serf: this.#serf.stats(),
       tags: this.#self.tags,

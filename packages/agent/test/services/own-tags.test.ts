@@ -1,0 +1,165 @@
+/** Services and drains in a real agent: its start, changes of tags, reloads and restarts. */
+import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { endDrain, fetchCheckOutputs, servicesOf, startDrain } from "@x/agent/services";
+import { connectRpc } from "@x/agent/rpc-client";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { Agent } from "../../src/agent.ts";
+import type { ServiceEntry } from "../../src/service-entry.ts";
+import { RunningAgents } from "../support/running-agents.ts";
+import { until } from "../support/until.ts";
+
+const agents = new RunningAgents();
+let folder = "";
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "own-tags-"));
+});
+afterEach(async () => {
+  await agents.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+/** A service that passes until `breakService` is called. */
+function web(check: object = {}): ServiceEntry {
+  const script = `[ ! -e ${folder}/broken ] || { cat ${folder}/broken; exit 2; }`;
+  return { name: "web", port: 80, check: { script, interval: "20ms", timeout: "30s", ...check } };
+}
+
+function breakService(output = "disk full"): void {
+  writeFileSync(join(folder, "broken"), output);
+}
+
+function tagsOf(agent: Agent): Record<string, string> {
+  return { ...agent.serf.localMember.tags };
+}
+
+describe("services of an agent", () => {
+  it("are announced with their first result, and follow their checks", async () => {
+    const { agent, log } = await agents.start("a", {
+      services: [web(), { name: "ntp", port: 123 }],
+    });
+    expect(tagsOf(agent)).toEqual({ "service.web": "80:passing", "service.ntp": "123:passing" });
+
+    breakService();
+
+    await until("web is critical", () => tagsOf(agent)["service.web"] === "80:critical");
+    expect(log()).toContain('Service web is critical: "disk full (exit status 2)"');
+  });
+
+  it("overrule a client, and stay out of the tags file", async () => {
+    const tagsFile = join(folder, "tags");
+    const { agent } = await agents.start("a", { tagsFile, services: [web()] });
+
+    await agent.backend.updateTags({ set: { "service.web": "80:critical", a: "b" }, deleted: [] });
+    await agent.backend.updateTags({ set: {}, deleted: ["service.web"] });
+
+    expect(tagsOf(agent)).toEqual({ "service.web": "80:passing", a: "b" });
+    expect(JSON.parse(readFileSync(tagsFile, "utf8"))).toEqual({ a: "b" });
+  });
+
+  it("stop the start unless there is room for their longest state and a drain", async () => {
+    const start = (length: number): ReturnType<RunningAgents["start"]> =>
+      agents.start("a", { tags: { a: "x".repeat(length) }, services: [web()] });
+    await expect(start(435)).rejects.toThrow(/limit of 512 bytes: .* drain they need 513/);
+    const { agent } = await start(434);
+
+    await agent.backend.updateTags(startDrain({ service: "web", reason: "r".repeat(31) }));
+    await expect(
+      agent.backend.updateTags({ set: { a: "x".repeat(435) }, deleted: [] }),
+    ).rejects.toThrow("in their longest state they need 513");
+    breakService();
+
+    await until("web is critical", () => tagsOf(agent)["service.web"] === "80:critical");
+  });
+
+  it("need a protocol with tags", async () => {
+    await expect(agents.start("a", { protocol: 2, services: [web()] })).rejects.toThrow(
+      "Services need tags",
+    );
+  });
+
+  it("tell their output to whoever asks, also between long names, and not to handlers", async () => {
+    breakService(`${"é".repeat(1_000)}the end`);
+    const checked = await agents.start("a".repeat(250), { services: [web()] });
+    const { agent } = await agents.start("b".repeat(250), { startJoin: [checked.address] });
+    await agent.startRpc("");
+    const client = await connectRpc({ address: agent.rpcAddress ?? "" });
+
+    const instances = servicesOf(await client.members()).flatMap((each) => each.instances);
+    const outputs = await fetchCheckOutputs(instances, (query) => client.query(query));
+
+    expect([...outputs.values()]).toEqual([expect.stringMatching(/éthe end \(exit status 2\)$/)]);
+    expect(checked.log()).not.toContain("Received event: query");
+  });
+});
+
+describe("a reload", () => {
+  it.each(["without", "with"])("applies services, %s a tags file", async (which) => {
+    const tagsFile = which === "with" ? join(folder, "tags") : "";
+    const slow = web({ interval: "24h" });
+    const { agent } = await agents.start("a", { tagsFile });
+    const reload = async (...services: ServiceEntry[]): Promise<Record<string, string>> => {
+      await agent.reload({ ...agent.config, services });
+      return tagsOf(agent);
+    };
+    await reload(slow, { name: "old", port: 1 });
+    breakService();
+
+    expect(await reload(slow, { name: "new", port: 2 })).toEqual({
+      "service.web": "80:passing",
+      "service.new": "2:passing",
+    });
+    expect(await reload(web({ interval: "23h" }))).toEqual({ "service.web": "80:critical" });
+    await expect(reload("nonsense")).rejects.toThrow("Invalid service");
+    expect(tagsOf(agent)).toEqual({ "service.web": "80:critical" });
+    expect(await reload()).toEqual({});
+  });
+
+  it("keeps drains, and names the other tags that it discards", async () => {
+    const tags = { redis: "replica", old: "1", "serf.drain.db": "configured" };
+    const { agent, log } = await agents.start("a", { tags });
+    const set = { redis: "primary", extra: "x", "serf.drain": "disk" };
+    await agent.backend.updateTags({ set, deleted: [] });
+
+    await agent.reload({ ...agent.config, tags: { redis: "replica" } });
+
+    expect(tagsOf(agent)).toEqual({ redis: "replica", "serf.drain": "disk" });
+    expect(log()).toContain('Reload discards tags set at run time: "redis=primary", "extra=x".');
+  });
+});
+
+describe("a drain", () => {
+  const survives = (agent: Agent): string | undefined =>
+    agent.backend.stats()["agent"]?.["drain_survives_restart"];
+
+  it.each(["snapshotPath", "tagsFile"])("lasts across restarts with a %s", async (field) => {
+    const restart = async (): Promise<Agent> => {
+      await agents.close();
+      return (await agents.start("a", { [field]: join(folder, "file") })).agent;
+    };
+    const first = await restart();
+    await first.backend.updateTags(startDrain({ reason: "disk" }));
+    expect(survives(first)).toBe("true");
+
+    const second = await restart();
+    expect(tagsOf(second)).toEqual({ "serf.drain": "disk" });
+    await second.backend.updateTags(endDrain());
+
+    expect(tagsOf(await restart())).toEqual({});
+    expect(existsSync(join(folder, "file.drain"))).toBe(false);
+  });
+
+  it("works without a file that can be written, and the agent says that it will not last", async () => {
+    const plain = await agents.start("a");
+    const broken = await agents.start("b", { snapshotPath: join(folder, "file") });
+    mkdirSync(join(folder, "file.drain"));
+
+    for (const { agent } of [plain, broken]) {
+      await agent.backend.updateTags(startDrain());
+
+      expect([tagsOf(agent), survives(agent)]).toEqual([{ "serf.drain": "maintenance" }, "false"]);
+    }
+    expect(broken.log()).toContain("A restart will undo this change of the drain");
+  });
+});

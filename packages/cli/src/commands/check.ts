@@ -1,0 +1,67 @@
+/** Runs the checks of services beside an agent that cannot run them itself. */
+import { harmless, valueFlag } from "@x/agent/flags";
+import { agentAddress, connectionFlags, errorText, fail } from "../agent-connection.ts";
+import type { Command, Invocation } from "../command.ts";
+import { usage } from "../usage.ts";
+
+const CONFIG_LIST = "config";
+
+/** `serf check`. */
+export const checkCommand: Command = {
+  name: "check",
+  usageWords: "[options] -service=NAME:PORT[:/PATH] ...",
+  description:
+    "Checks services and announces their states in the tags of an agent that cannot do this itself, " +
+    "such as HashiCorp's. SIGHUP reads the files again. When it is stopped it sets every service " +
+    "critical; if it is killed, the last states stay.",
+  flags: [
+    valueFlag(
+      "list",
+      "service",
+      "name:port[:/path]",
+      "Service to check with a TCP connection, or an HTTP GET of the path. May be repeated.",
+    ),
+    valueFlag("list", "config-file", "path", "JSON file with the key services. May be repeated.", {
+      sharedList: CONFIG_LIST,
+    }),
+    valueFlag("list", "config-dir", "path", "Directory of such *.json files. May be repeated.", {
+      sharedList: CONFIG_LIST,
+    }),
+    ...connectionFlags,
+  ],
+  async run(invocation) {
+    const { terminal, positional } = invocation;
+    if (positional.length > 0) return fail(terminal, usage(checkCommand));
+    try {
+      return await runChecks(invocation);
+    } catch (error) {
+      return fail(terminal, `Error: ${errorText(error)}`);
+    }
+  },
+};
+
+async function runChecks(invocation: Invocation): Promise<number> {
+  const { terminal, flags } = invocation;
+  const { readServiceFiles, readServices, RemoteChecks } = await import("@x/agent/checks");
+  const read = (): ReturnType<typeof readServices> =>
+    readServices([
+      ...readServiceFiles(flags.lists.get(CONFIG_LIST) ?? []),
+      ...(flags.lists.get("service") ?? []),
+    ]);
+  const log = (level: string, text: string): void =>
+    terminal.writeErr(`[${level}] ${harmless(text)}\n`);
+  const services = read();
+  if (services.length === 0) {
+    return fail(terminal, `At least one service must be specified.\n\n${usage(checkCommand)}`);
+  }
+  const checks = new RemoteChecks(services, { ...(await agentAddress(invocation)), log });
+  terminal.onHangUp?.(() => {
+    try {
+      checks.reload(read());
+    } catch (error) {
+      log("ERR", `Failed to reload: ${errorText(error)}`);
+    }
+  });
+  await checks.run(terminal.stop ?? terminal.interrupt);
+  return 0;
+}

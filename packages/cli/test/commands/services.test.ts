@@ -1,0 +1,79 @@
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { FakeAgent, member, response } from "../support/fake-agent.ts";
+
+let agent: FakeAgent;
+beforeEach(async () => {
+  agent = await FakeAgent.start();
+});
+afterEach(() => agent.close());
+
+describe("serf services", () => {
+  beforeEach(() => {
+    const critical = { "service.web": "80:critical" };
+    agent.memberList = [
+      member("a", { tags: { "service.web": "80:passing", role: "db" } }),
+      member("b\nc", { tags: critical }),
+      member("d", { tags: critical }),
+      member("e", { tags: critical, status: "failed" }),
+    ];
+    agent.answers = [response("b\nc", "critical: one\ntwo\u001b[2J"), response("d", "a handler")];
+  });
+
+  it("counts usable and all instances, without a query", async () => {
+    expect((await agent.serf(["services"])).stdout).toBe("db   1/1\nweb  1/4\n");
+    expect(agent.asked).toEqual([]);
+  });
+
+  it("shows each instance on one line, whatever its member calls itself or answers", async () => {
+    expect((await agent.serf(["services", "WEB"])).stdout.split("\n")).toEqual([
+      "a    127.0.0.1:80  passing",
+      "b c  127.0.0.1:80  critical  one two\\x1b[2J",
+      "d    127.0.0.1:80  critical  (no answer from its check)",
+      "e    127.0.0.1:80  failed",
+      "",
+    ]);
+  });
+
+  it("fails for a service that nobody has", async () => {
+    expect(await agent.serf(["services", "wep"])).toMatchObject({
+      exitCode: 1,
+      stdout: 'No member has a service "wep". Did you mean "web"?\n',
+    });
+  });
+});
+
+describe("serf drain", () => {
+  it.each([
+    [["web"], "takes no arguments"],
+    [["-service="], "-service is empty"],
+    [["-service=wep"], 'this member has no service "wep". Did you mean "web"?'],
+    [["-wait=-1s"], "-wait must be from 0s"],
+  ])("changes nothing for %j", async (words, text) => {
+    agent.statsGroups = { tags: { "service.web": "80:passing" } };
+
+    const { exitCode, stdout } = await agent.serf(["drain", ...words]);
+
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining(text)]);
+    expect(agent.asked.filter(([method]) => method === "updateTags")).toEqual([]);
+  });
+
+  it("warns if a restart would end the drain", async () => {
+    agent.statsGroups = { agent: { drain_survives_restart: "false" } };
+
+    const { stderr } = await agent.serf(["drain", "-wait=0s"]);
+
+    expect(stderr).toContain("will not last if the agent restarts");
+  });
+});
+
+describe("serf check", () => {
+  it.each([
+    [[], "At least one service must be specified"],
+    [["-service=web"], "write NAME:PORT"],
+    [["-config-file=/no/such/file"], "no such file"],
+  ])("does not start with %j", async (words, text) => {
+    const { exitCode, stdout } = await agent.serf(["check", ...words]);
+
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining(text)]);
+  });
+});
