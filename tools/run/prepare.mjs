@@ -83,6 +83,8 @@ async function build(log) {
   const status = runTool("typescript", "tsc", ["-b"], { stdio: ["ignore", 2, 2] });
   if (status !== 0) fail("Building failed: see the lines above.");
   // Imported only now, since the bundler may have just been installed.
+  const { writeThreadCode } = await import("./thread-code.mjs");
+  await writeThreadCode();
   const { makeBundles } = await import("./bundle.mjs");
   if (await makeBundles()) log("Bundled the serf program into apps/cli/dist/bundle.");
   const { buildDashboard } = await import("../../apps/dashboard/build.mjs");

@@ -9,6 +9,7 @@
  *
  * @packageDocumentation
  */
+export { payloadText } from "@x/swim";
 export type { Payload, TagsInput } from "./core/arguments.ts";
 export { decodeBase64, encodeBase64, Base64Error } from "./keys/base64.ts";
 export type { MeasureListener, SerfQuantity } from "./core/measure.ts";

@@ -13,6 +13,7 @@ export {
   checkArgument,
   checkOptions,
   payloadBytes,
+  payloadText,
   shownValue,
   type ArgumentKind,
   type Payload,

@@ -22,6 +22,7 @@ describe("@x/swim", () => {
       "checkOptions",
       "parseJoinAddress",
       "payloadBytes",
+      "payloadText",
       "resolveSwimOptions",
       "shownValue",
       "swimReportLevel",

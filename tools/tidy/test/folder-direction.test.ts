@@ -28,6 +28,8 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "calls",
       "inbound",
       "node",
+      "node/testing",
+      "node/thread",
     ],
   },
   serf: {
@@ -43,6 +45,9 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "snapshot",
       "services",
       "node",
+      "node/testing",
+      "node/thread",
+      "node/typed",
     ],
   },
   agent: {

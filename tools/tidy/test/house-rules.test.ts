@@ -62,6 +62,7 @@ describe("manifests", () => {
       "type",
       "sideEffects",
       "exports",
+      "imports",
       "files",
       "scripts",
       "dependencies",

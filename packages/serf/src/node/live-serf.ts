@@ -12,6 +12,7 @@ import {
   endpointText,
   type EventBuffer,
   type NodeDriver,
+  type Overflow,
   PendingCalls,
 } from "@x/swim/node";
 import { type AddressOutcome, addressOutcomes, unresolvedOutcome } from "@x/swim/node";
@@ -51,7 +52,7 @@ const { flag, number, signal, text } = argumentKinds;
 export interface LiveSerfParts {
   readonly core: Serf;
   readonly driver: NodeDriver<SerfEvent, SerfReport | SwimReport>;
-  readonly events: EventBuffer<SerfEvent>;
+  readonly events: EventBuffer<SerfEvent | Overflow>;
   readonly snapshot: SnapshotFile | undefined;
   /** Only with a snapshot. */
   readonly gate: DeliveryGate<SerfEvent> | undefined;
@@ -62,7 +63,7 @@ export interface LiveSerfParts {
 export class LiveSerf implements StartedSerf {
   readonly #core: Serf;
   readonly #driver: LiveSerfParts["driver"];
-  readonly #events: EventBuffer<SerfEvent>;
+  readonly #events: EventBuffer<SerfEvent | Overflow>;
   readonly #snapshot: SnapshotFile | undefined;
   readonly #gate: DeliveryGate<SerfEvent> | undefined;
   readonly #resolve: LiveSerfParts["resolve"];

@@ -4,7 +4,7 @@
  * Read next: `start-serf.ts`.
  */
 import type { Keyring, SwimOptionsInput, SwimProfile, SwimReport } from "@x/swim";
-import type { Transport, TransportReport } from "@x/swim/node";
+import { EventBuffer, type Overflow, type Transport, type TransportReport } from "@x/swim/node";
 import { argumentKinds, checkOptions, type ArgumentKind } from "../core/arguments.ts";
 import type { MeasureListener } from "../core/measure.ts";
 import type { SerfEvent } from "../serf-event.ts";
@@ -122,4 +122,12 @@ export function checkStartOptions(options: StartSerfOptions): void {
 export function protocolOptions(options: StartSerfOptions): ProtocolOptions {
   const entries = Object.entries(options).filter(([name]) => !Object.hasOwn(START_KINDS, name));
   return Object.fromEntries(entries) as ProtocolOptions;
+}
+
+/** The queues of the readers of `events()`. */
+export function eventBufferOf(
+  options: Pick<StartSerfOptions, "eventBufferLimit">,
+): EventBuffer<SerfEvent | Overflow> {
+  const { eventBufferLimit: bufferLimit } = options;
+  return new EventBuffer(bufferLimit === undefined ? {} : { bufferLimit });
 }

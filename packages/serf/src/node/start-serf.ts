@@ -6,7 +6,6 @@
 import { hostname } from "node:os";
 import { Keyring, type SwimReport } from "@x/swim";
 import {
-  EventBuffer,
   fillRandom,
   joinResolver,
   nodeAead,
@@ -29,7 +28,12 @@ import type { StartedSerf } from "./running-serf.ts";
 import { DeliveryGate } from "./delivery-gate.ts";
 import { openSnapshot } from "./open-snapshot.ts";
 import type { SnapshotFile } from "./snapshot-file.ts";
-import { checkStartOptions, protocolOptions, type StartSerfOptions } from "./start-options.ts";
+import {
+  checkStartOptions,
+  eventBufferOf,
+  protocolOptions,
+  type StartSerfOptions,
+} from "./start-options.ts";
 
 const DEFAULT_BIND = "0.0.0.0";
 
@@ -87,9 +91,7 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<Started
 
 function launch(opened: Opened): LiveSerf {
   const { options, transport, snapshot } = opened;
-  const events = new EventBuffer<SerfEvent>(
-    options.eventBufferLimit === undefined ? {} : { bufferLimit: options.eventBufferLimit },
-  );
+  const events = eventBufferOf(options);
   // The environment calls the driver, but must exist before it.
   let driver: NodeDriver<SerfEvent, SerfReport | SwimReport> | undefined;
   let live: LiveSerf | undefined;

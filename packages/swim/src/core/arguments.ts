@@ -2,7 +2,7 @@
  * Checks the arguments that callers of this package give. In plain JavaScript no compiler finds their
  * mistakes. A wrong argument throws a `TypeError` with its name and value.
  */
-import { encodeName } from "../wire/index.ts";
+import { decodeName, encodeName } from "../wire/index.ts";
 import { warnOfMisspelling } from "./unknown-option.ts";
 
 /** What a caller can send. Text is sent as UTF-8. */
@@ -78,6 +78,21 @@ export function payloadBytes(payload: Payload | null | undefined): Uint8Array | 
   if (payload === undefined || payload === null || isBytes(payload)) return payload ?? undefined;
   if (typeof payload === "string") return encodeName(payload);
   throw new TypeError(`payload is ${shownValue(payload)}: give text or a Uint8Array`);
+}
+
+/**
+ * The payload of an event, a query or an answer as text. Sending that text gives the same bytes again,
+ * even if they are not UTF-8.
+ *
+ * @example
+ * payloadText({ payload: Uint8Array.of(104, 105) }); // => "hi"
+ */
+export function payloadText(received: Uint8Array | { readonly payload: Uint8Array }): string {
+  const bytes: unknown = isBytes(received) ? received : received?.payload;
+  if (isBytes(bytes)) return decodeName(bytes);
+  throw new TypeError(
+    `received is ${shownValue(received)}: give bytes, or something with a payload`,
+  );
 }
 
 /** Also true for a `Uint8Array` of another realm, as in some test runners. */

@@ -1,0 +1,65 @@
+/** Starts a member in a worker thread with one call. */
+import { threadCode } from "#thread-code";
+import {
+  MemberThread,
+  refuseInThread,
+  runInThread,
+  type ThreadOptions,
+} from "@x/swim/thread-bridge";
+import { argumentKinds, checkArgument } from "../../core/arguments.ts";
+import { SerfError } from "../../errors.ts";
+import { Base64Error } from "../../keys/base64.ts";
+import { KeyringFileError } from "../keyring-file.ts";
+import type { StartedSerf } from "../running-serf.ts";
+import { checkStartOptions, eventBufferOf, type StartSerfOptions } from "../start-options.ts";
+import { ThreadSerf } from "./thread-serf.ts";
+import type { SentEvent } from "./thread-values.ts";
+
+/**
+ * The options of `startSerf`, without those whose results the member would have to wait for. The
+ * member gets a copy of `keyring`.
+ */
+export interface StartSerfThreadOptions
+  extends Omit<StartSerfOptions, "transport" | "vetoMembers" | "reapTimeoutFor">, ThreadOptions {}
+
+/**
+ * As `startSerf`, but the member runs in a worker thread. So it stays alive for the others while this
+ * program is blocked. Events, queries and answers wait for the program.
+ *
+ * @throws as `startSerf`; and {TypeError} for an option that needs the program's own thread.
+ *
+ * @example
+ * await using serf = await startSerfThread({ name: "blue", blockedLimitMs: 60_000 });
+ */
+export async function startSerfThread(given: StartSerfThreadOptions = {}): Promise<StartedSerf> {
+  checkArgument("options of startSerfThread", given, argumentKinds.record);
+  const { blockedLimitMs = 0, ...all } = given;
+  checkStartOptions(all);
+  const { transport, vetoMembers, reapTimeoutFor, swim } = all as StartSerfOptions;
+  const { disableStreamPingsFor } = swim ?? {};
+  refuseInThread({ transport, vetoMembers, reapTimeoutFor, disableStreamPingsFor });
+  const { keyring, onEvent, ...options } = all;
+  const events = eventBufferOf(options);
+  const thread = new MemberThread({
+    code: threadCode,
+    blockedLimitMs,
+    errorClasses: { SerfError, KeyringFileError, Base64Error },
+    closedError: () => new SerfError("not-alive", "this member is shut down: start another one"),
+  });
+  const serf = new ThreadSerf(thread, events);
+  const runOptions = {
+    ...options,
+    keyringKeys: keyring?.keys,
+    onEvent(sent: SentEvent): void {
+      const event = serf.eventOf(sent);
+      events.push(event);
+      onEvent?.(event);
+    },
+  };
+  await runInThread(thread, runOptions, {
+    onOverflow: (droppedCount) => events.push({ kind: "overflow", droppedCount }),
+    onEnd: (error) => void serf.handleEnd(error),
+  });
+  serf.readAll();
+  return serf;
+}

@@ -1,0 +1,196 @@
+/** A member whose calls go to its thread. `running-serf.ts` documents them. */
+import { systemClock, type Clock, type EventBuffer, type Overflow } from "@x/swim/node";
+import { warnOfFailedThread, type MemberThread } from "@x/swim/thread-bridge";
+import type { Coordinate } from "@x/vivaldi";
+import {
+  argumentKinds,
+  checkArgument,
+  checkOptions,
+  type Payload,
+  type TagsInput,
+} from "../../core/arguments.ts";
+import type { Member } from "../../member.ts";
+import type { MissingMember } from "../../members/missing-members.ts";
+import type { InstanceState } from "../../serf-context.ts";
+import type { SerfEvent } from "../../serf-event.ts";
+import { QueryAnswers } from "../query-answers.ts";
+import type {
+  Cancellable,
+  CloseReason,
+  JoinOptions,
+  KeyManager,
+  QueryAnswer,
+  QueryOptions,
+  RunningQuery,
+  StartedSerf,
+} from "../running-serf.ts";
+import type { BegunQuery, MemberList, SentEvent } from "./thread-values.ts";
+
+const { number, record, signal } = argumentKinds;
+
+/** What can still be read when the thread has ended, besides the members. */
+const FINAL_VALUES = ["localMember", "missingMembers", "isEncrypted", "closeReason", "stats"];
+
+/** See the head of this file. */
+export class ThreadSerf implements StartedSerf {
+  readonly clock: Clock = systemClock;
+  readonly keys: KeyManager;
+  readonly closed: Promise<void>;
+  readonly #thread: MemberThread;
+  readonly #events: EventBuffer<SerfEvent | Overflow>;
+  #list: MemberList | undefined;
+  #markClosed: () => void = () => undefined;
+  /** Why a file or socket could not be closed. */
+  #closeError: Error | undefined;
+
+  constructor(thread: MemberThread, events: EventBuffer<SerfEvent | Overflow>) {
+    this.#thread = thread;
+    this.#events = events;
+    this.closed = new Promise((resolve) => {
+      this.#markClosed = resolve;
+    });
+    this.keys = {
+      install: (key, options) => thread.request("member.keys.install", [key], options),
+      use: (key, options) => thread.request("member.keys.use", [key], options),
+      remove: (key, options) => thread.request("member.keys.remove", [key], options),
+      list: (options) => thread.request("member.keys.list", [], options),
+    };
+  }
+
+  get localMember(): Member {
+    return this.#thread.read("member.localMember");
+  }
+  get members(): readonly Member[] {
+    return this.#currentList().members;
+  }
+  get memberRevision(): number {
+    return this.#currentList().revision;
+  }
+  get missingMembers(): readonly MissingMember[] {
+    return this.#thread.read("member.missingMembers");
+  }
+  get state(): InstanceState {
+    return this.#thread.isEnded ? "shutdown" : this.#thread.call("member.state");
+  }
+  get closeReason(): CloseReason | undefined {
+    const reason = this.#thread.read<CloseReason | undefined>("member.closeReason");
+    return reason ?? (this.#thread.isEnded ? "thread-failed" : undefined);
+  }
+  get isEncrypted(): boolean {
+    return this.#thread.read("member.isEncrypted");
+  }
+
+  join(addresses: string | readonly string[], options: JoinOptions = {}): Promise<number> {
+    return this.#thread.request("member.join", [addresses], options);
+  }
+
+  leave(options: Cancellable = {}): Promise<void> {
+    return this.#thread.request("member.leave", [], options);
+  }
+
+  forceLeave(name: string, options: { prune?: boolean } & Cancellable = {}): Promise<void> {
+    return this.#thread.request("member.forceLeave", [name], options);
+  }
+
+  setTags(tags: TagsInput, options: Cancellable = {}): Promise<void> {
+    return this.#thread.request("member.setTags", [tags], options);
+  }
+
+  userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {
+    this.#thread.call("member.userEvent", name, payload, options);
+  }
+
+  query(name: string, payload?: Payload, options: QueryOptions = {}): RunningQuery {
+    checkArgument("options of query", options, record);
+    const { signal: abort, ...parameters } = options;
+    checkOptions("query", { signal: abort }, { signal });
+    abort?.throwIfAborted();
+    const thread = this.#thread;
+    const { key, leftMs, ...begun } = thread.call<BegunQuery>(
+      "beginQuery",
+      name,
+      payload,
+      parameters,
+    );
+    let isOpen = true;
+    let lastMissing = begun.expected;
+    const missing = (): readonly string[] => {
+      if (isOpen && !thread.isEnded) lastMissing = thread.call("missing", key);
+      return lastMissing;
+    };
+    const close = (): void => void (thread.isEnded || thread.call("closeQuery", key));
+    const answers = new QueryAnswers(abort);
+    const end = (): void => {
+      missing();
+      isOpen = false;
+      if (!thread.isEnded) thread.call("forgetQuery", key);
+      answers.end();
+    };
+    answers.begin({ ...begun, deadlineMs: this.clock.nowMs() + leftMs, missing, close }, close);
+    const onAnswer = (answer: QueryAnswer): void => answers.push(answer);
+    // This only fails when the member is shut down, which ends its queries.
+    thread.request("readAnswers", [key], { onAnswer }).then(end, end);
+    return answers;
+  }
+
+  events(
+    options: { bufferLimit?: number } & Cancellable = {},
+  ): AsyncIterable<SerfEvent | Overflow> {
+    checkOptions("events", options, { signal, bufferLimit: number });
+    return this.#events.subscribe(options);
+  }
+
+  coordinate(name?: string): Coordinate | undefined {
+    return this.#thread.isEnded ? undefined : this.#thread.call("member.coordinate", name);
+  }
+
+  rtt(from: string, to?: string): number | undefined {
+    return this.#thread.isEnded ? undefined : this.#thread.call("member.rtt", from, to);
+  }
+
+  stats(): Readonly<Record<string, string>> {
+    return this.#thread.read("member.stats");
+  }
+
+  async close(): Promise<void> {
+    if (!this.#thread.isEnded) this.#thread.call("close");
+    await this.closed;
+    if (this.#closeError !== undefined) throw this.#closeError;
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await this.close();
+  }
+
+  /** Gives a query its `respond` again. */
+  eventOf(sent: SentEvent): SerfEvent {
+    if (sent.kind !== "query") return sent;
+    const { key, ...query } = sent;
+    return { ...query, respond: (payload) => this.#thread.call("respond", key, payload) };
+  }
+
+  /** Reads what must stay readable after the end of the thread. */
+  readAll(): void {
+    this.#currentList();
+    for (const name of FINAL_VALUES) this.#thread.read(`member.${name}`);
+  }
+
+  /** Called when the member has stopped, or its thread has failed. */
+  async handleEnd(error: Error | undefined): Promise<void> {
+    if (error !== undefined && this.#thread.isEnded) warnOfFailedThread(error);
+    else this.#closeError = error;
+    this.readAll();
+    await this.#thread.end();
+    this.#events.close();
+    this.#markClosed();
+  }
+
+  /** The members are copied only when they have changed. */
+  #currentList(): MemberList {
+    const newer = this.#thread.isEnded
+      ? undefined
+      : this.#thread.call<MemberList | undefined>("membersSince", this.#list?.revision);
+    this.#list = newer ?? this.#list ?? { revision: 0, members: [] };
+    return this.#list;
+  }
+}

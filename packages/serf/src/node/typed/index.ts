@@ -1,0 +1,15 @@
+/**
+ * Events and queries whose payloads are plain values. Declare a name and a type once, then send,
+ * receive and answer. Read `typed-event.ts`, `typed-query.ts`, then `payload-value.ts`.
+ *
+ * @packageDocumentation
+ */
+export type { Parse } from "./payload-value.ts";
+export type { PayloadProblem, ProblemOptions } from "./problems.ts";
+export { defineEvent, type ReceivedEvent, type TypedEvent } from "./typed-event.ts";
+export {
+  defineQuery,
+  type TypedAnswer,
+  type TypedAnswers,
+  type TypedQuery,
+} from "./typed-query.ts";

@@ -1,0 +1,50 @@
+/** Picks the events or queries of one name from all events of a member, and decodes them. */
+import { argumentKinds, checkOptions } from "../../core/arguments.ts";
+import type { QueryEvent, UserEvent } from "../../serf-event.ts";
+import type { Cancellable, RunningSerf } from "../running-serf.ts";
+import { decodeValue, type Parse } from "./payload-value.ts";
+import { problemOf, type PayloadProblem, type ProblemOptions } from "./problems.ts";
+
+/** The options of `events`, and `onProblem`. */
+export interface ReceiveOptions extends Cancellable, ProblemOptions {
+  readonly bufferLimit?: number;
+}
+
+/** What was declared. */
+export interface Declared<Event, Value> {
+  readonly kind: Event extends { readonly kind: infer Kind } ? Kind : never;
+  readonly name: string;
+  readonly parse: Parse<Value> | undefined;
+  /** The default of `onProblem`. */
+  readonly warn: (problem: PayloadProblem) => void;
+}
+
+const { callback, number, signal } = argumentKinds;
+
+/** Collects from now on, even before the first read. */
+export function receivedValues<Event extends UserEvent | QueryEvent, Value>(
+  serf: Pick<RunningSerf, "events">,
+  { kind, name, parse, warn }: Declared<Event, Value>,
+  options: ReceiveOptions,
+): AsyncIterable<{ readonly event: Event; readonly value: Value }> {
+  checkOptions(JSON.stringify(name), options, { signal, bufferLimit: number, onProblem: callback });
+  const { onProblem = warn, ...reading } = options;
+  const events = serf.events(reading);
+  return (async function* () {
+    for await (const event of events) {
+      if (event.kind === "overflow") {
+        onProblem({ kind: "overflow", name, message: `${event.droppedCount} events were dropped` });
+      }
+      if (!("name" in event) || event.kind !== kind || event.name !== name) continue;
+      let value: Value;
+      try {
+        value = decodeValue(event.payload, parse);
+      } catch (error) {
+        const from = event.kind === "query" && { from: event.sourceNode };
+        onProblem(problemOf("undecodable", { name, ...from }, error));
+        continue;
+      }
+      yield { event: event as Event, value };
+    }
+  })();
+}

@@ -1,0 +1,49 @@
+import { afterEach, expect, it, vi } from "vitest";
+import type { SerfEvent } from "@x/serf";
+import { startSerf } from "@x/serf/node";
+import { startSerfThread } from "@x/serf/thread";
+
+const bind = "127.0.0.1:0";
+
+afterEach(() => void vi.restoreAllMocks());
+
+it("survives a program that is blocked for 30 s, unless it has a limit", async () => {
+  const seen: SerfEvent[] = [];
+  const namesAt = (kind: string): string[] =>
+    seen.flatMap((event) =>
+      event.kind === kind && "members" in event ? event.members.map(({ name }) => name) : [],
+    );
+  await using watcher = await startSerfThread({
+    name: "watcher",
+    bind,
+    onEvent: (event) => seen.push(event),
+  });
+  const join = `127.0.0.1:${watcher.localMember.endpoint.port}`;
+  await using _busy = await startSerfThread({ name: "busy", bind, join });
+  await using _limited = await startSerfThread({
+    name: "limited",
+    bind,
+    join,
+    blockedLimitMs: 2_000,
+  });
+
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 30_000);
+
+  await expect.poll(() => namesAt("member-join").length, { timeout: 60_000 }).toBe(4);
+  expect(namesAt("member-failed")).toEqual(["limited"]);
+  expect(watcher.members.map(({ status }) => status)).toEqual(["alive", "alive", "alive"]);
+}, 120_000);
+
+it("tells its program of a lost name conflict", async () => {
+  const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+  await using first = await startSerf({ name: "web", bind, onReport: () => undefined });
+  const join = `127.0.0.1:${first.localMember.endpoint.port}`;
+  await using _second = await startSerf({ name: "b", bind, join });
+  await using _third = await startSerf({ name: "c", bind, join });
+
+  await using twin = await startSerfThread({ name: "web", bind, join, profile: "local" });
+  await twin.closed;
+
+  expect(twin.closeReason).toBe("name-conflict");
+  expect(warned.mock.calls).toMatchObject([[expect.any(String), { code: "NAME_CONFLICT" }]]);
+});

@@ -1,0 +1,133 @@
+/** These tests need a build: the thread runs the built code. */
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { payloadText, SerfError, type SerfEvent } from "@x/serf";
+import { startSerf, type QueryAnswer, type StartSerfOptions } from "@x/serf/node";
+import { startSerfThread } from "@x/serf/thread";
+import { Keyring } from "@x/swim";
+
+const bind = "127.0.0.1:0";
+const PATIENCE = { timeout: 30_000, interval: 10 };
+
+async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const found: Item[] = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
+const answering = (text: string): Pick<StartSerfOptions, "onEvent"> => ({
+  onEvent: (event) => event.kind === "query" && event.respond(`${text} ${payloadText(event)}`),
+});
+
+afterEach(() => void vi.restoreAllMocks());
+
+describe("a member in a thread", () => {
+  it("does all that one without a thread does", async () => {
+    const keyring = (): Keyring => Keyring.create([], new Uint8Array(32).fill(1));
+    await using plain = await startSerf({
+      name: "plain",
+      bind,
+      keyring: keyring(),
+      ...answering("p"),
+    });
+    const serf = await startSerfThread({
+      name: "thread",
+      bind,
+      keyring: keyring(),
+      ...answering("t"),
+    });
+    const events = all(serf.events());
+    const outcomes = vi.fn<(outcomes: unknown) => void>();
+
+    await serf.join(`127.0.0.1:${plain.localMember.endpoint.port}`, { onOutcomes: outcomes });
+    await serf.setTags(new Map([["role", "web"]]));
+    await expect
+      .poll(() => plain.members, PATIENCE)
+      .toEqual(expect.arrayContaining([...serf.members]));
+    serf.userEvent("deploy", "v2");
+    const texts = async (answers: AsyncIterable<QueryAnswer>): Promise<string[]> =>
+      (await all(answers)).map((each) => (each.kind === "ack" ? "" : payloadText(each))).sort();
+    const query = serf.query("load", "1", { timeoutMs: 30_000 });
+
+    expect(outcomes.mock.calls).toMatchObject([[[{ kind: "joined" }]]]);
+    expect(query.expected.toSorted()).toEqual(["plain", "thread"]);
+    expect(query.deadlineMs - serf.clock.nowMs()).toBeGreaterThan(10_000);
+    expect(await texts(query)).toEqual(["p 1", "t 1"]);
+    expect(query.missing()).toEqual([]);
+    expect(await texts(plain.query("load", "2", { timeoutMs: 30_000 }))).toEqual(["p 2", "t 2"]);
+    expect(await serf.keys.list()).toEqual(await plain.keys.list());
+    expect(serf.members).toBe(serf.members);
+    expect(serf.rtt("thread")).toBeTypeOf("number");
+    expect(serf.coordinate()).toHaveProperty("error");
+
+    await serf.leave();
+    await serf.close();
+
+    expect(await events).toContainEqual(expect.objectContaining({ kind: "user", name: "deploy" }));
+    expect(serf).toMatchObject({ state: "shutdown", closeReason: "requested", isEncrypted: true });
+    expect(serf.localMember).toMatchObject({ status: "left", tags: { role: "web" } });
+    expect(serf.stats()).toHaveProperty("members");
+    expect(() => serf.userEvent("late")).toThrow("this member is shut down");
+    await expect(serf.setTags({})).rejects.toMatchObject({ code: "not-alive" });
+  });
+
+  it("throws the same errors, at the same moments", async () => {
+    const queries: SerfEvent[] = [];
+    const more = {
+      logger: { write: () => undefined },
+      onEvent: (event: SerfEvent) => queries.push(event),
+    };
+    await using serf = await startSerfThread({ bind, ...more });
+    const stop = new AbortController();
+    const aborted = all(serf.query("slow", "", { signal: stop.signal, timeoutMs: 60_000 }));
+    await expect.poll(() => queries.at(-1)?.kind, PATIENCE).toBe("query");
+    const answer = (): unknown =>
+      (queries.at(-1) as SerfEvent & { kind: "query" }).respond("x".repeat(9_000));
+
+    stop.abort(new Error("enough"));
+
+    await expect(aborted).rejects.toThrow("enough");
+    await expect(serf.leave({ signal: stop.signal })).rejects.toThrow("enough");
+    expect(answer).toThrow(expect.objectContaining({ code: "response-too-large" }));
+    expect(() => serf.userEvent("big", "x".repeat(600))).toThrow(SerfError);
+    expect(() => serf.userEvent("odd", (() => 1) as never)).toThrow(TypeError);
+    await expect(serf.join("")).rejects.toMatchObject({
+      name: "SerfError",
+      failures: [expect.any(String)],
+    });
+  });
+
+  it("fails to start for the same reasons, and for options that need the program's thread", async () => {
+    await using taken = await startSerf({ bind });
+    const address = `127.0.0.1:${taken.localMember.endpoint.port}`;
+
+    await expect(startSerfThread({ bind: address })).rejects.toMatchObject({ code: "EADDRINUSE" });
+    await expect(startSerfThread({ bind, signal: AbortSignal.abort("early") })).rejects.toBe(
+      "early",
+    );
+    await expect(startSerfThread({ bind, blockedLimitMs: 5 })).rejects.toThrow(
+      "blockedLimitMs is 5",
+    );
+    await expect(startSerfThread({ bind, vetoMembers: () => "no" } as object)).rejects.toThrow(
+      "vetoMembers cannot be used in a thread",
+    );
+  });
+
+  it("keeps 32 MiB of events for a blocked program, and then says how many it has dropped", async () => {
+    const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+    await using serf = await startSerfThread({ bind, userEventSizeLimit: 9_216 });
+    const payload = new Uint8Array(9_000);
+    let keptCount = 0;
+    let droppedCount = 0;
+    const events = serf.events();
+
+    for (let number = 0; number < 4_000; number += 1) serf.userEvent(`${number}`, payload);
+    for await (const event of events) {
+      if (event.kind === "user") keptCount += 1;
+      if (event.kind === "overflow") droppedCount += event.droppedCount;
+      if (keptCount + droppedCount === 4_000) break;
+    }
+
+    expect(keptCount * payload.length).toBeGreaterThan(30_000_000);
+    expect(warned.mock.calls[0]?.[0]).toContain(`${droppedCount} calls of onEvent were dropped`);
+  });
+});

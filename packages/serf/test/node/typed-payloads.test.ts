@@ -1,0 +1,138 @@
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { payloadText } from "@x/serf";
+import { createTestNetwork } from "@x/serf/testing";
+import { defineEvent, defineQuery, type PayloadProblem } from "@x/serf/typed";
+
+const NAMES = ["web-1", "web-2", "web-3"] as const;
+
+async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
+  const found: Item[] = [];
+  for await (const item of items) found.push(item);
+  return found;
+}
+
+function parseNumber(value: unknown): number {
+  if (typeof value === "number") return value;
+  throw new TypeError("no number");
+}
+
+afterEach(() => void vi.restoreAllMocks());
+
+describe("a typed event", () => {
+  it("arrives as the value that was sent, without events of other names", async () => {
+    const deploy = defineEvent<object>("deploy");
+    const value = { version: "1.4.2 ✓", at: new Date(5), hosts: [1, null], key: Uint8Array.of(1) };
+    const network = createTestNetwork();
+    const [first, second] = await network.startCluster(NAMES);
+    const received = deploy.receive(second);
+
+    first.userEvent("other", "text");
+    deploy.send(first, { ...value, absent: undefined });
+    await network.advance(1_000);
+    await network.close();
+
+    expect((await all(received)).map((each) => each.value)).toStrictEqual([value]);
+  });
+
+  it("is standard MessagePack", async () => {
+    const [serf] = await createTestNetwork().startCluster(["web-1"]);
+    const count = defineEvent<object>("count");
+    const received = count.receive(serf);
+
+    count.send(serf, { n: 1 });
+    await serf.close();
+
+    expect((await all(received))[0]?.event.payload).toEqual(Uint8Array.of(0x81, 0xa1, 0x6e, 1));
+  });
+
+  it.each([
+    ["text", "version 2"],
+    ["nothing", ""],
+    ["a byte that begins no value", Uint8Array.of(0xc1)],
+    ["an array that claims four billion items", Uint8Array.of(0xdd, 0xff, 0xff, 0xff, 0xff)],
+    ["arrays within arrays", new Uint8Array(400).fill(0x91)],
+    ["a value that `parse` refuses", Uint8Array.of(0xc3)],
+  ])("reports %s, and goes on", async (_, payload) => {
+    const count = defineEvent("count", { parse: parseNumber });
+    const [serf] = await createTestNetwork().startCluster(["web-1"]);
+    const problems: PayloadProblem[] = [];
+    const received = count.receive(serf, { onProblem: (problem) => problems.push(problem) });
+
+    serf.userEvent("count", payload);
+    count.send(serf, 7);
+    await serf.close();
+
+    expect(await all(received)).toMatchObject([{ value: 7 }]);
+    expect(problems).toMatchObject([{ kind: "undecodable", name: "count" }]);
+  });
+
+  it("warns once of each kind of problem if the program does not take them", async () => {
+    const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+    const [serf] = await createTestNetwork().startCluster(["web-1"]);
+    const received = defineEvent("count").receive(serf, { bufferLimit: 2 });
+
+    for (const text of ["one", "two", "three"]) serf.userEvent("count", text);
+    await serf.close();
+    await all(received);
+
+    expect(warned.mock.calls.map(([text]) => text)).toEqual([
+      '"count": undecodable: "it is not one value of MessagePack"',
+      '"count": overflow: "1 events were dropped"',
+    ]);
+  });
+
+  it("refuses to send what would arrive as something else", async () => {
+    const [serf] = await createTestNetwork().startCluster(["web-1"]);
+
+    expect(() => defineEvent("hosts").send(serf, { hosts: new Set([1]) })).toThrow("Map or a Set");
+  });
+});
+
+describe("a typed query", () => {
+  it("brings the answers, and reports those that fail on either side", async () => {
+    const double = defineQuery("double", { parseQuestion: parseNumber, parseAnswer: parseNumber });
+    await using network = createTestNetwork();
+    const [first, second, third] = await network.startCluster(NAMES);
+    const problems: PayloadProblem[] = [];
+    const onProblem = (problem: PayloadProblem): void => void problems.push(problem);
+    void double.answer(first, async (number) => 2 * number);
+    void double.answer(second, () => Promise.reject(new Error("disk full")), { onProblem });
+    void defineQuery("double").answer(third, () => "many");
+
+    const answers = double.ask(first, 21, { onProblem });
+
+    expect(await network.until(all(answers))).toEqual([{ from: "web-1", value: 42 }]);
+    expect(answers.missing()).toEqual(["web-2"]);
+    expect(problems.toSorted((a, b) => a.kind.localeCompare(b.kind))).toMatchObject([
+      { kind: "unanswered", from: "web-1", message: "disk full" },
+      { kind: "undecodable", from: "web-3", message: "no number" },
+    ]);
+  });
+
+  it("runs at most 1,024 answers at a time", async () => {
+    const slow = defineQuery<number, number>("slow");
+    await using network = createTestNetwork();
+    const [serf] = await network.startCluster(["web-1"]);
+    const respond = vi.fn<() => Promise<number>>(() => new Promise(() => undefined));
+    const problems: PayloadProblem[] = [];
+    void slow.answer(serf, respond, {
+      bufferLimit: 2_000,
+      onProblem: (each) => problems.push(each),
+    });
+
+    for (let number = 0; number < 1_025; number += 1) slow.ask(serf, number).close();
+    await network.advance(0);
+
+    expect(respond).toHaveBeenCalledTimes(1_024);
+    expect(problems).toMatchObject([{ kind: "unanswered" }]);
+  });
+});
+
+describe("payloadText", () => {
+  it("gives the text of anything with a payload, and names anything else", () => {
+    const payload = new TextEncoder().encode("größer");
+
+    expect([payloadText({ payload }), payloadText(payload)]).toEqual(["größer", "größer"]);
+    expect(() => payloadText({} as Uint8Array)).toThrow("give bytes, or something with a payload");
+  });
+});

@@ -1,0 +1,259 @@
+/**
+ * The program's side of a thread that runs a member.
+ *
+ * The thread's code comes as one text, so it needs no file, and no bundler has to know of it.
+ *
+ * Read next: `thread-messages.ts`, `serve-program.ts`.
+ */
+import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_threads";
+import { argumentKinds, shownValue } from "../../core/arguments.ts";
+import { InvariantError, SwimError } from "../../errors.ts";
+import { KeyringError } from "../../keyring.ts";
+import { PendingCalls } from "../pending-calls.ts";
+import {
+  Backlog,
+  Cell,
+  errorOf,
+  type Call,
+  type ErrorClass,
+  type Notice,
+  type Result,
+  type StandIn,
+  type ThreadData,
+} from "./thread-messages.ts";
+
+/** What a member in a thread has besides the options of any member. */
+export interface ThreadOptions {
+  /**
+   * If the program is blocked for this long, the member stops answering until the program runs again. So
+   * the others find a program that hangs. At least 100. Default 0: never.
+   */
+  readonly blockedLimitMs?: number;
+}
+
+/** How a {@link MemberThread} is made. */
+export interface MemberThreadParts extends ThreadOptions {
+  /** A script that calls `serveProgram`. */
+  readonly code: string;
+  /** Further classes of errors that the thread throws, by their `name`. */
+  readonly errorClasses?: Readonly<Record<string, ErrorClass>>;
+  /** The error of calls after the end. */
+  readonly closedError: () => Error;
+}
+
+/** The functions among the options of a running call. */
+interface Callbacks {
+  readonly options: Readonly<Record<string, unknown>>;
+  readonly backlogs: ReadonlyMap<string, Int32Array>;
+  readonly onDropped: ((option: string, droppedCount: number) => void) | undefined;
+  readonly settled: (result: Result) => void;
+}
+
+const ERROR_CLASSES = { TypeError, RangeError, SwimError, KeyringError, InvariantError };
+const SHORTEST_BLOCKED_LIMIT_MS = 100;
+const LONGEST_BLOCKED_LIMIT_MS = 86_400_000;
+/** How often the program shows that it runs, within `blockedLimitMs`. */
+const BEATS_PER_LIMIT = 8;
+/** A thread that does not answer for this long has died, for example for lack of memory. */
+const ANSWER_LIMIT_MS = 30_000;
+
+/** See the head of this file. */
+export class MemberThread {
+  readonly #parts: MemberThreadParts;
+  readonly #worker: Worker;
+  readonly #results = new MessageChannel();
+  readonly #cells = sharedCells();
+  readonly #pending = new PendingCalls();
+  readonly #running = new Map<number, Callbacks>();
+  readonly #heartbeat: NodeJS.Timeout | undefined;
+  /** What `read` has returned last. */
+  readonly #lastValues = new Map<string, unknown>();
+  #lastId = 0;
+  #ending: Promise<unknown> | undefined;
+
+  /** @throws {RangeError} naming a wrong limit. */
+  constructor(parts: MemberThreadParts) {
+    const { blockedLimitMs = 0, code } = parts;
+    checkBlockedLimit(blockedLimitMs);
+    this.#parts = parts;
+    const results = this.#results.port2;
+    const workerData: ThreadData = { results, cells: this.#cells, blockedLimitMs };
+    // The program's own flags may load its modules, or make Node take the code for one.
+    this.#worker = new Worker(code, {
+      eval: true,
+      execArgv: [],
+      workerData,
+      transferList: [results],
+    });
+    this.#worker.on("message", (notice: Notice) => this.#receive(notice));
+    this.#worker.on("error", (error) => void this.#end(error));
+    this.#worker.on(
+      "exit",
+      (status) => void this.#end(new Error(`the thread ended with ${status}`)),
+    );
+    if (blockedLimitMs === 0) return;
+    this.#heartbeat = setInterval(() => this.#beat(), blockedLimitMs / BEATS_PER_LIMIT);
+  }
+
+  get isEnded(): boolean {
+    return this.#ending !== undefined;
+  }
+
+  /** Reads a property or calls a method, and waits for the result. @throws its error. */
+  call<Value>(name: string, ...words: readonly unknown[]): Value {
+    if (this.isEnded) throw this.#parts.closedError();
+    Atomics.store(this.#cells, Cell.hasResult, 0);
+    this.#post({ kind: "now", name, words });
+    // The wake-up that belongs to the last call may come late, so only the cell counts.
+    while (Atomics.load(this.#cells, Cell.hasResult) === 0) {
+      this.#beat();
+      if (Atomics.wait(this.#cells, Cell.hasResult, 0, ANSWER_LIMIT_MS) !== "timed-out") continue;
+      // This whole process may have been stopped, and the thread with it.
+      this.#beat();
+      if (Atomics.wait(this.#cells, Cell.hasResult, 0, ANSWER_LIMIT_MS / 10) !== "timed-out")
+        continue;
+      void this.#end(new Error(`the thread did not answer within ${ANSWER_LIMIT_MS} ms`));
+      throw this.#parts.closedError();
+    }
+    return this.#valueOf(receiveMessageOnPort(this.#results.port1)?.message as Result);
+  }
+
+  /** As `call`, for what can still be read after the end: then it returns its last value. */
+  read<Value>(name: string): Value {
+    if (!this.isEnded) this.#lastValues.set(name, this.call(name));
+    return this.#lastValues.get(name) as Value;
+  }
+
+  /**
+   * Calls a method that returns a promise. Its options may have a `signal`, and functions that return
+   * nothing. These are called until the promise settles.
+   *
+   * @param onDropped - told when calls of such a function were dropped, because this program was blocked.
+   */
+  async request<Value>(
+    name: string,
+    words: readonly unknown[],
+    options: object = {},
+    onDropped?: Callbacks["onDropped"],
+  ): Promise<Value> {
+    if (this.isEnded) throw this.#parts.closedError();
+    const id = (this.#lastId += 1);
+    const { plain, signal, standIns } = splitOptions(options);
+    const backlogs = new Map(
+      standIns.flatMap((each) =>
+        each.kind === "callback" ? [[each.option, each.backlog] as const] : [],
+      ),
+    );
+    try {
+      const result = await this.#pending.add<Result>(signal, (settled) => {
+        this.#running.set(id, { options: { ...options }, backlogs, onDropped, settled });
+        this.#post({ kind: "later", id, name, words: [...words, plain], standIns });
+      });
+      return this.#valueOf(result);
+    } finally {
+      if (this.#running.delete(id) && !this.isEnded) this.#post({ kind: "abort", id });
+    }
+  }
+
+  /** Ends the thread at once, and rejects all waiting calls. Idempotent. */
+  async end(): Promise<void> {
+    await this.#end(undefined);
+  }
+
+  #end(cause: Error | undefined): Promise<unknown> {
+    if (this.#ending !== undefined) return this.#ending;
+    clearInterval(this.#heartbeat);
+    this.#results.port1.close();
+    this.#ending = this.#worker.terminate();
+    this.#pending.rejectAll(Object.assign(this.#parts.closedError(), cause && { cause }));
+    return this.#ending;
+  }
+
+  #beat(): void {
+    Atomics.add(this.#cells, Cell.beat, 1);
+    Atomics.notify(this.#cells, Cell.beat);
+  }
+
+  #post(call: Call): void {
+    try {
+      this.#worker.postMessage(call);
+    } catch (error) {
+      if (call.kind === "abort" || (error as Error).name !== "DataCloneError") throw error;
+      this.#worker.postMessage({ ...call, words: call.words.map(copyable) });
+    }
+  }
+
+  #receive(notice: Notice): void {
+    if (notice.kind === "warning") return process.emitWarning(notice.message, notice.options);
+    const call = this.#running.get(notice.id);
+    if (call === undefined) return;
+    if (notice.kind === "result") {
+      this.#running.delete(notice.id);
+      return call.settled(notice.result);
+    }
+    const backlog = call.backlogs.get(notice.option) as Int32Array;
+    if (notice.kind === "dropped") {
+      return call.onDropped?.(notice.option, Atomics.exchange(backlog, Backlog.droppedCount, 0));
+    }
+    Atomics.sub(backlog, Backlog.bytes, notice.bytes);
+    (call.options[notice.option] as (...words: readonly unknown[]) => void)(...notice.words);
+  }
+
+  #valueOf<Value>(result: Result): Value {
+    if ("value" in result) return result.value as Value;
+    throw errorOf(result.error, { ...ERROR_CLASSES, ...this.#parts.errorClasses });
+  }
+}
+
+function checkBlockedLimit(limitMs: number): void {
+  const isInRange = limitMs >= SHORTEST_BLOCKED_LIMIT_MS && limitMs <= LONGEST_BLOCKED_LIMIT_MS;
+  if (limitMs === 0 || (typeof limitMs === "number" && isInRange)) return;
+  throw new RangeError(
+    `blockedLimitMs is ${shownValue(limitMs)}: give ${SHORTEST_BLOCKED_LIMIT_MS} to ${LONGEST_BLOCKED_LIMIT_MS}, or 0`,
+  );
+}
+
+function sharedCells(): Int32Array {
+  return new Int32Array(new SharedArrayBuffer(2 * Int32Array.BYTES_PER_ELEMENT));
+}
+
+/** Takes the functions and the signal out. Wrong options stay, so that the member names them. */
+function splitOptions(options: object): {
+  plain: unknown;
+  signal: AbortSignal | undefined;
+  standIns: StandIn[];
+} {
+  const standIns: StandIn[] = [];
+  if (!argumentKinds.record.accepts(options))
+    return { plain: options, signal: undefined, standIns };
+  const plain: Record<string, unknown> = {};
+  let signal: AbortSignal | undefined;
+  for (const [option, value] of Object.entries(options)) {
+    if (typeof value === "function") {
+      standIns.push({ kind: "callback", option, backlog: sharedCells() });
+    } else if (option === "signal" && argumentKinds.signal.accepts(value)) {
+      signal = value as AbortSignal;
+      standIns.push({ kind: "signal", option });
+    } else plain[option] = value;
+  }
+  return { plain, signal, standIns };
+}
+
+/**
+ * Replaces what cannot be copied to a thread by an empty object. The member then ignores it as an
+ * unknown option, or refuses it by name.
+ */
+function copyable(word: unknown): unknown {
+  const copy = (value: unknown): unknown => {
+    try {
+      return structuredClone(value);
+    } catch {
+      return {};
+    }
+  };
+  const isPlain = argumentKinds.record.accepts(word) && !(Symbol.iterator in (word as object));
+  if (!isPlain) return copy(word);
+  return Object.fromEntries(
+    Object.entries(word as object).map(([key, value]) => [key, copy(value)]),
+  );
+}

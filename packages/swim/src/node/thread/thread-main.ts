@@ -1,0 +1,32 @@
+/** The code of the thread that `startSwimThread` starts. The build turns it into `#thread-code`. */
+import { Keyring } from "../../keyring.ts";
+import type { SwimEvent } from "../../swim-event.ts";
+import type { Overflow } from "../event-buffer.ts";
+import type { RunningSwim } from "../running-swim.ts";
+import { startSwim, type StartSwimOptions } from "../start-swim.ts";
+import { serveProgram } from "./serve-program.ts";
+
+interface RunOptions extends StartSwimOptions {
+  readonly keyringKeys: readonly Uint8Array[] | undefined;
+  readonly onEvent: (event: SwimEvent | Overflow) => void;
+  readonly onStarted: () => void;
+}
+
+/** The reader below takes each event at once, but one packet can cause very many. */
+const BURST_EVENTS = 1_048_576;
+
+const root = {
+  member: undefined as RunningSwim | undefined,
+
+  async run({ keyringKeys: keys, onEvent, onStarted, ...options }: RunOptions): Promise<void> {
+    const keyring = keys && { keyring: Keyring.create(keys, keys[0]) };
+    root.member = await startSwim({ ...options, ...keyring });
+    const events = root.member.events({ bufferLimit: BURST_EVENTS });
+    onStarted();
+    for await (const event of events) onEvent(event);
+  },
+
+  hasKeyring: (): boolean => root.member?.keyring !== undefined,
+};
+
+serveProgram(root);

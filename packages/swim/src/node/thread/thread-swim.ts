@@ -1,0 +1,141 @@
+/** A member whose calls go to its thread. `RunningSwim` documents them. */
+import { threadCode } from "#thread-code";
+import { argumentKinds, checkArgument } from "../../core/arguments.ts";
+import { SwimError } from "../../errors.ts";
+import type { Keyring } from "../../keyring.ts";
+import type { Member } from "../../member.ts";
+import type { SwimEvent } from "../../swim-event.ts";
+import { systemClock } from "../clock.ts";
+import { EventBuffer, type Overflow } from "../event-buffer.ts";
+import type { RunningSwim } from "../running-swim.ts";
+import type { StartSwimOptions } from "../start-swim.ts";
+import { MemberThread, type ThreadOptions } from "./member-thread.ts";
+import { refuseInThread, runInThread, warnOfFailedThread } from "./thread-run.ts";
+
+/** The options of `startSwim`, without those whose results the member would have to wait for. */
+export interface StartSwimThreadOptions
+  extends
+    Omit<StartSwimOptions, "transport" | "delegate" | "disableStreamPingsFor">,
+    ThreadOptions {}
+
+/** All that a `RunningSwim` has. */
+export interface ThreadSwim extends Omit<RunningSwim, "keyring"> {
+  /** The member's own copy of the option `keyring`. Change the keys here. */
+  readonly keyring: Pick<Keyring, keyof Keyring> | undefined;
+}
+
+/** What can still be read when the thread has ended. */
+const FINAL_VALUES = [
+  "localMember",
+  "members",
+  "allMembers",
+  "localEndpoint",
+  "healthScore",
+  "loopDelay",
+];
+
+/**
+ * As `startSwim`, but the member runs in a worker thread. So it stays alive for the others while this
+ * program is blocked. Events wait for the program.
+ *
+ * @throws as `startSwim`; and {TypeError} for an option that needs the program's own thread.
+ *
+ * @example
+ * await using swim = await startSwimThread({ name: "blue", blockedLimitMs: 60_000 });
+ */
+export async function startSwimThread(given: StartSwimThreadOptions = {}): Promise<ThreadSwim> {
+  checkArgument("options of startSwimThread", given, argumentKinds.record);
+  const { transport, delegate, disableStreamPingsFor } = given as StartSwimOptions;
+  refuseInThread({ transport, delegate, disableStreamPingsFor });
+  const { blockedLimitMs = 0, keyring, ...options } = given;
+  const { eventBufferLimit: bufferLimit } = options;
+  const events = new EventBuffer<SwimEvent | Overflow>(
+    bufferLimit === undefined ? {} : { bufferLimit },
+  );
+  const closedError = (): Error =>
+    new SwimError("shut-down", "this member is closed: start another one");
+  const thread = new MemberThread({ code: threadCode, blockedLimitMs, closedError });
+  const onEvent = (event: SwimEvent | Overflow): void => events.push(event);
+  const runOptions = { ...options, keyringKeys: keyring?.keys, onEvent };
+  await runInThread(thread, runOptions, {
+    onOverflow: (droppedCount) => onEvent({ kind: "overflow", droppedCount }),
+    onEnd(error) {
+      events.close();
+      if (error?.cause !== undefined) warnOfFailedThread(error);
+    },
+  });
+  return swimIn(thread, events);
+}
+
+function swimIn(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>): ThreadSwim {
+  const readAll = (): void => FINAL_VALUES.forEach((name) => thread.read(`member.${name}`));
+  const allMembers = (): readonly Member[] => thread.read("member.allMembers");
+  let closing: Promise<void> | undefined;
+  const closeAll = async (): Promise<void> => {
+    try {
+      if (!thread.isEnded) await thread.request("member.close", []);
+      readAll();
+    } finally {
+      await thread.end();
+    }
+  };
+  const close = (): Promise<void> => (closing ??= closeAll());
+  readAll();
+  return {
+    clock: systemClock,
+    keyring: thread.call("hasKeyring") ? keyringIn(thread) : undefined,
+    get localMember() {
+      return thread.read<Member>("member.localMember");
+    },
+    get members() {
+      return thread.read<readonly Member[]>("member.members");
+    },
+    get allMembers() {
+      return allMembers();
+    },
+    get localEndpoint() {
+      return thread.read<ThreadSwim["localEndpoint"]>("member.localEndpoint");
+    },
+    get healthScore() {
+      return thread.read<number>("member.healthScore");
+    },
+    get loopDelay() {
+      return thread.read<ThreadSwim["loopDelay"]>("member.loopDelay");
+    },
+    get isClosed() {
+      return closing !== undefined || thread.isEnded;
+    },
+    member: (name) =>
+      thread.isEnded
+        ? allMembers().find((each) => each.name === name)
+        : thread.call("member.member", name),
+    events: (options) => events.subscribe(options),
+    join: (addresses, options) => thread.request("member.join", [addresses], options),
+    leave: (options) => thread.request("member.leave", [], options),
+    updateMeta: (meta, options) => thread.request("member.updateMeta", [meta], options),
+    ping: (target, options) => thread.request("member.ping", [target], options),
+    send: (target, payload) => thread.call("member.send", target, payload),
+    sendReliable: (target, payload, options) =>
+      thread.request("member.sendReliable", [target, payload], options),
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+function keyringIn(thread: MemberThread): ThreadSwim["keyring"] {
+  return {
+    get keys() {
+      return thread.call<Keyring["keys"]>("member.keyring.keys");
+    },
+    get primary() {
+      return thread.call<Keyring["primary"]>("member.keyring.primary");
+    },
+    get isEmpty() {
+      return thread.call<boolean>("member.keyring.isEmpty");
+    },
+    has: (key) => thread.call("member.keyring.has", key),
+    add: (key) => thread.call("member.keyring.add", key),
+    use: (key) => thread.call("member.keyring.use", key),
+    remove: (key) => thread.call("member.keyring.remove", key),
+  };
+}

@@ -1,0 +1,37 @@
+/** This test needs a build: the thread runs the built code. */
+import { expect, it } from "vitest";
+import { Keyring, KeyringError, payloadText, SwimError } from "@x/swim";
+import { startSwim } from "@x/swim/node";
+import { startSwimThread } from "@x/swim/thread";
+
+const bind = "127.0.0.1:0";
+const key = new Uint8Array(16).fill(1);
+
+it("does in a thread all that a member does without one", async () => {
+  await using plain = await startSwim({ name: "plain", bind, keyring: Keyring.create([], key) });
+  const swim = await startSwimThread({ name: "thread", bind, keyring: Keyring.create([], key) });
+  const events = swim.events();
+
+  await swim.join(`127.0.0.1:${plain.localEndpoint.port}`);
+  await swim.updateMeta("zone=a", { timeoutMs: 0 });
+  await plain.sendReliable("thread", "hello");
+  const heard: string[] = [];
+  for await (const event of events) {
+    heard.push(event.kind === "user-message" ? payloadText(event) : event.kind);
+    if (event.kind === "user-message") break;
+  }
+  swim.keyring?.add(new Uint8Array(16));
+
+  expect(heard).toEqual(expect.arrayContaining(["member-joined", "hello"]));
+  expect(swim.member("plain")).toEqual(plain.localMember);
+  expect(swim.keyring?.keys).toEqual([key, new Uint8Array(16)]);
+  expect(() => swim.keyring?.remove(key)).toThrow(KeyringError);
+  expect(() => swim.send("nobody", "x")).toThrow(SwimError);
+
+  await swim.leave({ timeoutMs: 0 });
+  await swim.close();
+
+  expect(swim).toMatchObject({ isClosed: true, localMember: { state: "left" } });
+  expect(payloadText(swim.localMember.meta)).toBe("zone=a");
+  await expect(swim.ping("plain")).rejects.toMatchObject({ code: "shut-down" });
+});
