@@ -34,6 +34,7 @@ export const dnsCommand: Command = {
         domain: textFlag(flags, "dns-domain") || "serf.",
         ttlSeconds: numberFlag(flags, "dns-ttl", 0) / 1_000,
         onFault,
+        onWarning: (text) => onFault(`Warning: ${text}`),
       });
       terminal.writeOut(`DNS for ${server.domain} at ${server.address}\n`);
       await untilInterrupt(terminal.interrupt);

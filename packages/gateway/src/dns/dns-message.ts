@@ -1,12 +1,12 @@
 /**
- * Reads DNS queries, and defines the parts of DNS messages that this server needs.
+ * Reads DNS queries.
  *
- * It does not use a library, because names of members may contain dots, which the libraries treat
- * as separators. They also do not compress names, so only half as many members would fit into a
- * packet.
+ * It does not use a library, because a label of a question may contain any byte, also a dot, which
+ * the libraries treat as a separator.
  *
  * Source: RFC 1035 §4 (messages), RFC 2782 (SRV), RFC 6891 (EDNS).
  */
+import { decodeName } from "@x/swim/wire";
 
 /** Record types by number. */
 export const recordType = {
@@ -18,6 +18,8 @@ export const recordType = {
   AAAA: 28,
   SRV: 33,
   OPT: 41,
+  IXFR: 251,
+  AXFR: 252,
   ANY: 255,
 } as const;
 
@@ -32,8 +34,8 @@ export const responseCode = {
   badVersion: 16,
 } as const;
 
-const HEADER_BYTES = 12;
-const INTERNET_CLASS = 1;
+export const HEADER_BYTES = 12;
+export const INTERNET_CLASS = 1;
 const ANY_CLASS = 255;
 /** Longest name and longest label, in bytes. Source: RFC 1035 §2.3.4. */
 export const NAME_BYTE_LIMIT = 255;
@@ -44,7 +46,7 @@ export interface DnsQuestion {
   readonly id: number;
   /** The operation code and the flag `recursion desired`. The answer repeats them. */
   readonly flags: number;
-  /** The labels as UTF-8, in lower case. */
+  /** The labels as the client spelt them, decoded like the names of members. */
   readonly labels: readonly string[];
   readonly type: number;
   readonly isInternet: boolean;
@@ -87,13 +89,14 @@ export function readQuestion(packet: Buffer): DnsQuestion {
     if (length === undefined || length > LABEL_BYTE_LIMIT) {
       throw new DnsFault(responseCode.formatError);
     }
-    offset += 1;
+    const start = offset + 1;
+    offset = start + length;
+    // The type and the class follow the name.
+    if (offset + 4 > packet.length || offset - HEADER_BYTES > NAME_BYTE_LIMIT) {
+      throw new DnsFault(responseCode.formatError);
+    }
     if (length === 0) break;
-    labels.push(packet.toString("utf8", offset, offset + length).toLowerCase());
-    offset += length;
-  }
-  if (offset + 4 > packet.length || offset - HEADER_BYTES > NAME_BYTE_LIMIT) {
-    throw new DnsFault(responseCode.formatError);
+    labels.push(decodeName(packet, start, offset));
   }
   const questionClass = packet.readUInt16BE(offset + 2);
   return {
@@ -117,22 +120,4 @@ function readEdns(packet: Buffer, offset: number): Pick<DnsQuestion, "ednsBytes"
     ednsBytes: Math.max(packet.readUInt16BE(offset + 3), 1),
     ednsVersion: packet[offset + 6] ?? 0,
   };
-}
-
-/** One record of an answer. */
-export interface DnsRecord {
-  readonly labels: readonly string[];
-  readonly data:
-    | { readonly type: "A" | "AAAA"; readonly address: Uint8Array }
-    | { readonly type: "PTR" | "NS"; readonly target: readonly string[] }
-    | { readonly type: "TXT"; readonly text: string }
-    | { readonly type: "SRV"; readonly port: number; readonly target: readonly string[] }
-    | { readonly type: "SOA"; readonly zone: readonly string[]; readonly serial: number };
-}
-
-/** Whether a DNS name can have these labels. */
-export function fitsName(labels: readonly string[]): boolean {
-  const lengths = labels.map((label) => Buffer.byteLength(label));
-  const total = lengths.reduce((sum, length) => sum + length + 1, 1);
-  return total <= NAME_BYTE_LIMIT && lengths.every((length) => length <= LABEL_BYTE_LIMIT);
 }

@@ -1,36 +1,26 @@
 /** Answers DNS queries about members, over UDP and TCP. */
-import { RpcError } from "@x/agent/rpc-client";
+import { isIP } from "node:net";
 import { joinHostPort } from "@x/agent/flags";
-import { once } from "node:events";
-import { createSocket, type Socket as UdpSocket } from "node:dgram";
-import { type AddressInfo, createServer, isIP, type Server, type Socket } from "node:net";
+import { RpcError } from "@x/agent/rpc-client";
 import { addressBytes } from "@x/swim/wire";
-import type { ClusterMember, GatewayAgent } from "../agent/gateway-agent.ts";
+import type { GatewayAgent, TrustedList } from "../agent/gateway-agent.ts";
+import { trustedList } from "../agent/trusted-list.ts";
 import type { ListenAddress } from "../listen-address.ts";
-import { DnsFault, readQuestion, responseCode } from "./dns-message.ts";
-import { EDNS_BYTE_LIMIT, MESSAGE_BYTE_LIMIT, writeAnswer, writeFault } from "./dns-writer.ts";
-import { Zone } from "./zone.ts";
+import { dnsLimits } from "./dns-limits.ts";
+import { type AnswerWay, DnsResponder } from "./dns-responder.ts";
+import { FarRate } from "./far-rate.ts";
+import { isLoopback, OwnNetworks } from "./own-networks.ts";
+import { listenForQuestions, type TcpListener } from "./tcp-questions.ts";
+import { UdpSockets } from "./udp-sockets.ts";
 
-/** The limits for the clients of one server. */
-export const dnsLimits = {
-  /** TCP connections at the same time. Further ones are closed at once. */
-  connections: 256,
-  /** How long a TCP connection may be silent, in milliseconds. */
-  idleMs: 10_000,
-  /** How many bytes may wait for a client that does not read them. */
-  unreadBytes: 262_144,
-} as const;
+export { dnsLimits };
 
-/** The longest answer for clients without EDNS, in bytes. Source: RFC 1035 §4.2.1. */
-const PLAIN_BYTE_LIMIT = 512;
-/** Source: RFC 2181 §8. */
-const LONGEST_TTL_SECONDS = 2 ** 31 - 1;
-/** How many answers are kept. An answer has at most 64 KiB, and usually less than 1 KiB. */
-const KEPT_ANSWER_LIMIT = 1024;
-/** The length of a message's id, which its answer repeats. */
-const ID_BYTES = 2;
 /** How old the member list may be, in milliseconds, so that a thousand questions need one call. */
 const MEMBER_AGE_MS = 100;
+/** Clients can cause errors and warnings. There is at most one of each in this time, in milliseconds. */
+const LINE_PAUSE_MS = 60_000;
+/** With port 0 the system chooses a free TCP port, which may be taken for UDP. */
+const PORT_ATTEMPTS = 5;
 
 export interface DnsServerOptions {
   readonly agent: GatewayAgent;
@@ -38,8 +28,10 @@ export interface DnsServerOptions {
   /** The domain of the zone, such as `serf.`. */
   readonly domain: string;
   readonly ttlSeconds: number;
-  /** Called with every internal error, for the operator. */
+  /** Called with internal errors, for the operator; at most once a minute. */
   readonly onFault: (text: string) => void;
+  /** Called if other machines can reach the server, and if they ask too often. */
+  readonly onWarning?: (text: string) => void;
 }
 
 /** A running server. */
@@ -58,156 +50,97 @@ export interface DnsServer {
  * @throws the system's error if it cannot listen at the address.
  */
 export async function startDnsServer(options: DnsServerOptions): Promise<DnsServer> {
-  const { listen, onFault, ttlSeconds } = options;
-  if (!(ttlSeconds >= 0 && ttlSeconds <= LONGEST_TTL_SECONDS)) {
-    throw new RangeError(
-      `a TTL of ${ttlSeconds} s: it must be between 0 and ${LONGEST_TTL_SECONDS}`,
+  const answers = new Answers(options);
+  const { tcp, udp } = await listen(options.listen, answers);
+  const address = joinHostPort(tcp.address, tcp.port);
+  if (!isLoopback(tcp.address)) {
+    options.onWarning?.(
+      `DNS listens at ${address} and has no authentication: whoever reaches it can read the names, ` +
+        "addresses and tags of all members. Do not let the internet reach it",
     );
   }
-  const answers = new Answers(options);
-  const tcp = createServer();
-  tcp.maxConnections = dnsLimits.connections;
-  await once(tcp.listen(listen.port, listen.host), "listening");
-  const { address, port } = tcp.address() as AddressInfo;
-  const udp = createSocket(isIP(address) === 6 ? "udp6" : "udp4");
-  try {
-    await once(udp.bind(port, address), "listening");
-  } catch (error) {
-    tcp.close();
-    throw error;
-  }
-  serveUdp(udp, answers, onFault);
-  const connections = serveTcp(tcp, answers, onFault);
   return {
-    address: joinHostPort(address, port),
+    address,
     domain: answers.domain,
-    close: async () => {
-      for (const connection of connections) connection.destroy();
-      await Promise.all([
-        new Promise<void>((resolve) => udp.close(resolve)),
-        new Promise<void>((resolve) => tcp.close(() => resolve())),
-      ]);
-    },
+    close: async () => void (await Promise.all([udp.close(), tcp.close()])),
   };
 }
 
-class Answers {
-  readonly #options: DnsServerOptions;
-  readonly #zone: Zone;
-  /** Answers that do not change until a member changes. */
-  readonly #kept = new Map<string, Buffer>();
-  #members: readonly ClusterMember[] | undefined;
+async function listen(
+  { host, port }: ListenAddress,
+  answers: Answers,
+): Promise<{ readonly tcp: TcpListener; readonly udp: UdpSockets }> {
+  const { networks, onError } = answers;
+  for (let attempt = 1; ; attempt += 1) {
+    const tcp = await listenForQuestions({ host, port, answer: answers.overTcp, onError });
+    try {
+      const place = { address: tcp.address, port: tcp.port };
+      const udp = await UdpSockets.open({ ...place, networks, answer: answers.overUdp, onError });
+      return { tcp, udp };
+    } catch (error) {
+      await tcp.close();
+      if (port !== 0 || attempt === PORT_ATTEMPTS) throw error;
+    }
+  }
+}
 
-  constructor(options: DnsServerOptions) {
-    const { host } = options.listen;
+/** Gives the responder the agent's list, and decides how much each client gets. */
+class Answers {
+  readonly networks = new OwnNetworks();
+  readonly #agent: GatewayAgent;
+  readonly #responder: DnsResponder;
+  readonly #rate = new FarRate();
+  readonly #fault: (text: string) => void;
+  readonly #warn: (text: string) => void;
+
+  constructor({ agent, listen: { host }, domain, ttlSeconds, ...reports }: DnsServerOptions) {
     // A name, or one of the addresses 0.0.0.0 and ::, which stand for all addresses.
-    const isUnknown = isIP(host) === 0 || /^[0.:]+$/.test(host);
-    this.#options = options;
-    this.#zone = new Zone({
-      domain: options.domain,
-      serverAddress: isUnknown ? new Uint8Array() : addressBytes(host),
-    });
+    const isUnknown = isIP(host) === 0 || /^[0.:]+$|%/.test(host);
+    const serverAddress = isUnknown ? new Uint8Array() : addressBytes(host);
+    this.#agent = agent;
+    this.#responder = new DnsResponder({ domain, serverAddress, ttlSeconds });
+    this.#fault = seldom(reports.onFault);
+    this.#warn = seldom((text) => reports.onWarning?.(text));
   }
 
   get domain(): string {
-    return this.#zone.domain;
+    return this.#responder.domain;
   }
 
-  /** @returns `undefined` if the packet gets no answer. */
-  async answer(packet: Buffer, way: "udp" | "tcp"): Promise<Buffer | undefined> {
+  readonly onError = (error: unknown): void => this.#fault(`DNS: ${String(error)}`);
+
+  readonly overTcp = (packet: Buffer): Promise<Buffer | undefined> => this.#answer(packet, "tcp");
+
+  readonly overUdp = async (packet: Buffer, client: string): Promise<Buffer | undefined> => {
+    const way = this.networks.has(client) ? "near" : this.#rate.admit(client, performance.now());
+    if (way === "referral" || way === undefined) {
+      this.#warn(`DNS: too many questions over UDP from other networks, such as from ${client}`);
+    }
+    return way && this.#answer(packet, way);
+  };
+
+  async #answer(packet: Buffer, way: AnswerWay): Promise<Buffer | undefined> {
+    let list: TrustedList | undefined;
     try {
-      const members = await this.#options.agent.members(MEMBER_AGE_MS);
-      if (members !== this.#members) {
-        this.#members = members;
-        this.#kept.clear();
-      }
-      // Two packets with the same question differ only in their id, the first two bytes.
-      const key = way + packet.toString("latin1", ID_BYTES);
-      const kept = this.#kept.get(key);
-      if (kept === undefined) return this.#make(packet, way, key, members);
-      const answer = Buffer.from(kept);
-      packet.copy(answer, 0, 0, ID_BYTES);
-      return answer;
+      list = await trustedList(this.#agent, MEMBER_AGE_MS);
     } catch (error) {
-      if (error instanceof DnsFault) {
-        return error.code === undefined ? undefined : writeFault(packet, error.code);
-      }
-      if (!(error instanceof RpcError)) this.#options.onFault(`DNS: ${(error as Error).stack}`);
-      return writeFault(packet, responseCode.serverFailure);
+      // Without a list the answer is SERVFAIL. The agent's link has told the operator why.
+      if (!(error instanceof RpcError)) this.onError(error);
+    }
+    try {
+      return this.#responder.respond(packet, way, list);
+    } catch (error) {
+      this.onError(error);
+      return undefined;
     }
   }
-
-  #make(
-    packet: Buffer,
-    way: "udp" | "tcp",
-    key: string,
-    members: readonly ClusterMember[],
-  ): Buffer {
-    const question = readQuestion(packet);
-    const limit = way === "tcp" ? MESSAGE_BYTE_LIMIT : udpLimit(question.ednsBytes);
-    const ttlSeconds = Math.floor(this.#options.ttlSeconds);
-    const answer =
-      question.ednsVersion === 0
-        ? this.#zone.answer(question, members)
-        : { code: responseCode.badVersion, answers: [], authorities: [], additionals: [] };
-    const bytes = writeAnswer(question, answer, { ttlSeconds, limit });
-    // The order of several records is different in each answer.
-    if (answer.answers.length <= 1) {
-      if (this.#kept.size >= KEPT_ANSWER_LIMIT) this.#kept.clear();
-      this.#kept.set(key, bytes);
-    }
-    return bytes;
-  }
 }
 
-function udpLimit(ednsBytes: number): number {
-  return Math.min(Math.max(ednsBytes, PLAIN_BYTE_LIMIT), EDNS_BYTE_LIMIT);
-}
-
-function serveUdp(socket: UdpSocket, answers: Answers, onFault: (text: string) => void): void {
-  socket.on("error", (error) => onFault(`DNS: ${error.message}`));
-  socket.on("message", (packet, client) => {
-    void answers.answer(packet, "udp").then((answer) => {
-      // If the client is gone, there is nothing to report.
-      if (answer !== undefined) socket.send(answer, client.port, client.address, () => {});
-    });
-  });
-}
-
-/** @returns the open connections. */
-function serveTcp(
-  server: Server,
-  answers: Answers,
-  onFault: (text: string) => void,
-): ReadonlySet<Socket> {
-  const connections = new Set<Socket>();
-  server.on("error", (error) => onFault(`DNS: ${error.message}`));
-  server.on("connection", (connection) => {
-    connections.add(connection);
-    connection.setTimeout(dnsLimits.idleMs, () => connection.destroy());
-    connection.on("error", () => connection.destroy());
-    connection.on("close", () => connections.delete(connection));
-    void answerAll(connection, answers).catch(() => connection.destroy());
-  });
-  return connections;
-}
-
-/** Each message comes after its length, which has two bytes. Source: RFC 1035 §4.2.2. */
-async function answerAll(connection: Socket, answers: Answers): Promise<void> {
-  let waiting = Buffer.alloc(0);
-  for await (const segment of connection as AsyncIterable<Buffer>) {
-    waiting = Buffer.concat([waiting, segment]);
-    while (waiting.length >= 2 && waiting.length >= 2 + waiting.readUInt16BE(0)) {
-      const end = 2 + waiting.readUInt16BE(0);
-      const answer = await answers.answer(waiting.subarray(2, end), "tcp");
-      waiting = waiting.subarray(end);
-      if (answer === undefined || connection.writableLength > dnsLimits.unreadBytes) {
-        connection.destroy();
-        return;
-      }
-      const length = Buffer.alloc(2);
-      length.writeUInt16BE(answer.length);
-      connection.write(Buffer.concat([length, answer]));
-    }
-  }
+function seldom(say: (text: string) => void): (text: string) => void {
+  let saidMs = Number.NEGATIVE_INFINITY;
+  return (text) => {
+    if (performance.now() - saidMs < LINE_PAUSE_MS) return;
+    saidMs = performance.now();
+    say(text);
+  };
 }

@@ -1,190 +1,185 @@
 /**
- * Writes answers. Records that the client has no room for are left out. Source: RFC 1035 §4.1, RFC
- * 6891 §6.
+ * Writes answers. Source: RFC 1035 §4.1, RFC 6891 §6.
+ *
+ * If the client has no room for all records, it gets the first ones, and only these are shuffled.
+ * HAProxy uses a truncated answer, and takes down every server that was in the last one and is not
+ * in this one.
  */
-import { type DnsQuestion, type DnsRecord, recordType, responseCode } from "./dns-message.ts";
+import { dnsLimits } from "./dns-limits.ts";
+import {
+  type DnsQuestion,
+  HEADER_BYTES,
+  INTERNET_CLASS,
+  recordType,
+  responseCode,
+} from "./dns-message.ts";
+import { type DnsRecord, SRV_TARGET_OFFSET } from "./dns-records.ts";
 
 /** The content of an answer. */
 export interface DnsAnswer {
   readonly code: number;
-  readonly answers: readonly DnsRecord[];
-  /** The SOA record, if there are no answers. */
-  readonly authorities: readonly DnsRecord[];
-  /** Records that the client will probably ask for next. */
-  readonly additionals: readonly DnsRecord[];
+  /** The records of the name that was asked for; the same order for the same question. */
+  readonly records?: readonly DnsRecord[];
+  /** Whether the client gets the records in random order. */
+  readonly isShuffled?: boolean;
+  /** The SOA record and its encoded name, if there are no records. */
+  readonly authority?: { readonly name: Uint8Array; readonly record: DnsRecord };
 }
 
 /** The longest message, in bytes. Over TCP its length has two bytes. */
 export const MESSAGE_BYTE_LIMIT = 65_535;
 
-const HEADER_BYTES = 12;
 const OPT_BYTES = 11;
-/**
- * The times in the SOA record, in seconds. They are for servers that copy the zone, which is not
- * supported.
- */
-const ZONE_TIMES = [3600, 600, 86_400];
-/** More bytes than any record needs: a member has at most 512 bytes of tags. */
-const RECORD_BYTE_LIMIT = 8192;
+/** Type, class, time to live and length of the data. */
+const FIELD_BYTES = 10;
+/** A pointer to a name has only 14 bits. */
+const LAST_POINTER = 0x3fff;
+const FLAGS = { answer: 0x8000, authoritative: 0x0400, truncated: 0x0200 } as const;
+
+/** The name of the question, as a pointer to it. */
+export const QUESTION_NAME: Uint8Array = pointerTo(HEADER_BYTES);
+
 /** All answers are written here, and then copied. */
-const buffer = Buffer.allocUnsafe(MESSAGE_BYTE_LIMIT + RECORD_BYTE_LIMIT);
+const buffer = Buffer.allocUnsafe(MESSAGE_BYTE_LIMIT);
 
 /**
- * Writes an answer.
+ * Writes an answer. If records do not fit, the client is told to ask over TCP. Addresses of SRV
+ * targets that do not fit are left out silently.
  *
- * If answers do not fit, they are left out, and the client is told to ask over TCP. Additional
- * records that do not fit are left out silently.
- *
- * @param limit - how many bytes the client accepts.
+ * @param limit - how many bytes the client accepts. Header, question and OPT are written in any case.
  */
 export function writeAnswer(
   question: DnsQuestion,
-  answer: DnsAnswer,
-  options: { readonly ttlSeconds: number; readonly limit: number },
+  { code, records = [], isShuffled = false, authority }: DnsAnswer,
+  { ttlSeconds, limit }: { readonly ttlSeconds: number; readonly limit: number },
 ): Buffer {
-  const writer = new AnswerWriter(question, options.ttlSeconds);
   const isEdns = question.ednsBytes > 0;
-  const limit = options.limit - (isEdns ? OPT_BYTES : 0);
-  const answerCount = writer.records(answer.answers, limit);
-  const authorityCount = writer.records(answer.authorities, limit);
-  const isCut = answerCount < answer.answers.length || authorityCount < answer.authorities.length;
-  const additionalCount = isCut ? 0 : writer.records(answer.additionals, limit);
-  if (isEdns) writer.opt(answer.code >> 4);
-  const isOurs = answer.code !== responseCode.refused;
+  const writer = new RecordWriter(question, ttlSeconds, limit - (isEdns ? OPT_BYTES : 0));
+  const fitting = writer.firstThatFit(records);
+  const targets = new Map<DnsRecord, number>();
+  for (const record of isShuffled ? shuffled(fitting) : fitting) {
+    const dataOffset = writer.write(QUESTION_NAME, record);
+    if (record.targetAddress !== undefined) targets.set(record, dataOffset + SRV_TARGET_OFFSET);
+  }
+  const hasAuthority = authority !== undefined && writer.fits(authority.name, authority.record);
+  if (hasAuthority) writer.write(authority.name, authority.record);
+  const isCut = fitting.length < records.length || hasAuthority !== (authority !== undefined);
+  const addressCount = isCut ? 0 : writeTargetAddresses(writer, fitting, targets);
+  if (isEdns) writer.writeOpt(code >> 4);
+  const isOurs = code === responseCode.ok || code === responseCode.unknownName;
   const flags =
-    (isOurs ? 0x8400 : 0x8000) | question.flags | (isCut ? 0x0200 : 0) | (answer.code & 0xf);
-  return writer.finish(flags, [answerCount, authorityCount, additionalCount + (isEdns ? 1 : 0)]);
+    FLAGS.answer |
+    (isOurs ? FLAGS.authoritative : 0) |
+    (isCut ? FLAGS.truncated : 0) |
+    (code & 0xf);
+  return writer.finish([
+    question.id,
+    flags | question.flags,
+    1,
+    fitting.length,
+    Number(hasAuthority),
+    addressCount + Number(isEdns),
+  ]);
 }
 
 /** The answer to a packet that could not be read: its id and an error code. */
 export function writeFault(packet: Buffer, code: number): Buffer {
   const answer = Buffer.alloc(HEADER_BYTES);
   packet.copy(answer, 0, 0, 2);
-  answer.writeUInt16BE(0x8000 | (packet.readUInt16BE(2) & 0x7900) | code, 2);
+  answer.writeUInt16BE(FLAGS.answer | (packet.readUInt16BE(2) & 0x7900) | code, 2);
   return answer;
 }
 
-class AnswerWriter {
-  readonly #question: DnsQuestion;
-  readonly #ttlSeconds: number;
-  /** The offset of each name that was written, so that later names can point to it. */
-  readonly #places = new Map<string, number>();
-  #offset = HEADER_BYTES;
+/**
+ * @param targets - where the target of each SRV record is in the message.
+ * @returns how many addresses fit.
+ */
+function writeTargetAddresses(
+  writer: RecordWriter,
+  records: readonly DnsRecord[],
+  targets: ReadonlyMap<DnsRecord, number>,
+): number {
+  let count = 0;
+  for (const record of records) {
+    const offset = targets.get(record);
+    if (offset === undefined || record.targetAddress === undefined) continue;
+    const name =
+      offset <= LAST_POINTER ? pointerTo(offset) : record.data.subarray(SRV_TARGET_OFFSET);
+    if (!writer.fits(name, record.targetAddress)) break;
+    writer.write(name, record.targetAddress);
+    count += 1;
+  }
+  return count;
+}
 
-  constructor(question: DnsQuestion, ttlSeconds: number) {
-    this.#question = question;
+class RecordWriter {
+  readonly #ttlSeconds: number;
+  readonly #limit: number;
+  #offset: number;
+
+  constructor(question: DnsQuestion, ttlSeconds: number, limit: number) {
     this.#ttlSeconds = ttlSeconds;
-    // Written first to remember its places, then replaced by the client's spelling.
-    this.#name(question.labels);
+    this.#limit = limit;
     buffer.set(question.bytes, HEADER_BYTES);
     this.#offset = HEADER_BYTES + question.bytes.length;
   }
 
-  /** @returns how many records fit. */
-  records(records: readonly DnsRecord[], limit: number): number {
-    for (const [index, record] of records.entries()) {
-      const start = this.#offset;
-      this.#record(record);
-      if (this.#offset <= limit) continue;
-      this.#offset = start;
-      return index;
-    }
-    return records.length;
+  fits(name: Uint8Array, record: DnsRecord): boolean {
+    return this.#offset + recordBytes(name, record) <= this.#limit;
+  }
+
+  /** The first of these records of the question's name for which there is room. */
+  firstThatFit(records: readonly DnsRecord[]): readonly DnsRecord[] {
+    let end = this.#offset;
+    const index = records.findIndex((record) => {
+      end += recordBytes(QUESTION_NAME, record);
+      return end > this.#limit;
+    });
+    return index < 0 ? records : records.slice(0, index);
+  }
+
+  /** @returns the offset of the record's data. */
+  write(name: Uint8Array, { type, data }: DnsRecord): number {
+    buffer.set(name, this.#offset);
+    let offset = buffer.writeUInt16BE(type, this.#offset + name.length);
+    offset = buffer.writeUInt16BE(INTERNET_CLASS, offset);
+    offset = buffer.writeUInt32BE(this.#ttlSeconds, offset);
+    offset = buffer.writeUInt16BE(data.length, offset);
+    buffer.set(data, offset);
+    this.#offset = offset + data.length;
+    return offset;
   }
 
   /** @param highCode - the upper bits of the response code, for which the header has no room. */
-  opt(highCode: number): void {
+  writeOpt(highCode: number): void {
     buffer.fill(0, this.#offset, this.#offset + OPT_BYTES);
     buffer.writeUInt16BE(recordType.OPT, this.#offset + 1);
-    buffer.writeUInt16BE(EDNS_BYTE_LIMIT, this.#offset + 3);
+    buffer.writeUInt16BE(dnsLimits.farAnswerBytes, this.#offset + 3);
     buffer[this.#offset + 5] = highCode;
     this.#offset += OPT_BYTES;
   }
 
-  finish(flags: number, counts: readonly number[]): Buffer {
-    buffer.writeUInt16BE(this.#question.id, 0);
-    buffer.writeUInt16BE(flags, 2);
-    buffer.writeUInt16BE(1, 4);
-    for (const [index, count] of counts.entries()) buffer.writeUInt16BE(count, 6 + 2 * index);
+  /** @param header - its six numbers. */
+  finish(header: readonly number[]): Buffer {
+    for (const [index, value] of header.entries()) buffer.writeUInt16BE(value, 2 * index);
     return Buffer.from(buffer.subarray(0, this.#offset));
-  }
-
-  #record({ labels, data }: DnsRecord): void {
-    this.#name(labels);
-    this.#numbers16(recordType[data.type], 1);
-    this.#offset = buffer.writeUInt32BE(this.#ttlSeconds, this.#offset);
-    const lengthAt = this.#offset;
-    this.#offset += 2;
-    switch (data.type) {
-      case "A":
-      case "AAAA":
-        buffer.set(data.address, this.#offset);
-        this.#offset += data.address.length;
-        break;
-      case "PTR":
-      case "NS":
-        this.#name(data.target);
-        break;
-      case "TXT":
-        this.#text(data.text);
-        break;
-      case "SRV":
-        // All members have the same priority and weight, 1.
-        this.#numbers16(1, 1, data.port);
-        this.#name(data.target, true);
-        break;
-      case "SOA":
-        this.#name(["ns", ...data.zone]);
-        this.#name(["hostmaster", ...data.zone]);
-        for (const value of [data.serial, ...ZONE_TIMES, this.#ttlSeconds]) {
-          this.#offset = buffer.writeUInt32BE(value, this.#offset);
-        }
-        break;
-    }
-    buffer.writeUInt16BE(this.#offset - lengthAt - 2, lengthAt);
-  }
-
-  #numbers16(...values: readonly number[]): void {
-    for (const value of values) this.#offset = buffer.writeUInt16BE(value, this.#offset);
-  }
-
-  /** Writes a text as strings of at most 255 bytes. */
-  #text(text: string): void {
-    const bytes = Buffer.from(text);
-    for (let start = 0; start === 0 || start < bytes.length; start += 255) {
-      const part = bytes.subarray(start, start + 255);
-      buffer[this.#offset] = part.length;
-      buffer.set(part, this.#offset + 1);
-      this.#offset += 1 + part.length;
-    }
-  }
-
-  /**
-   * Writes a name. For its longest ending that is already in the packet, it writes a pointer.
-   *
-   * @param isPlain - write no pointer, as in the targets of SRV records. Source: RFC 2782.
-   */
-  #name(labels: readonly string[], isPlain = false): void {
-    for (const [index, label] of labels.entries()) {
-      const ending = labels.slice(index).join(LABEL_END);
-      const place = this.#places.get(ending);
-      if (place !== undefined && !isPlain) {
-        this.#offset = buffer.writeUInt16BE(0xc000 | place, this.#offset);
-        return;
-      }
-      // A pointer has only 14 bits.
-      if (place === undefined && this.#offset <= 0x3fff) this.#places.set(ending, this.#offset);
-      const length = buffer.write(label, this.#offset + 1);
-      buffer[this.#offset] = length;
-      this.#offset += 1 + length;
-    }
-    buffer[this.#offset] = 0;
-    this.#offset += 1;
   }
 }
 
-/** The longest answer over UDP, in bytes, even if the client accepts more. */
-export const EDNS_BYTE_LIMIT = 4096;
+function recordBytes(name: Uint8Array, { data }: DnsRecord): number {
+  return name.length + FIELD_BYTES + data.length;
+}
 
-/** It is no valid UTF-8, so no label contains it. */
-const LABEL_END = "\udfff";
+function pointerTo(offset: number): Uint8Array {
+  return Uint8Array.of(0xc0 | (offset >> 8), offset);
+}
+
+/** A copy in random order (Fisher and Yates). */
+function shuffled<Item>(given: readonly Item[]): readonly Item[] {
+  const items = [...given];
+  for (let last = items.length - 1; last > 0; last -= 1) {
+    const chosen = Math.floor(Math.random() * (last + 1));
+    [items[last], items[chosen]] = [items[chosen] as Item, items[last] as Item];
+  }
+  return items;
+}

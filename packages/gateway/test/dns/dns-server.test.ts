@@ -173,7 +173,7 @@ describe("the DNS server", () => {
     ["nobody.node.serf", "NXDOMAIN"],
     ["none.service.serf", "NXDOMAIN"],
     ["x.serf", "NXDOMAIN"],
-    ["9.9.9.9.in-addr.arpa", "NXDOMAIN"],
+    ["9.9.9.9.in-addr.arpa", "REFUSED"],
     ["example.com", "REFUSED"],
     ["serf.example.com", "REFUSED"],
   ])("knows no %s: %s", async (name, rcode) => {

@@ -1,0 +1,81 @@
+/**
+ * The records of answers, with their data as bytes. Names in them are never compressed, as SRV
+ * demands, so a record is the same in every answer and its size is known in advance.
+ *
+ * Source: RFC 1035 §3.3, RFC 2782 (SRV), RFC 3596 (AAAA).
+ */
+import { canonicalAddress, encodeName, nameByteLength } from "@x/swim/wire";
+import { LABEL_BYTE_LIMIT, NAME_BYTE_LIMIT, recordType } from "./dns-message.ts";
+
+export type Labels = readonly string[];
+
+/** A record without its name. */
+export interface DnsRecord {
+  readonly type: number;
+  readonly data: Uint8Array;
+  /** For SRV: the address of its target, which the client will need next. */
+  readonly targetAddress?: DnsRecord;
+}
+
+/** Where the target begins in the data of an SRV record: after priority, weight and port. */
+export const SRV_TARGET_OFFSET = 6;
+
+/** The longest string of a TXT record, in bytes. A longer text is several strings. */
+const STRING_BYTE_LIMIT = 255;
+/** Refresh, retry and expiry of the SOA record, in seconds. They are for servers that copy a zone. */
+const ZONE_TIMES = [3600, 600, 86_400];
+
+/** Whether a DNS name can have these labels. */
+export function fitsName(labels: Labels): boolean {
+  const lengths = labels.map(nameByteLength);
+  const total = lengths.reduce((sum, length) => sum + length + 1, 1);
+  return (
+    total <= NAME_BYTE_LIMIT && lengths.every((length) => length > 0 && length <= LABEL_BYTE_LIMIT)
+  );
+}
+
+/** @param labels - they must fit (`fitsName`). */
+export function nameBytes(labels: Labels): Uint8Array {
+  return Buffer.concat([...labels.map(encodeName), new Uint8Array()].flatMap(withLength));
+}
+
+/** A or AAAA; none for bytes that are no address. An IPv4-mapped address counts as IPv4. */
+export function addressRecords(bytes: Uint8Array): readonly DnsRecord[] {
+  if (bytes.length !== 4 && bytes.length !== 16) return [];
+  const data = bytes.length === 16 ? canonicalAddress(bytes) : bytes;
+  return [{ type: data.length === 4 ? recordType.A : recordType.AAAA, data }];
+}
+
+export function nameRecord(type: "PTR" | "NS", target: Labels): DnsRecord {
+  return { type: recordType[type], data: nameBytes(target) };
+}
+
+export function textRecord(text: string): DnsRecord {
+  const bytes = encodeName(text);
+  const strings = Array.from({ length: Math.ceil(bytes.length / STRING_BYTE_LIMIT) }, (_, index) =>
+    bytes.subarray(index * STRING_BYTE_LIMIT, (index + 1) * STRING_BYTE_LIMIT),
+  );
+  return { type: recordType.TXT, data: Buffer.concat(strings.flatMap(withLength)) };
+}
+
+/** All targets have the same priority and weight, 1. */
+export function serviceRecord(port: number, target: Labels, address: Uint8Array): DnsRecord {
+  const data = Buffer.concat([Uint8Array.of(0, 1, 0, 1, port >> 8, port), nameBytes(target)]);
+  const [targetAddress] = addressRecords(address);
+  return { type: recordType.SRV, data, ...(targetAddress !== undefined && { targetAddress }) };
+}
+
+export function soaRecord(
+  domain: Labels,
+  { serial, ttlSeconds }: { readonly serial: number; readonly ttlSeconds: number },
+): DnsRecord {
+  const values = [serial, ...ZONE_TIMES, ttlSeconds];
+  const numbers = Buffer.alloc(4 * values.length);
+  for (const [index, value] of values.entries()) numbers.writeUInt32BE(value, 4 * index);
+  const names = ["ns", "hostmaster"].map((first) => nameBytes([first, ...domain]));
+  return { type: recordType.SOA, data: Buffer.concat([...names, numbers]) };
+}
+
+function withLength(bytes: Uint8Array): readonly Uint8Array[] {
+  return [Uint8Array.of(bytes.length), bytes];
+}

@@ -1,0 +1,161 @@
+/**
+ * Receives datagrams at one address, or at all addresses of this machine.
+ *
+ * An answer must leave from the address that was asked (RFC 2181 §4.1), and Node does not tell
+ * which that was. So beside the socket for all addresses there is one for each of them, which the
+ * system prefers. The socket for all gets only what is sent to an address that has none yet.
+ */
+import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
+import { once } from "node:events";
+import { readFile } from "node:fs/promises";
+import { endianness } from "node:os";
+import { isLoopback, type OwnNetworks } from "./own-networks.ts";
+
+/** How often the addresses of this machine are read, in milliseconds. */
+const SCAN_MS = 5_000;
+/** How often a datagram may cause a search for the address that it was sent to, in milliseconds. */
+const SEARCH_MS = 100;
+/** How many addresses get a socket of their own. */
+export const ADDRESS_LIMIT = 256;
+
+export interface UdpOptions {
+  /** An IP address; `0.0.0.0` and `::` stand for all. */
+  readonly address: string;
+  readonly port: number;
+  readonly networks: OwnNetworks;
+  /** Must not reject. @returns `undefined` if the datagram gets no answer. */
+  readonly answer: (packet: Buffer, client: string) => Promise<Buffer | undefined>;
+  readonly onError: (error: Error) => void;
+}
+
+export class UdpSockets {
+  readonly #options: UdpOptions;
+  readonly #isWildcard: boolean;
+  /** By address, including that of the options. */
+  readonly #sockets = new Map<string, Socket>();
+  #timer: NodeJS.Timeout | undefined;
+  #searchedMs = Number.NEGATIVE_INFINITY;
+  #isClosed = false;
+
+  private constructor(options: UdpOptions) {
+    this.#options = options;
+    this.#isWildcard = options.address === "0.0.0.0" || options.address === "::";
+  }
+
+  /** @throws the system's error if it cannot listen at the address. */
+  static async open(options: UdpOptions): Promise<UdpSockets> {
+    const sockets = new UdpSockets(options);
+    await sockets.#bind(options.address);
+    if (sockets.#isWildcard) {
+      await sockets.#scan();
+      sockets.#timer = setInterval(() => void sockets.#scan(), SCAN_MS).unref();
+    }
+    return sockets;
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    clearInterval(this.#timer);
+    const sockets = [...this.#sockets.values()];
+    this.#sockets.clear();
+    await Promise.all(sockets.map((socket) => once(socket.close(), "close")));
+  }
+
+  async #bind(address: string): Promise<Socket> {
+    const type = address.includes(":") ? "udp6" : "udp4";
+    const socket = createSocket({ type, reuseAddr: this.#isWildcard });
+    this.#sockets.set(address, socket);
+    try {
+      await new Promise<void>((resolve, reject) => {
+        socket.once("error", reject).once("close", resolve);
+        socket.bind(this.#options.port, address, resolve);
+      });
+    } catch (error) {
+      if (this.#sockets.delete(address)) socket.close();
+      throw error;
+    }
+    const isForAll = this.#isWildcard && address === this.#options.address;
+    socket.on("error", this.#options.onError);
+    socket.on("message", (packet, client) => {
+      // Nothing can be sent to port 0.
+      if (client.port === 0) return;
+      this.#answer(packet, client, socket, { isForAll }).catch(this.#options.onError);
+    });
+    return socket;
+  }
+
+  async #answer(
+    packet: Buffer,
+    client: RemoteInfo,
+    receiver: Socket,
+    { isForAll }: { readonly isForAll: boolean },
+  ): Promise<void> {
+    const answer = await this.#options.answer(packet, client.address);
+    if (answer === undefined) return;
+    const asked = isForAll ? await this.#searchAsked(client) : undefined;
+    if (this.#isClosed) return;
+    const address = asked === undefined ? client.address : unmapped(client.address);
+    // If the client is gone, there is nothing to report.
+    (asked ?? receiver).send(answer, client.port, address, () => {});
+  }
+
+  /** Opens a socket for the address that the client has probably asked, if that can be found. */
+  async #searchAsked({ address, port }: RemoteInfo): Promise<Socket | undefined> {
+    if (performance.now() - this.#searchedMs < SEARCH_MS) return undefined;
+    this.#searchedMs = performance.now();
+    const added = isLoopback(address)
+      ? await this.#add(await loopbackPeers(port, this.#options.port))
+      : await this.#scan();
+    const isIp6 = unmapped(address).includes(":");
+    const [only, ...others] = added.filter((each) => each.includes(":") === isIp6);
+    return only === undefined || others.length > 0 ? undefined : this.#sockets.get(only);
+  }
+
+  /** Follows the addresses of this machine. @returns those that are new. */
+  #scan(): Promise<readonly string[]> {
+    const { address: wildcard, networks } = this.#options;
+    const own = networks.readAddresses().filter((each) => wildcard === "::" || !each.includes(":"));
+    for (const [address, socket] of this.#sockets) {
+      if (address === wildcard || isLoopback(address) || own.includes(address)) continue;
+      this.#sockets.delete(address);
+      socket.close();
+    }
+    return this.#add(own);
+  }
+
+  /** @returns the addresses that have got a socket. */
+  async #add(addresses: readonly string[]): Promise<readonly string[]> {
+    const added: string[] = [];
+    for (const address of addresses) {
+      if (this.#isClosed || this.#sockets.size > ADDRESS_LIMIT) break;
+      if (this.#sockets.has(address)) continue;
+      // A new IPv6 address cannot be used at once. The next scan tries again.
+      await this.#bind(address).then(
+        () => added.push(address),
+        () => {},
+      );
+    }
+    return added;
+  }
+}
+
+function unmapped(address: string): string {
+  return address.replace(/^::ffff:(?=\d+\.)/, "");
+}
+
+/**
+ * The loopback addresses to which sockets with this port are connected. On Linux all of 127.0.0.0/8
+ * is local, although only 127.0.0.1 is listed; Debian gives 127.0.1.1 to the machine's own name.
+ * Source: proc_net(5).
+ */
+async function loopbackPeers(clientPort: number, serverPort: number): Promise<readonly string[]> {
+  // Other systems have no such file, and list all their loopback addresses.
+  const table = await readFile("/proc/net/udp", "latin1").catch(() => "");
+  return [...table.matchAll(/^ *\d+: \w{8}:(\w{4}) (\w{8}):(\w{4})/gm)]
+    .filter(
+      ([, from, , to]) => Number(`0x${from}`) === clientPort && Number(`0x${to}`) === serverPort,
+    )
+    .map(([, , hex = ""]) => Buffer.from(hex, "hex"))
+    .map((bytes) => (endianness() === "LE" ? bytes.reverse() : bytes).join("."))
+    .filter(isLoopback);
+}
