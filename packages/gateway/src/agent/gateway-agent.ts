@@ -6,7 +6,7 @@
  */
 import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
-import type { RpcAnswer, RpcKeyOutcome, RpcMember } from "@x/agent/rpc-client";
+import { type RpcAnswer, RpcError, type RpcKeyOutcome, type RpcMember } from "@x/agent/rpc-client";
 import type { Coordinate } from "@x/vivaldi";
 import type { RecordFeed } from "../records/record-feed.ts";
 
@@ -109,6 +109,7 @@ export interface GatewayAgent {
     readonly set: Readonly<Record<string, string>>;
     readonly deleted: readonly string[];
   }): Promise<void>;
+  /** Rejects with an error for which `isNoRoom` is true if events come faster than they can be sent. */
   userEvent(
     name: string,
     payload: Uint8Array,
@@ -123,6 +124,18 @@ export interface GatewayAgent {
   /** The agent's metrics; `undefined` for an agent in another process, which cannot send them. */
   metrics(): MetricsSnapshot | undefined;
   close(): Promise<void>;
+}
+
+/** The text with which an agent refuses an event that it has no room for. */
+const NO_ROOM = "no room for the event";
+
+/** Whether an event was refused only for now, so that the sender should try again later. */
+export function isNoRoom(error: unknown): boolean {
+  return error instanceof RpcError && error.code === "remote" && error.message.startsWith(NO_ROOM);
+}
+
+export function noRoomError(): RpcError {
+  return new RpcError("remote", `${NO_ROOM}: earlier ones are still waiting to be sent`);
 }
 
 /** Sorts members by name, as `serf members` does. */

@@ -5,6 +5,7 @@
  * restarted agent has not found its cluster, and when an agent is cut off and sees all others fail.
  * This class has no timer: it learns everything from `observe`.
  */
+import type { Readiness } from "@x/agent/rpc-client";
 import type { AgentLink, ClusterMember, TrustedList } from "./gateway-agent.ts";
 
 /** How long an agent with unknown settings has to find its cluster again, in milliseconds. */
@@ -14,17 +15,6 @@ export const LAST_RESORT_MS = 3_600_000;
 
 const NO_LIST = "the agent has not listed its members yet";
 
-/** What our agents know about their own list. */
-export interface ListKnowledge {
-  readonly isReady: boolean;
-  /** Whether the agent has met nobody, while some address that it should join does not answer. */
-  readonly isInDoubt: boolean;
-  /** Why it is not ready, or in doubt. */
-  readonly reason: string;
-  /** The names of the members that it suspects. */
-  readonly suspects: readonly string[];
-}
-
 /** What an agent says at one moment. */
 export interface AgentView {
   /** The agent's own name. */
@@ -32,7 +22,7 @@ export interface AgentView {
   /** Sorted by name; the same array as before if nothing has changed. */
   readonly members: readonly ClusterMember[];
   /** `undefined` for an agent whose settings are unknown. */
-  readonly knowledge: ListKnowledge | undefined;
+  readonly knowledge: Pick<Readiness, "isReady" | "isInDoubt" | "reason" | "suspects"> | undefined;
 }
 
 export class ListTrust {

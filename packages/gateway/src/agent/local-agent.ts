@@ -1,5 +1,13 @@
 /** The agent in this process. Nothing is copied, and all data is current. */
-import type { Agent, AgentEvent, AgentLog, LogLevel, Metrics, MetricsSnapshot } from "@x/agent";
+import type {
+  Agent,
+  AgentEvent,
+  AgentLog,
+  LogLevel,
+  Metrics,
+  MetricsSnapshot,
+  RpcBackend,
+} from "@x/agent";
 import { diagnose, type Diagnosis } from "@x/agent/doctor";
 import {
   addressText,
@@ -18,6 +26,7 @@ import {
   type ClusterQuery,
   type GatewayAgent,
   type MissingMember,
+  noRoomError,
   sortMembers,
   type TrustedList,
 } from "./gateway-agent.ts";
@@ -51,7 +60,10 @@ export class LocalAgent implements GatewayAgent {
   readonly coordinate: GatewayAgent["coordinate"] = (name) =>
     this.#do((backend) => backend.coordinate(name));
   readonly userEvent: GatewayAgent["userEvent"] = (...event) =>
-    this.#do((backend) => backend.userEvent(...event));
+    this.#do((backend: RpcBackend) => {
+      if (backend.hasRoomForEvent === false) throw noRoomError();
+      return backend.userEvent(...event);
+    });
   readonly join: GatewayAgent["join"] = (address, { replay }) =>
     this.#do((backend) => backend.join([address], { ignoreOldEvents: !replay }));
   readonly forceLeave: GatewayAgent["forceLeave"] = (name, options) =>
@@ -93,7 +105,7 @@ export class LocalAgent implements GatewayAgent {
   }
 
   missingMembers(): Promise<readonly MissingMember[]> {
-    return Promise.resolve([]);
+    return Promise.resolve(this.#parts.agent.backend.readiness()?.missingMembers ?? []);
   }
 
   async leave(): Promise<void> {
@@ -155,10 +167,10 @@ export class LocalAgent implements GatewayAgent {
   }
 
   #observe(): void {
-    const { serf } = this.#parts.agent;
+    const { serf, backend } = this.#parts.agent;
     const members = this.#currentMembers();
     this.#observedMs = performance.now();
-    const view = { name: serf.localMember.name, members, knowledge: undefined };
+    const view = { name: serf.localMember.name, members, knowledge: backend.readiness() };
     this.#trust.observe(view, this.#observedMs);
   }
 

@@ -5,7 +5,8 @@
  * invalid expression.
  */
 import { RpcError } from "@x/agent/rpc-client";
-import { compileRe2, Re2Error } from "@x/serf";
+import { Re2Error } from "@x/serf";
+import { RequestFilters } from "@x/serf/node";
 import type { ClusterMember, ClusterQuery } from "./gateway-agent.ts";
 
 /** Longest expression, in bytes. An expression must be compiled before it can be refused. */
@@ -29,63 +30,71 @@ type TagExpressions = Readonly<Record<string, string>> | readonly (readonly [str
  * The anchors are added without a group, so `a|b` means `^a` or `b$`, as in the reference. Source:
  * RPC specification §5.1, members-filtered.
  *
- * @throws {RpcError} `remote`, with the error in the expression.
+ * @throws {RpcError} `remote`, with the error in an expression, or if all together cost too much.
  */
 export function filterMembers(
   members: readonly ClusterMember[],
   { name = "", status = "", tags = {} }: MemberFilter,
 ): readonly ClusterMember[] {
-  const tests = tagTests(tags, (expression) => `^${expression}$`);
-  if (name !== "") {
-    const matches = compile(`^${name}$`);
-    tests.push((member) => matches(member.name));
-  }
-  if (status !== "") {
-    const matches = compile(`^${status}$`);
-    tests.push((member) => matches(member.status));
-  }
-  return tests.length === 0
-    ? members
-    : members.filter((member) => tests.every((test) => test(member)));
+  const tests = tagTests(tags);
+  if (name !== "") tests.push({ expression: name, textOf: (member) => member.name });
+  if (status !== "") tests.push({ expression: status, textOf: (member) => member.status });
+  const anchored = tests.map((test) => ({ ...test, expression: `^${test.expression}$` }));
+  return tests.length === 0 ? members : matching(members, anchored);
 }
 
 /**
  * The names of the members that a query asks: those that are alive and match its filters. These
  * expressions may match any part of a tag.
  *
- * @throws {RpcError} `remote`, with the error in the expression.
+ * @throws {RpcError} `remote`, with the error in an expression, or if all together cost too much.
  */
 export function askedMembers(
   members: readonly ClusterMember[],
   { nodes, tags }: Pick<ClusterQuery, "nodes" | "tags">,
 ): readonly string[] {
-  const tests = tagTests(tags, (expression) => expression);
   const named = new Set(nodes);
-  return members
-    .filter(({ name, status }) => status === "alive" && (named.size === 0 || named.has(name)))
-    .filter((member) => tests.every((test) => test(member)))
-    .map(({ name }) => name);
+  const alive = members.filter(
+    ({ name, status }) => status === "alive" && (named.size === 0 || named.has(name)),
+  );
+  return matching(alive, tagTests(tags)).map(({ name }) => name);
 }
 
-function tagTests(
-  tags: TagExpressions,
-  whole: (expression: string) => string,
-): ((member: ClusterMember) => boolean)[] {
+interface TextTest {
+  readonly expression: string;
+  readonly textOf: (member: ClusterMember) => string;
+}
+
+function tagTests(tags: TagExpressions): TextTest[] {
   const pairs: readonly (readonly [string, string])[] = Array.isArray(tags)
     ? tags
     : Object.entries(tags);
-  return pairs.map(([tag, expression]) => {
-    const matches = compile(whole(expression));
-    return (member) => matches(Object.hasOwn(member.tags, tag) ? (member.tags[tag] ?? "") : "");
-  });
+  return pairs.map(([tag, expression]) => ({
+    expression,
+    textOf: (member) => (Object.hasOwn(member.tags, tag) ? (member.tags[tag] ?? "") : ""),
+  }));
 }
 
-function compile(expression: string): (text: string) => boolean {
+/** All tests of one call share one budget for compiling and matching. */
+function matching(
+  members: readonly ClusterMember[],
+  tests: readonly TextTest[],
+): readonly ClusterMember[] {
+  const filters = new RequestFilters();
   try {
-    const compiled = compileRe2(expression, { bytesLimit: EXPRESSION_BYTE_LIMIT });
-    return (text) => compiled.test(text);
+    const compiled = tests.map(({ expression, textOf }) => {
+      return {
+        textOf,
+        matches: filters.compile(expression, { bytesLimit: EXPRESSION_BYTE_LIMIT }),
+      };
+    });
+    return members.filter((member) =>
+      compiled.every(({ matches, textOf }) => matches(textOf(member))),
+    );
   } catch (error) {
     if (!(error instanceof Re2Error)) throw error;
-    throw new RpcError("remote", `No RE2 expression: ${error.message}`, { cause: error });
+    throw new RpcError("remote", `The filter cannot be used (RE2): ${error.message}`, {
+      cause: error,
+    });
   }
 }

@@ -34,6 +34,7 @@ import { type AgentView, ListTrust } from "./list-trust.ts";
 import { LogFeeds } from "./log-feeds.ts";
 import { askedMembers } from "./member-filter.ts";
 import { RemoteAnswers } from "./remote-answers.ts";
+import { RemoteEvents } from "./remote-events.ts";
 import { CONNECT_MS, type RemoteAddress, RemoteLink } from "./remote-link.ts";
 import { followRemoteLog } from "./remote-log.ts";
 import { refuseWithoutList } from "./trusted-list.ts";
@@ -68,6 +69,7 @@ export class RemoteAgent implements GatewayAgent {
   readonly #logs: LogFeeds;
   /** The connections of commands and queries. */
   readonly #otherClients = new Set<RpcClient>();
+  readonly #userEvents = new RemoteEvents(() => this.#dial());
   readonly #heartbeat: NodeJS.Timeout;
   #connection: WatchedConnection | undefined;
   #name = "";
@@ -78,7 +80,7 @@ export class RemoteAgent implements GatewayAgent {
   #isClosed = false;
 
   readonly userEvent: GatewayAgent["userEvent"] = (...event) =>
-    this.#read((client) => client.userEvent(...event));
+    this.#userEvents.send(event, this.#connection?.silence);
   readonly join: GatewayAgent["join"] = (address, options) =>
     this.#command((client) => client.join([address], options));
   readonly leave: GatewayAgent["leave"] = () => this.#command((client) => client.leave());
@@ -240,8 +242,12 @@ export class RemoteAgent implements GatewayAgent {
   }
 
   async #fetchView(): Promise<AgentView> {
-    const members = await this.#read((client) => client.members());
-    return { name: this.#name, members, knowledge: undefined };
+    // In this order, because an agent may become ready between the two calls.
+    const [knowledge, members] = await this.#read(
+      async (client) => [await client.readiness(), await client.members()] as const,
+    );
+    this.#missing = knowledge?.missingMembers ?? [];
+    return { name: this.#name, members, knowledge };
   }
 
   #observe(view: AgentView): void {

@@ -66,6 +66,8 @@ export interface RpcBackend {
   /** Removes `deleted` from the current tags, then adds `set`. A tag that is in both is set. */
   updateTags(change: { readonly set: Tags; readonly deleted: readonly string[] }): Promise<void>;
   stats(): BackendStats;
+  /** Whether a user event would be sent without a long wait. Absent: it would. */
+  readonly hasRoomForEvent?: boolean;
   /** Whether the list of members can be trusted. Absent or `undefined`: not known. */
   readiness?(): Readiness | undefined;
   coordinate(name: string): Coordinate | undefined;
