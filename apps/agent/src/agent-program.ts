@@ -219,9 +219,8 @@ class AgentProgram {
         case "serf-closed":
           this.#log.log("WARN", "agent", "Serf shutdown detected, quitting");
           this.#world.writeOut(
-            "==> This member was shut down: another one holds its name. Choose a unique -node name. " +
-              "If this host has just come back with a new address, start the agent again once the " +
-              "others have marked its old address as failed.\n",
+            "==> This member was shut down: another one holds its name, and is running. " +
+              "The log has its address. Stop it, or choose a unique -node name.\n",
           );
           // Deviation: the reference ends with 0, so a supervisor does not restart it.
           return 1;

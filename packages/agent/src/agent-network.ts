@@ -3,10 +3,11 @@
  *
  * Source: agent specification §1 (address forms, `-iface`), §2 (texts).
  */
+import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { argumentKinds, checkArgument } from "@x/swim";
-import { lookupHost } from "@x/swim/node";
+import { configuredAddresses, lookupHost } from "@x/swim/node";
 import type { AgentConfig } from "./config/agent-config.ts";
 import { parsePort, splitHostOptionalPort } from "./go-text/host-port.ts";
 
@@ -39,9 +40,7 @@ export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork>
   for (const field of ["bind", "advertise", "interfaceName", "mdnsInterface"] as const) {
     checkArgument(`config.${field}`, config[field], argumentKinds.text);
   }
-  if (config.interfaceName !== "" && networkInterfaces()[config.interfaceName] === undefined) {
-    throw new NetworkError(`Invalid network interface: ${NO_INTERFACE}`);
-  }
+  const own = config.interfaceName === "" ? [] : interfaceAddresses(config.interfaceName);
   if (config.mdnsInterface !== "" && networkInterfaces()[config.mdnsInterface] === undefined) {
     throw new NetworkError(`Invalid mDNS network interface: ${NO_INTERFACE}`);
   }
@@ -49,7 +48,7 @@ export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork>
   const advertise =
     config.advertise === "" ? {} : { advertise: await resolve("advertise", config.advertise) };
   if (config.interfaceName === "") return { bind, ...advertise };
-  return { ...bindToInterface(config.interfaceName, bind), ...advertise };
+  return { ...bindToInterface(config.interfaceName, own, bind), ...advertise };
 }
 
 async function resolve(which: string, text: string): Promise<ResolvedAddress> {
@@ -73,6 +72,17 @@ async function resolveHost(host: string): Promise<string> {
   return address;
 }
 
+/** The addresses of an interface, also if it has no link yet. */
+function interfaceAddresses(name: string): readonly string[] {
+  const found =
+    networkInterfaces()[name] ??
+    configuredAddresses().filter(({ interfaceName }) => interfaceName === name);
+  if (found.length === 0 && !existsSync(`/sys/class/net/${name}/ifindex`)) {
+    throw new NetworkError(`Invalid network interface: ${NO_INTERFACE}`);
+  }
+  return found.map(({ address }) => address);
+}
+
 function isWildcard(address: string): boolean {
   return address === "0.0.0.0" || address === "::";
 }
@@ -87,9 +97,9 @@ function isLinkLocal(address: string): boolean {
  */
 function bindToInterface(
   name: string,
+  addresses: readonly string[],
   bind: ResolvedAddress,
 ): { bind: ResolvedAddress; notice: string } {
-  const addresses = (networkInterfaces()[name] ?? []).map((entry) => entry.address);
   if (addresses.length === 0) throw new NetworkError(`Interface '${name}' has no addresses`);
   if (!isWildcard(bind.address)) {
     // Addresses with a zone are listed without the zone.

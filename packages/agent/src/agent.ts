@@ -7,8 +7,8 @@
  * Source: agent specification §3 (sequence).
  */
 import { hostname } from "node:os";
-import { errnoText, type RunningSerf, startSerf } from "@x/serf/node";
-import { prepareAead } from "@x/swim/node";
+import { errnoText, type RunningSerf, searchingSerf, startSerf } from "@x/serf/node";
+import { prepareAead, resolveJoinAddress } from "@x/swim/node";
 import { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
 import type { AgentNetwork } from "./agent-network.ts";
@@ -33,9 +33,6 @@ import type { Readiness } from "./readiness.ts";
 import { ReadinessWatch } from "./readiness-watch.ts";
 import { isPublicAddress, rpcWarnings } from "./security-warnings.ts";
 import { startFault } from "./start-fault.ts";
-
-/** Among this many present members, some are surely alive. To list them all would delay the answers to pings. */
-const CROWD_MEMBERS = 500;
 
 /** A running agent. */
 export class Agent {
@@ -88,10 +85,7 @@ export class Agent {
       persistTags: (next) => tags.save(next),
       completeTags: (next) => tags.withChecks(next),
       agentStats: () => tags.drainStats(),
-      onJoined: () => {
-        // A join that has reached only this member itself does not count.
-        if (this.#hasCompany()) this.#retries?.stop();
-      },
+      onJoined: () => this.#retries?.noteJoined(),
       readiness: () => this.readiness,
       leave: () => this.leave(),
       shutdown: parts.onShutdownRequest,
@@ -279,34 +273,26 @@ export class Agent {
   }
 
   /**
-   * Joins the members of `retry_join` in the background, until any join succeeds.
+   * Joins the members of `retry_join` in the background, and then keeps looking there for others.
    *
    * @param onExhausted - called when all attempts have failed and no other live member is known.
    */
   startRetryJoin(onExhausted: () => void): void {
-    const { log } = this.#parts;
+    const { log, network } = this.#parts;
+    const defaultPort = network.bind.port || this.#serf.localMember.endpoint.port;
     this.#retries ??= new JoinRetries(
       {
-        join: (addresses, options) =>
-          this.backend.join(addresses, {
-            ...options,
-            onOutcomes: (outcomes) => this.#readiness.replaceOutcomes("retry_join", outcomes),
-          }),
+        join: (addresses, options) => this.backend.join(addresses, options),
+        member: {
+          ...searchingSerf(this.#serf),
+          resolve: (text, signal) => resolveJoinAddress(text, { defaultPort, signal }),
+        },
         log: (level, text) => log.log(level, "agent", text),
-        hasCompany: () => this.#hasCompany(),
+        onOutcomes: (outcomes) => this.#readiness.replaceOutcomes("retry_join", outcomes),
         onExhausted,
       },
       this.#config,
     );
-  }
-
-  #hasCompany(): boolean {
-    const counts = this.#serf.stats();
-    const presentCount =
-      Number(counts["members"]) - Number(counts["failed"]) - Number(counts["left"]);
-    if (presentCount > CROWD_MEMBERS) return true;
-    const { members, localMember } = this.#serf;
-    return members.some(({ name, status }) => status === "alive" && name !== localMember.name);
   }
 
   /** Runs the whole graceful leave. A second call returns the same promise. */

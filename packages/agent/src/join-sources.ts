@@ -10,12 +10,16 @@
  *     exec:/usr/bin/find-seeds    a command that prints addresses in the same way
  */
 import { exec } from "node:child_process";
-import { resolveSrv } from "node:dns/promises";
 import { readFile } from "node:fs/promises";
-import { isIP } from "node:net";
 import { errnoText } from "@x/serf/node";
-import { decodeText } from "@x/swim/node";
-import { joinHostPort, splitHostOptionalPort } from "./go-text/host-port.ts";
+import {
+  type AddressOutcome,
+  decodeText,
+  type JoinList,
+  lookupSrv,
+  unresolvedOutcome,
+} from "@x/swim/node";
+import { joinHostPort } from "./go-text/host-port.ts";
 
 /**
  * At most this many addresses of one entry are used. A few members are enough to find all others.
@@ -25,9 +29,8 @@ export const ADDRESS_LIMIT = 100;
 const COMMAND_TIMEOUT_MS = 30_000;
 const COMMAND_OUTPUT_LIMIT = 1_048_576;
 
-/** What lookups need from the system, and where they report failures. */
+/** What lookups need from the system. */
 export interface JoinSourceOptions {
-  readonly warn: (text: string) => void;
   /** Absent = the system's resolver. */
   readonly resolveSrv?: (
     name: string,
@@ -39,27 +42,12 @@ export interface JoinSourceOptions {
 /** Only with a path: `file:7946` is a host called `file`. */
 const SOURCE_PATTERN = /^(file|exec):(?!\d*$)(.+)$/s;
 
-/** Whether the addresses of an entry can change between two attempts. */
-export function isChanging(entry: string): boolean {
-  if (SOURCE_PATTERN.test(entry)) return true;
-  try {
-    return isIP(splitHostOptionalPort(entry).host.split("%")[0] ?? "") === 0;
-  } catch {
-    // Not a valid address. The join reports the error.
-    return false;
-  }
-}
-
-/**
- * Finds the current addresses. An entry whose lookup fails is reported and skipped.
- *
- * @throws {Error} with the reasons if no entry gives an address.
- */
-export async function findJoinAddresses(
+/** Finds the current addresses. Never rejects: an entry whose lookup fails is in `unresolved`. */
+export async function readJoinList(
   entries: readonly string[],
-  options: JoinSourceOptions,
-): Promise<readonly string[]> {
-  const failures: string[] = [];
+  options: JoinSourceOptions = {},
+): Promise<JoinList> {
+  const unresolved: AddressOutcome[] = [];
   const found = await Promise.all(
     entries.map(async (entry) => {
       try {
@@ -67,15 +55,12 @@ export async function findJoinAddresses(
         if (addresses.length === 0) throw new Error("no addresses");
         return some(addresses, options.random ?? Math.random);
       } catch (error) {
-        failures.push(`${entry}: ${errnoText(error)}`);
+        unresolved.push(unresolvedOutcome(entry, errnoText(error)));
         return [];
       }
     }),
   );
-  const addresses = [...new Set(found.flat())];
-  if (addresses.length === 0 && failures.length > 0) throw new Error(failures.join("; "));
-  for (const failure of failures) options.warn(`Cannot look up members to join: ${failure}`);
-  return addresses;
+  return { addresses: [...new Set(found.flat())], unresolved };
 }
 
 async function addressesOf(entry: string, options: JoinSourceOptions): Promise<readonly string[]> {
@@ -83,7 +68,7 @@ async function addressesOf(entry: string, options: JoinSourceOptions): Promise<r
   if (kind === "file") return addressesIn(decodeText(await readFile(place)).text);
   if (kind === "exec") return addressesIn(await outputOf(place));
   if (!entry.startsWith("_")) return [entry];
-  const records = await (options.resolveSrv ?? resolveSrv)(entry);
+  const records = await (options.resolveSrv ?? lookupSrv)(entry);
   return records.map(({ name, port }) => joinHostPort(name, port));
 }
 

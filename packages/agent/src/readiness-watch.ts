@@ -178,7 +178,7 @@ export class ReadinessWatch {
     const facts = [
       ...this.#joinAddresses()
         .toSorted((a, b) => Number(hasAnswered(a)) - Number(hasAnswered(b)))
-        .map((outcome) => `${keyOf(outcome)} ${OUTCOME_WORDS[outcome.kind]}`),
+        .map(outcomeText),
       ...this.#missing.map(({ address }) => `${address} of the snapshot has not answered`),
     ];
     const moreCount = facts.length - NAMED_LIMIT;
@@ -186,6 +186,11 @@ export class ReadinessWatch {
     const why = named.length === 0 ? "" : ` (${named.join("; ")})`;
     return `the agent was told where to join, but has not met another member yet${why}`;
   }
+}
+
+/** `10.0.0.1:7946 does not answer`. */
+export function outcomeText(outcome: AddressOutcome): string {
+  return `${keyOf(outcome)} ${OUTCOME_WORDS[outcome.kind]}`;
 }
 
 function keyOf({ address, text }: AddressOutcome): string {

@@ -2,15 +2,14 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { ADDRESS_LIMIT, findJoinAddresses, isChanging } from "../src/join-sources.ts";
+import { ADDRESS_LIMIT, readJoinList } from "../src/join-sources.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "join-sources-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
-const warnings: string[] = [];
-const find = (entries: readonly string[]): Promise<readonly string[]> =>
-  findJoinAddresses(entries, {
-    warn: (text) => warnings.push(text),
+const find = async (entries: readonly string[]) => (await read(entries)).addresses;
+const read = (entries: readonly string[]) =>
+  readJoinList(entries, {
     random: () => 0.5,
     resolveSrv: (name) =>
       name === "_serf._tcp.example"
@@ -21,7 +20,7 @@ const find = (entries: readonly string[]): Promise<readonly string[]> =>
         : Promise.reject(new Error(`querySrv ENOTFOUND ${name}`)),
   });
 
-describe("findJoinAddresses", () => {
+describe("readJoinList", () => {
   it("does not change addresses and host names, even a host called file", async () => {
     const entries = ["10.0.0.1", "[::1]:7946", "one/10.0.0.2:1", "serf.example", "file:7946"];
 
@@ -51,16 +50,23 @@ describe("findJoinAddresses", () => {
     ]);
   });
 
-  it("reports what it cannot look up and goes on; with nothing left it says why", async () => {
-    warnings.length = 0;
-    expect(await find(["10.0.0.1", `file:${folder}/none`])).toEqual(["10.0.0.1"]);
-    expect(warnings).toEqual([
-      `Cannot look up members to join: file:${folder}/none: no such file or directory`,
-    ]);
+  it("says what it cannot look up, and goes on", async () => {
+    const broken = [
+      `file:${folder}/none`,
+      "exec:echo no >&2; exit 3",
+      "exec:true",
+      "_x._tcp.example",
+    ];
 
-    await expect(
-      find(["exec:echo no >&2; exit 3", "exec:true", "_x._tcp.example"]),
-    ).rejects.toThrow(/exit status 3: no.*|no addresses|ENOTFOUND/s);
+    const { addresses, unresolved } = await read(["10.0.0.1", ...broken]);
+
+    expect(addresses).toEqual(["10.0.0.1"]);
+    expect(broken.map((entry) => unresolved.find(({ text }) => text === entry)?.message)).toEqual([
+      "no such file or directory",
+      "exit status 3: no",
+      "no addresses",
+      "querySrv ENOTFOUND _x._tcp.example",
+    ]);
   });
 
   it("tries a random part of a long list each time", async () => {
@@ -68,14 +74,5 @@ describe("findJoinAddresses", () => {
 
     expect(addresses).toHaveLength(ADDRESS_LIMIT);
     expect(addresses[0]).toBe(String(ADDRESS_LIMIT + 1));
-  });
-});
-
-describe("isChanging", () => {
-  it("distinguishes lookups from addresses", () => {
-    const entries = ["serf.example:1", "_serf._tcp.example", "file:/seeds", "exec:seeds"];
-
-    expect(entries.filter(isChanging)).toEqual(entries);
-    expect(["10.0.0.1", "10.0.0.1:7946", "[::1]:1", "[::1"].filter(isChanging)).toEqual([]);
   });
 });

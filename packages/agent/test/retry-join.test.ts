@@ -1,12 +1,5 @@
 import { describe, expect, it } from "vitest";
-import {
-  durationText,
-  LONGEST_WAIT_FACTOR,
-  retryJoin,
-  type RetryJoinOptions,
-  retryWaitMs,
-  STEADY_TRIES,
-} from "../src/retry-join.ts";
+import { durationText, retryJoin, type RetryJoinOptions } from "../src/retry-join.ts";
 
 /** A join that fails as often as said, waits of no time, and what was logged. */
 function start(failures: number, options: Partial<RetryJoinOptions> = {}) {
@@ -67,12 +60,20 @@ describe("retryJoin (agent specification §9)", () => {
     expect(await run.joined).toBe(true);
 
     expect(run.waits).toEqual([
-      ...Array.from({ length: STEADY_TRIES }, () => 30_000),
+      ...Array.from({ length: 10 }, () => 30_000),
       60_000,
       120_000,
       240_000,
       240_000,
     ]);
+  });
+
+  it("spreads long waits by a quarter, so that members do not try in step", async () => {
+    const [early, late] = [start(15, { random: () => 0 }), start(15, { random: () => 1 })];
+
+    await Promise.all([early.joined, late.joined]);
+
+    expect([early.waits.at(-1), late.waits.at(-1)]).toEqual([180_000, 300_000]);
   });
 
   it("ends silently when it is told to stop", async () => {
@@ -87,16 +88,6 @@ describe("retryJoin (agent specification §9)", () => {
 
     expect(run.tries()).toBe(1);
     expect(run.lines).toHaveLength(2);
-  });
-});
-
-describe("retryWaitMs", () => {
-  it("spreads long waits by a quarter to both sides, so that members do not try in step", () => {
-    const failures = STEADY_TRIES + 5;
-
-    expect(retryWaitMs(failures, 1_000, () => 0)).toBe(LONGEST_WAIT_FACTOR * 750);
-    expect(retryWaitMs(failures, 1_000, () => 1)).toBe(LONGEST_WAIT_FACTOR * 1_250);
-    expect(retryWaitMs(STEADY_TRIES, 1_000, () => 0)).toBe(1_000);
   });
 });
 

@@ -250,6 +250,7 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
   const nameProblem = validateMemberName(input.name, settings.validateNames);
   if (nameProblem !== undefined) throw new SerfError("invalid-name", nameProblem);
   const swimOptions = resolveSwimOptions({
+    acceptNewAddress: settings.resolveNameConflicts,
     ...swim,
     name: input.name,
     meta: checkedTags(tags, settings.protocolVersion),

@@ -109,6 +109,8 @@ export type SerfReport = Readonly<
       existing: Endpoint;
       other: Endpoint;
     }
+  /** Others know this member's name at another address, where nothing answers: probably its earlier run. */
+  | { kind: "name-rival-silent"; other: Endpoint }
   /** The vote about the own name is over. If this member has lost, it shuts down. */
   | { kind: "name-conflict-voted"; agreeingCount: number; voteCount: number; hasWon: boolean }
   | { kind: "queue-deep"; queue: QueueName; depth: number }
@@ -169,6 +171,7 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
   "leave-timed-out": "warn",
   "shutdown-without-leave": "warn",
   "name-conflict": "warn",
+  "name-rival-silent": "info",
   "name-conflict-voted": "info",
   "queue-deep": "warn",
   "queue-pruned": "warn",
@@ -199,6 +202,7 @@ export const provokedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "leave-refuted",
   "intent-buffer-full",
   "name-conflict",
+  "name-rival-silent",
   "broadcast-too-large",
   "answer-repeated",
   "answer-failed",

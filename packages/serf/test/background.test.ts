@@ -339,12 +339,12 @@ describe("Joins (Serf specification §6.2)", () => {
     joins.join([target], { ignoreOldEvents: true }, 0, () => undefined);
     joins.join([target], { ignoreOldEvents: false }, 0, () => undefined);
     expect(parts.swim.joins).toHaveLength(1);
-    expect(joins.isIgnoringOldEvents).toBe(true);
+    expect(joins.takeOldEvents([])).toBe("skip-all");
 
     parts.swim.joins[0]?.settled({ joinedCount: 1, failures: [] });
 
     expect(parts.swim.joins).toHaveLength(2);
-    expect(joins.isIgnoringOldEvents).toBe(false);
+    expect(joins.takeOldEvents([])).toBe("deliver");
   });
 
   it.each(["leaving", "left", "shutdown"] as const)("refuses when %s", (state) => {

@@ -35,6 +35,7 @@ it("exports exactly what the README promises, for Node.js", () => {
     "readKeyringFile",
     "readTextFile",
     "replaceFile",
+    "searchingSerf",
     "startSerf",
     "writeKeyringFile",
   ]);

@@ -73,6 +73,7 @@ const OTHERS = {
   eagerGossip: true,
   checkSuspects: true,
   believeRefusals: true,
+  acceptNewAddress: true,
   requireNames: false,
   allowedNetworks: [],
   label: "",

@@ -102,6 +102,11 @@ export interface SwimOptions {
 
   /** A dead member's name may be taken by another address after this time; 0 = never. */
   readonly deadReclaimMs: number;
+  /**
+   * A member that comes back under its name at a new address is accepted as soon as its old record is dead.
+   * Default true. The reference refuses it until it has forgotten that record.
+   */
+  readonly acceptNewAddress?: boolean;
   /** Refuse to send to a member whose name is not known. */
   readonly requireNames: boolean;
   /** The networks that members may have addresses in (`10.0.0.0/8`, `fd00::/8`); empty = all. */

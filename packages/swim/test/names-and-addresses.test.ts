@@ -47,7 +47,7 @@ describe("a name (behaviour specification §3.1)", () => {
   });
 
   it("of a dead member stays its own while it is remembered where names are not reclaimed", () => {
-    const core = new LoneCore({ deadReclaimMs: 0 });
+    const core = new LoneCore({ deadReclaimMs: 0, acceptNewAddress: false });
     core.receive(aliveOf("a", 2));
     core.receive(dead);
 
@@ -56,6 +56,19 @@ describe("a name (behaviour specification §3.1)", () => {
 
     expect(core.swim.member("a")?.state).toBe("dead");
     expect(core.reportsOf("name-conflict").length).toBe(1);
+  });
+
+  it("of a dead member moves to another address with a greater incarnation, and never back", () => {
+    const core = new LoneCore();
+    core.receive(aliveOf("a", 2));
+    core.receive(dead);
+
+    core.receive(aliveOf("a", 3));
+    expect(core.swim.member("a")?.state).toBe("dead");
+    core.receive(aliveOf("a", 3, { incarnation: 2 }));
+    core.receive([dead, aliveOf("a", 2)]);
+
+    expect(core.swim.member("a")).toMatchObject({ state: "alive", endpoint: endpoint(3) });
   });
 
   it("that comes back at the same address is no change of address", () => {

@@ -169,6 +169,8 @@ const SERF_TEXTS: Texts<SerfReport> = {
     report.isOwn
       ? `Node name conflicts with another node at ${at(report.other)}. Names must be unique! (Resolution enabled: ${report.isPutToVote})`
       : `Name conflict for '${report.name}' both ${at(report.existing)} and ${at(report.other)} are claiming`,
+  "name-rival-silent": (report) =>
+    `Others know this member's name at ${at(report.other)}, which does not answer. They will accept the new address when the old one has failed`,
   "name-conflict-voted": (report) =>
     report.hasWon
       ? `majority in name conflict resolution [${report.agreeingCount} / ${report.voteCount}]`

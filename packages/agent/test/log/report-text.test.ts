@@ -228,6 +228,10 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
     { kind: "name-conflict", name: "foo", isOwn: true, isPutToVote: true, existing: bar, other },
     "Node name conflicts with another node at [fd00::1]:7946. Names must be unique! (Resolution enabled: true)",
   ],
+  "name-rival-silent": [
+    { kind: "name-rival-silent", other: { address: "fd00::2", port: 7946 } },
+    "Others know this member's name at [fd00::2]:7946, which does not answer. They will accept the new address when the old one has failed",
+  ],
   "name-conflict-voted": [
     { kind: "name-conflict-voted", agreeingCount: 0, voteCount: 2, hasWon: false },
     "minority in name conflict resolution, quitting [0 / 2]",

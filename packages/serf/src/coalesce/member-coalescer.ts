@@ -5,7 +5,8 @@
  * Of join, leave, failed and reap, only the last one of each member counts. It is delivered only if
  * it differs from the last one delivered, so a member that failed and came back within one window
  * causes no event. Each event carries the newest record. A member that joined and was updated in
- * one window gets both events, since programs may wait for either.
+ * one window gets both events, since programs may wait for either. A member that came back at another
+ * address gets its departure and its join, since many programs handle only these.
  *
  * Deviation: in the reference an update hides a join or a failure of the same window, and is
  * delivered again at every later flush; both of its maps grow for ever; and a member that restarts
@@ -30,6 +31,8 @@ interface PendingMember {
   readonly isUpdated: boolean;
   /** Whether an update came after `change`. */
   readonly isUpdatedSince: boolean;
+  /** Its first failure or leave in this window. */
+  readonly departure: MemberEvent | undefined;
   readonly member: Member;
 }
 
@@ -72,7 +75,12 @@ export class MemberCoalescer implements CoalescePolicy {
   take(): readonly MemberEvent[] {
     const membersByKind = new Map<ChangeKind, Member[]>();
     const updated: Member[] = [];
+    const departures: MemberEvent[] = [];
     for (const [name, pending] of this.#pending) {
+      if (pending.departure !== undefined && this.#hasMoved(name, pending)) {
+        departures.push(pending.departure);
+        this.#delivered.delete(name);
+      }
       const kind = this.#newsOf(name, pending);
       if (kind === "member-update" || (kind === "member-join" && pending.isUpdatedSince)) {
         updated.push(pending.member);
@@ -83,7 +91,8 @@ export class MemberCoalescer implements CoalescePolicy {
       membersByKind.set(kind, members);
     }
     this.#pending.clear();
-    const events = Array.from(membersByKind, ([kind, members]) => ({ kind, members }));
+    const changes = Array.from(membersByKind, ([kind, members]) => ({ kind, members }));
+    const events = [...departures, ...changes];
     // Updates come last, so that a member joins before it is updated.
     return updated.length === 0 ? events : [...events, { kind: "member-update", members: updated }];
   }
@@ -91,12 +100,22 @@ export class MemberCoalescer implements CoalescePolicy {
   #addMember(kind: MemberEventKind, member: Member): void {
     const before = this.#pending.get(member.name);
     const isUpdate = kind === "member-update";
+    const isDeparture = kind === "member-failed" || kind === "member-leave";
     this.#pending.set(member.name, {
       change: isUpdate ? before?.change : kind,
       isUpdated: isUpdate || (before?.isUpdated ?? false),
       isUpdatedSince: isUpdate,
+      departure: before?.departure ?? (isDeparture ? { kind, members: [member] } : undefined),
       member,
     });
+  }
+
+  /** Whether users know the member at one address, and it has joined at another. */
+  #hasMoved(name: string, { change, member: { endpoint } }: PendingMember): boolean {
+    const told = this.#delivered.get(name);
+    if (change !== "member-join" || told?.change !== "member-join") return false;
+    const { address, port } = told.member.endpoint;
+    return address !== endpoint.address || port !== endpoint.port;
   }
 
   /** Decides which event to deliver for a member, if any, and remembers it as delivered. */

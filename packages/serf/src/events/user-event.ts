@@ -104,6 +104,12 @@ export class UserEvents {
     return key;
   }
 
+  /** An event of another cluster from before the two met: it counts as seen, and is never delivered. */
+  skip(lamportTime: LamportTime, { name, payload }: RecentUserEvent): void {
+    const message = { kind: "user-event", lamportTime, name, payload, coalesce: false } as const;
+    this.#context.admit("event", this.#window, message, { name, payload });
+  }
+
   /** An event from another member's push/pull state: delivered if new, but not passed on. */
   replay(lamportTime: LamportTime, { name, payload }: RecentUserEvent, nowMs: number): void {
     this.#admit({ kind: "user-event", lamportTime, name, payload, coalesce: false }, nowMs);

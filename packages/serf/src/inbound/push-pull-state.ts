@@ -5,6 +5,7 @@
  */
 import { WireError } from "@x/swim/wire";
 import { recentUserEvents } from "../core/dedup-window.ts";
+import type { Joins } from "../members/joins.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Clocks, SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
@@ -65,9 +66,9 @@ export class PushPullState {
 
   /**
    * Merges clocks, leaves and events at once, and joins in steps: ten thousand of them would delay
-   * the answer to a ping. `skipsOldEvents`: this member is joining and wants no events from before.
+   * the answer to a ping. `joins` decides about the events of a state that has come with a join.
    */
-  merge(bytes: Uint8Array, skipsOldEvents: boolean, nowMs: number): void {
+  merge(bytes: Uint8Array, joins: Pick<Joins, "takeOldEvents"> | false, nowMs: number): void {
     const state = attempt(() => this.#codec.decode(bytes));
     if (state instanceof WireError) {
       this.#context.report({ kind: "remote-state-rejected", message: state.message });
@@ -76,12 +77,14 @@ export class PushPullState {
     this.#noticeMerger(state, nowMs);
     const believesEventTime = this.#witnessClocks(state);
     this.#mergeIntents(state, nowMs);
+    const oldEvents = joins === false ? "deliver" : joins.takeOldEvents(state.statusTimes ?? []);
     // A minimum far in the future would silence all events for ever.
-    if (skipsOldEvents && believesEventTime)
+    if (oldEvents === "skip-all" && believesEventTime)
       this.#userEvents.raiseMinimumTime(state.eventLamportTime);
     for (const slot of state.events?.filter((each) => each !== undefined) ?? []) {
       for (const event of slot.events ?? []) {
-        this.#userEvents.replay(slot.lamportTime, event, nowMs);
+        if (oldEvents === "skip-listed") this.#userEvents.skip(slot.lamportTime, event);
+        else this.#userEvents.replay(slot.lamportTime, event, nowMs);
       }
     }
   }

@@ -57,7 +57,7 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
     localState: () => parts().pushPull.encode(),
     mergeRemoteState(state, isJoin, nowMs) {
       const entered = enter(nowMs);
-      entered?.pushPull.merge(state, isJoin && entered.joins.isIgnoringOldEvents, nowMs);
+      entered?.pushPull.merge(state, isJoin && entered.joins, nowMs);
     },
     handleMemberEvent: (event, nowMs) => enter(nowMs)?.membership.handleSwimEvent(event, nowMs),
     handleConflict: (existing, other, nowMs) =>

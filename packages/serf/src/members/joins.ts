@@ -14,6 +14,14 @@ interface WaitingJoin {
   readonly settled: (outcome: JoinOutcome) => void;
 }
 
+/** What happens to the user events in a state that comes with a join. */
+export type OldEvents =
+  | "deliver"
+  /** A new member: nothing from before this state is ever delivered. */
+  | "skip-all"
+  /** Two clusters meet. Their clocks differ, so times say nothing: only the events in this state are skipped. */
+  | "skip-listed";
+
 /** The running join, and those that wait for it. */
 export class Joins {
   readonly #context: SerfContext;
@@ -21,6 +29,12 @@ export class Joins {
   readonly #seeds: Seeds;
   readonly #waiting: WaitingJoin[] = [];
   #current: WaitingJoin | undefined;
+  /** What this member knew when the current join began. */
+  #before = { memberCount: 0, failed: new Set<string>() };
+  /** Whether a join has ended in a cluster. */
+  #hasJoined = false;
+  /** A join without old events has found nobody. The wish holds for the first member that is met. */
+  #isStillIgnoring = false;
 
   constructor(context: SerfContext, membership: Membership) {
     this.#context = context;
@@ -33,9 +47,23 @@ export class Joins {
     return this.#seeds;
   }
 
-  /** Whether old events in push/pull states are unwanted at the moment. */
-  get isIgnoringOldEvents(): boolean {
-    return this.#current?.ignoresOldEvents === true;
+  /**
+   * Decides about a state that has come with a join, after its members were merged.
+   *
+   * Deviation: the reference skips all older events at every join. A member that joins its own cluster again
+   * then loses those that it has missed, or that are still on their way.
+   *
+   * @param listed - the members in the state, by name.
+   */
+  takeOldEvents(listed: Iterable<readonly [name: string, ...unknown[]]>): OldEvents {
+    const { size } = this.#context.registry;
+    const isIgnoring = this.#current?.ignoresOldEvents ?? this.#isStillIgnoring;
+    if (size > 1) this.#isStillIgnoring = false;
+    if (!isIgnoring) return "deliver";
+    const { failed, memberCount } = this.#before;
+    if (!this.#hasJoined || memberCount <= 1) return "skip-all";
+    const isOwnCluster = size <= memberCount || [...listed].some(([name]) => failed.has(name));
+    return isOwnCluster ? "deliver" : "skip-listed";
   }
 
   /** @throws {SerfError} `not-alive`. */
@@ -59,8 +87,15 @@ export class Joins {
     const join = this.#waiting.shift();
     this.#current = join;
     if (join === undefined) return;
+    const { registry } = this.#context;
+    this.#before = {
+      memberCount: registry.size,
+      failed: new Set([...registry.failed].map(({ name }) => name)),
+    };
     this.#context.swim.join(join.targets, nowMs, (outcome) => {
       const { clocks, state } = this.#context;
+      this.#hasJoined ||= outcome.joinedCount > 0 && registry.size > 1;
+      this.#isStillIgnoring = join.ignoresOldEvents && registry.size <= 1;
       if (outcome.joinedCount > 0 && state === "alive") {
         this.#membership.announce(clocks.member.time, this.#context.nowMs);
       }

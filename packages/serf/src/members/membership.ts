@@ -8,6 +8,7 @@
  * Source: Serf specification §5, §6.2, §8.5; its weaknesses 1 to 4.
  */
 import type { Member as SwimMember, SwimEvent } from "@x/swim";
+import { endpointText } from "../core/endpoint-text.ts";
 import type { EventChain } from "../events/event-chain.ts";
 import { FlapDamping } from "./flap-damping.ts";
 import type { IntentBuffer } from "./intent-buffer.ts";
@@ -215,6 +216,13 @@ export class Membership {
     const { registry, options } = this.#context;
     const known = registry.find(member.name);
     this.missing.noteFound(member.name);
+    // At a new address it is a new process, and not one whose network comes and goes.
+    if (
+      known !== undefined &&
+      endpointText(known.swimMember.endpoint) !== endpointText(member.endpoint)
+    ) {
+      this.#damping.forget(member.name);
+    }
     if (known?.status === "failed" && this.#damping.holds(known, nowMs)) {
       registry.updated(member);
       return;

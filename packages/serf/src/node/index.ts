@@ -29,6 +29,7 @@ export {
   type KeyringFileErrorCode,
 } from "./keyring-file.ts";
 export { errnoText } from "./errno-text.ts";
+export { searchingSerf } from "./searching-serf.ts";
 export { JsonError, type JsonValue, readFirstJson, readJson } from "./json-reader.ts";
 export { readTextFile } from "./read-text-file.ts";
 export { replaceFile } from "./replace-file.ts";

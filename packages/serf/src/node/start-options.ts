@@ -4,7 +4,8 @@
  * Read next: `start-serf.ts`.
  */
 import type { Keyring, SwimOptionsInput, SwimProfile, SwimReport } from "@x/swim";
-import { EventBuffer, type Overflow, type Transport, type TransportReport } from "@x/swim/node";
+import { EventBuffer, retryJoinKinds } from "@x/swim/node";
+import type { Overflow, RetryJoinOptions, Transport, TransportReport } from "@x/swim/node";
 import { argumentKinds, checkOptions, type ArgumentKind } from "../core/arguments.ts";
 import type { MeasureListener } from "../core/measure.ts";
 import type { SerfEvent } from "../serf-event.ts";
@@ -15,7 +16,7 @@ import type { SnapshotReport } from "./snapshot-file.ts";
 type ProtocolOptions = Omit<SerfOptionsInput, "name" | "swim">;
 
 /** All options of the protocol, plus addresses, files and listeners. All are optional. */
-export interface StartSerfOptions extends ProtocolOptions {
+export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   /** Unique in the cluster. Default: the host name. */
   readonly name?: string;
   /** `address[:port]`, IPv6 in brackets; port 0 lets the system choose. Default `0.0.0.0:7946`. */
@@ -32,7 +33,7 @@ export interface StartSerfOptions extends ProtocolOptions {
    * answers.
    */
   readonly join?: string | readonly string[];
-  /** Do not deliver user events from before that join. Default `true`. */
+  /** Do not deliver user events from before `join`, or the first join of `retryJoin`. Default `true`. */
   readonly ignoreOldEvents?: boolean;
 
   /** Base64 of 16, 24 or 32 bytes: encrypts everything. Not together with `keyringPath` or `keyring`. */
@@ -95,6 +96,7 @@ const START_KINDS: Readonly<
   advertise: text,
   profile: text,
   join: textOrTexts,
+  ...retryJoinKinds,
   ignoreOldEvents: flag,
   encryptKey: text,
   keyringPath: text,

@@ -27,6 +27,7 @@ import { LiveSerf } from "./live-serf.ts";
 import type { StartedSerf } from "./running-serf.ts";
 import { DeliveryGate } from "./delivery-gate.ts";
 import { openSnapshot } from "./open-snapshot.ts";
+import { startSerfRetryJoin } from "./searching-serf.ts";
 import type { SnapshotFile } from "./snapshot-file.ts";
 import {
   checkStartOptions,
@@ -75,6 +76,7 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<Started
     await snapshot?.close(0n);
     throw error;
   }
+  startSerfRetryJoin(live, transport, options);
   if (options.join === undefined || options.join.length === 0) return live;
   try {
     const { signal, ignoreOldEvents = true } = options;
@@ -216,6 +218,7 @@ function completeOptions({ options, transport, keyring }: Opened): SerfOptions {
     bound: transport.localEndpoint,
     advertise: options.advertise,
     isForeign: options.transport !== undefined,
+    isEncrypted: keyring?.isEmpty === false && options.swim?.verifyIncoming !== false,
   });
   return resolveSerfOptions({
     ...protocolOptions(options),

@@ -1,6 +1,10 @@
 /**
  * If two members have the same name, the other members vote on which one keeps it.
  *
+ * Before it asks for a vote, a member pings its rival. A silent one is probably this member's own earlier run
+ * at another address. Then it stays up, and the others accept it when the old record has failed
+ * (`successors.ts` of SWIM). Deviation: the reference asks at once, loses against its own past, and shuts down.
+ *
  * Deviation: there is one vote at a time. Only members that know the name have a vote. Without any
  * vote nobody leaves. If both have equally many votes, the member with the lower address stays; in
  * the reference both leave.
@@ -9,10 +13,19 @@
  */
 import type { Member as SwimMember } from "@x/swim";
 import { canonicalAddress, encodeName, WireError } from "@x/swim/wire";
+import { endpointText } from "../core/endpoint-text.ts";
 import { SerfError } from "../errors.ts";
 import type { Queries } from "./query.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt, decodeMessageOf } from "../wire/message-codec.ts";
+
+/** A rival is silent if this many pings get no answer. */
+const PING_COUNT = 3;
+/**
+ * A silent rival that the others still list as alive after this many probe intervals is alive, and only
+ * this member cannot reach it. The longest suspicion among 1,000 members takes 96.
+ */
+const PATIENCE_PROBES = 150;
 
 /** An address, and how many members think that it owns the name. */
 interface Candidate {
@@ -26,6 +39,9 @@ export class NameConflicts {
   readonly #queries: Queries;
   readonly #lose: (nowMs: number) => void;
   #isVoting = false;
+  #isPinging = false;
+  /** The last rival that did not answer. */
+  #silent: { readonly address: string; readonly sinceMs: number } | undefined;
 
   /** @param lose - called when this member has lost its name and must stop. */
   constructor(context: SerfContext, queries: Queries, lose: (nowMs: number) => void) {
@@ -35,6 +51,39 @@ export class NameConflicts {
   }
 
   handle(existing: SwimMember, other: SwimMember, nowMs: number): void {
+    const { name, options, state } = this.#context;
+    if (existing.name !== name || !options.resolveNameConflicts || state === "shutdown") {
+      return this.#settle(existing, other, nowMs);
+    }
+    if (this.#isPinging) return;
+    this.#isPinging = true;
+    this.#ping(other, PING_COUNT, (hasAnswered) => {
+      this.#isPinging = false;
+      if (hasAnswered || this.#isPatienceOver(other))
+        this.#settle(existing, other, this.#context.nowMs);
+    });
+  }
+
+  #ping(rival: SwimMember, count: number, settled: (hasAnswered: boolean) => void): void {
+    this.#context.swim.ping(rival, this.#context.nowMs, (outcome) => {
+      if (this.#context.state === "shutdown") return;
+      if ("rttMs" in outcome || count === 1) settled("rttMs" in outcome);
+      else this.#ping(rival, count - 1, settled);
+    });
+  }
+
+  /** Notes that the rival is silent. @returns whether it has been so for too long. */
+  #isPatienceOver({ endpoint }: SwimMember): boolean {
+    const { nowMs, options } = this.#context;
+    const address = endpointText(endpoint);
+    if (this.#silent?.address !== address) {
+      this.#silent = { address, sinceMs: nowMs };
+      this.#context.report({ kind: "name-rival-silent", other: endpoint });
+    }
+    return nowMs - this.#silent.sinceMs > PATIENCE_PROBES * options.swim.probeIntervalMs;
+  }
+
+  #settle(existing: SwimMember, other: SwimMember, nowMs: number): void {
     const { name, options, state } = this.#context;
     const isOwn = existing.name === name;
     this.#context.report({

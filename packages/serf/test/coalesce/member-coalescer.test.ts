@@ -125,8 +125,22 @@ describe("MemberCoalescer", () => {
   });
 
   it.each([
-    ["at another address", member("a", { address: "127.0.0.2", tags: { role: "web" } }), true],
-    ["at another port", member("a", { port: 7_947, tags: { role: "web" } }), true],
+    ["address", member("a", { address: "127.0.0.2", tags: { role: "web" } })],
+    ["port", member("a", { port: 7_947, tags: { role: "web" } })],
+  ])("tells the failure and the join of a member that came back at another %s", (_what, back) => {
+    const coalescer = new MemberCoalescer();
+    told(coalescer, memberEvent("member-join", newA));
+
+    const events = told(
+      coalescer,
+      memberEvent("member-failed", newA),
+      memberEvent("member-join", back),
+    );
+
+    expect(events).toEqual(["member-failed a", "member-join a"]);
+  });
+
+  it.each([
     ["with another value of a tag", member("a", { tags: { role: "db" } }), true],
     ["with another tag of that value", member("a", { tags: { rank: "web" } }), true],
     ["with one tag more", member("a", { tags: { role: "web", dc: "east" } }), true],

@@ -109,7 +109,11 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     const parts = new SerfParts();
     const events = [{ lamportTime: 45n, events: [{ name: "old", payload: undefined }] }];
 
-    parts.pushPull.merge(state({ eventLamportTime: 46n, events }), true, 0);
+    parts.pushPull.merge(
+      state({ eventLamportTime: 46n, events }),
+      { takeOldEvents: () => "skip-all" },
+      0,
+    );
     parts.pushPull.merge(state({ eventLamportTime: 46n, events }), false, 0);
 
     expect(parts.settle().story()).toEqual([]);
@@ -118,7 +122,11 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
   it("does not let a state too far ahead to be true silence all events to come", () => {
     const parts = new SerfParts();
 
-    parts.pushPull.merge(state({ eventLamportTime: 2n ** 64n - 1n }), true, 0);
+    parts.pushPull.merge(
+      state({ eventLamportTime: 2n ** 64n - 1n }),
+      { takeOldEvents: () => "skip-all" },
+      0,
+    );
     parts.receive({
       kind: "user-event",
       lamportTime: 7n,

@@ -138,6 +138,21 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(vote.lostCount).toBe(1);
   });
 
+  it("asks for no vote while the rival is silent, unless the others keep listing it for minutes", () => {
+    const vote = new Vote();
+    vote.parts.swim.answersPings = false;
+
+    vote.notice().parts.advance(100_000);
+    vote.notice();
+    expect(vote.parts.queries.outstandingCount).toBe(0);
+    expect(vote.parts.reported("name-rival-silent")).toHaveLength(1);
+    expect(vote.parts.reported("name-conflict")).toEqual([]);
+    vote.parts.advance(60_000);
+    vote.notice();
+
+    expect(vote.parts.queries.outstandingCount).toBe(1);
+  });
+
   it("does not hide errors from other code", () => {
     const random = (): number => {
       throw new TypeError("no chance");

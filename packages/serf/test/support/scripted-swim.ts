@@ -73,6 +73,8 @@ export class ScriptedSwim {
   /** Whether every member is known to pass news on at once. */
   isEveryonePrompt = false;
   streamFailure: StreamFailure | undefined;
+  /** Whether pings are answered. Either way they end at once. */
+  answersPings = true;
 
   constructor(options: SerfOptions) {
     const { name, advertiseEndpoint, meta, keyring } = options.swim;
@@ -88,6 +90,10 @@ export class ScriptedSwim {
     settled: (outcome: JoinOutcome) => void,
   ): void {
     this.joins.push({ targets, settled });
+  }
+
+  ping(_target: Recipient, _nowMs: number, settled: Parameters<Swim["ping"]>[2]): void {
+    settled(this.answersPings ? { rttMs: 1 } : { timedOut: true });
   }
 
   leave(

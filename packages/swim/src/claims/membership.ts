@@ -18,6 +18,7 @@ import { Incarnation } from "./incarnation.ts";
 import { Reminders } from "./reminders.ts";
 import { Repetitions } from "./repetitions.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
+import { Successors } from "./successors.ts";
 import { SuspicionTable, type SuspectChecks } from "./suspicion-table.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import { topicOfAlive } from "./topic.ts";
@@ -60,6 +61,7 @@ export class Membership {
   readonly #checks: () => SuspectChecks;
   readonly #refuted: (nowMs: number) => void;
   readonly #reminders: Reminders;
+  readonly #successors: Successors;
   readonly repetitions: Repetitions;
   #isLeaving = false;
 
@@ -79,6 +81,7 @@ export class Membership {
     this.#context = context;
     this.#dissemination = dissemination;
     this.#reminders = new Reminders(context, dissemination);
+    this.#successors = new Successors(context, this.#reminders);
     this.#order = order;
     this.#admission = new Admission(context.options);
     this.repetitions = new Repetitions(context);
@@ -197,6 +200,7 @@ export class Membership {
       const topic = claim.from === claim.node ? "change" : "failure";
       this.#announce(row, claim, topic, { encoded: origin.encoded, finished }, nowMs);
     }
+    this.#successors.handleDeparture(claim.node, nowMs);
     this.#publish({ kind: "member-left", member: table.member(row) }, nowMs);
   }
 
@@ -229,7 +233,9 @@ export class Membership {
       isBootstrap: false,
       isSameDescription: record.hasMeta(claim.meta) && record.hasVersions(claim.versions),
       isSameAddress: record.port === claim.port && record.hasAddress(claim.address),
-      isReclaimable: options.deadReclaimMs > 0 && deadMs > options.deadReclaimMs,
+      isReclaimable:
+        (options.deadReclaimMs > 0 && deadMs > options.deadReclaimMs) ||
+        (options.acceptNewAddress !== false && claim.incarnation > table.incarnation(row)),
     });
     switch (verdict) {
       case "stale":
@@ -237,7 +243,7 @@ export class Membership {
       case "echo":
         return;
       case "conflict":
-        return this.#reportConflict(row, claim, nowMs);
+        return this.#handleConflict(row, claim, nowMs);
       case "refute":
         this.#forgetSuspicion(row);
         return this.#refute(row, claim.incarnation, { claim: "alive", from: "" }, nowMs);
@@ -365,10 +371,15 @@ export class Membership {
     this.#context.outbox.report({ kind: "claim-refused", name, source: origin.source, ...refusal });
   }
 
-  #reportConflict(row: number, claim: AliveMessage, nowMs: number): void {
-    const { delegate, outbox, table } = this.#context;
+  #handleConflict(row: number, claim: AliveMessage, nowMs: number): void {
+    const { delegate, options, outbox, table } = this.#context;
     const existing = table.member(row);
     const other = claimedMember(claim);
+    if (options.acceptNewAddress !== false && claim.node !== options.name) {
+      // The record is dead, and only a greater incarnation is missing.
+      if (!table.isLive(row)) return this.#reminders.remind(row, nowMs, other.endpoint);
+      this.#successors.note(claim.node, other.endpoint);
+    }
     const ends = { existing: existing.endpoint, other: other.endpoint };
     outbox.report({ kind: "name-conflict", name: claim.node, state: existing.state, ...ends });
     delegate.handleConflict?.(existing, other, nowMs);

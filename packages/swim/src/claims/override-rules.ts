@@ -24,7 +24,7 @@ export interface AliveCircumstances {
   /** Metadata and versions are equal to those in the record. */
   readonly isSameDescription: boolean;
   readonly isSameAddress: boolean;
-  /** The member has been dead so long that another one may take its name. */
+  /** If the member is dead, the claim may move it to another address. */
   readonly isReclaimable: boolean;
 }
 

@@ -7,6 +7,7 @@
  */
 import type { CoreContext } from "../core-context.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
+import type { Endpoint } from "../endpoint.ts";
 import { TokenBucket } from "../core/token-bucket.ts";
 import { encodeMessage, type AliveMessage } from "../wire/index.ts";
 
@@ -23,8 +24,12 @@ export class Reminders {
     this.#dissemination = dissemination;
   }
 
-  /** Tells a member that we do not consider it alive. It can then refute. */
-  remind(row: number, nowMs: number): void {
+  /**
+   * Tells a member that we do not consider it alive. It can then refute.
+   *
+   * @param endpoint - where it is, if not at the address of its record.
+   */
+  remind(row: number, nowMs: number, endpoint?: Endpoint): void {
     const { options, table } = this.#context;
     const state = table.state(row);
     if (state === "alive" || !this.#tokens.take(nowMs)) return;
@@ -32,7 +37,8 @@ export class Reminders {
     const kind = state === "suspect" ? "suspect" : "dead";
     const from = state === "left" ? record.name : options.name;
     const claim = { kind, incarnation: table.incarnation(row), node: record.name, from } as const;
-    this.#dissemination.sendExactly(record, [encodeMessage(claim)]);
+    if (endpoint === undefined) this.#dissemination.sendExactly(record, [encodeMessage(claim)]);
+    else this.#dissemination.sendAlone(endpoint, encodeMessage(claim));
   }
 
   /** Sends our refutation again to a member that still accuses us. */

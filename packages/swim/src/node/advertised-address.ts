@@ -6,7 +6,8 @@
  *
  * Deviation: if the reference is bound to `0.0.0.0`, it announces its private address as 16 bytes; ours has
  * 4. Deviation: if the reference is bound to `::`, it advertises `::`, which cannot be reached; ours
- * chooses a private address, as for `0.0.0.0`.
+ * chooses a private address, as for `0.0.0.0`. Deviation: without a private address the reference refuses to
+ * start; ours takes a public one if all traffic is encrypted.
  *
  * Source: behaviour specification §17.
  */
@@ -14,9 +15,11 @@ import { isIP } from "node:net";
 import { SwimError } from "../errors.ts";
 import type { Endpoint } from "../core/protocol-core.ts";
 import { parseBindAddress } from "./bind-address.ts";
+import { configuredAddresses } from "./idle-addresses.ts";
 import { plainAddress, withoutZone } from "./plain-address.ts";
 import {
   choosePrivateAddress,
+  choosePublicAddress,
   defaultInterfaceName,
   machineAddresses,
   type InterfaceAddress,
@@ -30,6 +33,8 @@ export interface AdvertisedAddressOptions {
   readonly advertiseAddress?: string;
   /** Default: `boundPort`. Used only with `advertiseAddress`. */
   readonly advertisePort?: number;
+  /** Only encrypted messages are accepted, so a public address may be chosen. Default false. */
+  readonly isEncrypted?: boolean;
   /** The addresses of this machine. Default: asked from the system. */
   readonly machineAddresses?: readonly InterfaceAddress[];
   /** The interface of the default route. Default: asked from the system. */
@@ -39,7 +44,7 @@ export interface AdvertisedAddressOptions {
 /**
  * @throws {TypeError} if `advertiseAddress` is no IP address.
  * @throws {SwimError} `no-private-address` if all addresses are bound, none is set, and the
- *   machine has no private one.
+ *   machine has no private one, nor a public one with `isEncrypted`.
  *
  * @example
  * advertisedAddress({ bindAddress: "127.0.0.1", boundPort: 7946 }); // => { address: "127.0.0.1", port: 7946 }
@@ -60,10 +65,14 @@ export function advertisedAddress(options: AdvertisedAddressOptions): Endpoint {
   if (!isUnspecified(bindAddress)) {
     return { address: plainAddress(withoutZone(bindAddress)), port: boundPort };
   }
-  const address = choosePrivateAddress(
-    options.machineAddresses ?? machineAddresses(),
-    options.defaultInterface ?? defaultInterfaceName(),
-  );
+  const defaultInterface = options.defaultInterface ?? defaultInterfaceName();
+  const choose = (addresses: readonly InterfaceAddress[]): string | undefined =>
+    choosePrivateAddress(addresses, defaultInterface) ??
+    (options.isEncrypted === true ? choosePublicAddress(addresses, defaultInterface) : undefined);
+  const address =
+    options.machineAddresses === undefined
+      ? (choose(machineAddresses()) ?? choose(configuredAddresses()))
+      : choose(options.machineAddresses);
   if (address === undefined) {
     throw new SwimError(
       "no-private-address",
@@ -99,18 +108,21 @@ export interface WhereFound {
  *
  * @param found.advertise - the address that others must use, with or without a port, if the user set one.
  * @param found.isForeign - the user gave the transport, so we do not know from where it sends datagrams.
+ * @param found.isEncrypted - only encrypted messages are accepted, so a public address may be chosen.
  * @throws {SwimError} `bad-address`, or `no-private-address` if none can be found.
  */
 export function whereFound(found: {
   readonly bound: Endpoint;
   readonly advertise: string | undefined;
   readonly isForeign: boolean;
+  readonly isEncrypted?: boolean;
 }): WhereFound {
   const { advertise, bound, isForeign } = found;
   const wanted = advertise === undefined ? undefined : parseBindAddress(advertise, bound.port);
   const advertiseEndpoint = advertisedAddress({
     bindAddress: bound.address,
     boundPort: bound.port,
+    isEncrypted: found.isEncrypted === true,
     ...(wanted && { advertiseAddress: wanted.address, advertisePort: wanted.port }),
   });
   const nameSource = isForeign || mustNameSource(bound, advertiseEndpoint);

@@ -47,6 +47,24 @@ export {
   type AddressOutcomeKind,
 } from "./address-outcome.ts";
 
+export { configuredAddresses } from "./idle-addresses.ts";
+export { lookupSrv } from "./srv-lookup.ts";
+
+// Finding a cluster.
+export {
+  retryJoinKinds,
+  runRetryJoin,
+  type FindAddresses,
+  type RetryJoinOptions,
+} from "./retry-join.ts";
+export { repeatJoin, type AttemptResult } from "./join-attempts.ts";
+export {
+  searchForMembers,
+  type JoinList,
+  type SearchingMember,
+  type SearchRound,
+} from "./join-search.ts";
+
 // What a core needs of the platform.
 export { nodeAead, prepareAead } from "./aes-gcm.ts";
 export { fillRandom } from "./random-pool.ts";

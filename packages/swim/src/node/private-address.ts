@@ -1,11 +1,12 @@
 /**
- * Finds the address of this machine that other machines in the same private network can reach.
+ * Finds an address of this machine that other machines can reach: a private one, or else a public one.
  *
  * Source: behaviour specification §17; RFC 6890 for what counts as private.
  */
 import { readFileSync } from "node:fs";
 import { BlockList, isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
+import { addressText } from "../wire/index.ts";
 
 /** One address of one interface of this machine. */
 export interface InterfaceAddress {
@@ -52,6 +53,31 @@ export function choosePrivateAddress(
   const candidates = addresses.filter(({ address }) =>
     networks.check(address, isIPv4(address) ? "ipv4" : "ipv6"),
   );
+  return best(candidates, defaultInterface);
+}
+
+/**
+ * Prefers the same as `choosePrivateAddress`, among the addresses that routers forward.
+ *
+ * @param temporary - IPv6 addresses that expire within days. They are taken only if there is no other.
+ * @returns `undefined` if the machine has only loopback and link-local addresses.
+ */
+export function choosePublicAddress(
+  addresses: readonly InterfaceAddress[],
+  defaultInterface: string | undefined,
+  temporary: ReadonlySet<string> = temporaryAddresses(),
+): string | undefined {
+  const routed = addresses.filter(
+    ({ address }) => !/^(127\.|169\.254\.|::1$|fe[89ab].:)/i.test(address),
+  );
+  const lasting = routed.filter(({ address }) => !temporary.has(address));
+  return best(lasting.length > 0 ? lasting : routed, defaultInterface);
+}
+
+function best(
+  candidates: InterfaceAddress[],
+  defaultInterface: string | undefined,
+): string | undefined {
   const rank = (candidate: InterfaceAddress): readonly number[] => [
     candidate.interfaceName === defaultInterface ? 0 : 1,
     isIPv4(candidate.address) ? 0 : 1,
@@ -76,7 +102,8 @@ export function defaultInterfaceName(): string | undefined {
   try {
     return SYSTEMS_WITH_ROUTE_COMMAND.has(process.platform)
       ? routeCommandInterface(askRouteCommand())
-      : defaultRouteInterface(readFileSync("/proc/net/route", "utf8"));
+      : (defaultRouteInterface(readTable("route")) ??
+          defaultIpv6RouteInterface(readTable("ipv6_route")));
   } catch {
     // Without an answer no interface is preferred.
     return undefined;
@@ -113,6 +140,35 @@ export function defaultRouteInterface(routeTable: string): string | undefined {
     if (fields[1] === "00000000" && fields[7] === "00000000") return fields[0];
   }
   return undefined;
+}
+
+/** @param routeTable - the text of `/proc/net/ipv6_route`: destination, prefix length, …, interface. */
+export function defaultIpv6RouteInterface(routeTable: string): string | undefined {
+  // The kernel's entry for "unreachable" looks like a default route over `lo`.
+  return /^0{32} 00 .* (?!lo$)(\S+)$/m.exec(routeTable)?.[1];
+}
+
+/** Source: `IFA_F_TEMPORARY` of Linux's `if_addr.h`. */
+const TEMPORARY_FLAG = 0x01;
+
+/** @param table - the text of `/proc/net/if_inet6`: address, index, prefix length, scope, flags, interface. */
+export function temporaryAddresses(table: string = readTable("if_inet6")): ReadonlySet<string> {
+  const rows = [...table.matchAll(/^([\da-f]{32})(?: \S+){3} ([\da-f]+) /gm)];
+  return new Set(
+    rows
+      .filter(([, , flags = ""]) => (Number.parseInt(flags, 16) & TEMPORARY_FLAG) !== 0)
+      .map(([, digits = ""]) => addressText(Buffer.from(digits, "hex"))),
+  );
+}
+
+/** A table of Linux about the network; empty on other systems, or without IPv6. */
+function readTable(name: string): string {
+  try {
+    return readFileSync(`/proc/net/${name}`, "utf8");
+  } catch {
+    // Without it no address is preferred.
+    return "";
+  }
 }
 
 function compareRanks(first: readonly number[], second: readonly number[]): number {

@@ -24,6 +24,7 @@ import type { Swim } from "../swim.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import type { SwimReport } from "../swim-report.ts";
 import type { Clock } from "./clock.ts";
+import { type AddressOutcome, addressOutcomes, unresolvedOutcome } from "./address-outcome.ts";
 import type { EventBuffer, Overflow, SubscribeOptions } from "./event-buffer.ts";
 import type { JoinResolver } from "./join-resolver.ts";
 import type { LoopDelay } from "./loop-delay.ts";
@@ -37,6 +38,11 @@ export interface Cancellable {
 export interface Timed extends Cancellable {
   /** How long to wait until the news was sent often enough. 0 = no limit. Default 5 s. */
   readonly timeoutMs?: number;
+}
+
+export interface JoinOptions extends Cancellable {
+  /** Receives what happened at each address, before the call resolves or rejects. */
+  readonly onOutcomes?: (outcomes: readonly AddressOutcome[]) => void;
 }
 
 /** A member's name, or an address with the name of the member there. */
@@ -136,15 +142,20 @@ export class RunningSwim implements AsyncDisposable {
    * @returns how many addresses answered, at least 1 (0 if none was given).
    * @throws {SwimError} `no-seed-answered` with every address and reason in `failures`; `shut-down`.
    */
-  async join(given: string | readonly string[], options: Cancellable = {}): Promise<number> {
+  async join(given: string | readonly string[], options: JoinOptions = {}): Promise<number> {
     checkArgument("addresses of join", given, argumentKinds.textOrTexts);
-    checkOptions("join", options, CANCELLABLE_KINDS);
+    checkOptions("join", options, { ...CANCELLABLE_KINDS, onOutcomes: argumentKinds.callback });
     const addresses = typeof given === "string" ? [given] : given;
     if (addresses.length === 0) return 0;
     const { targets, failures } = await this.#resolveAll(addresses, options.signal);
     const outcome = await this.#wait<JoinOutcome>(options.signal, (nowMs, settled) =>
       this.#core.join(targets, nowMs, settled),
     );
+    const self = { endpoint: this.localMember.endpoint, hasCompany: this.#core.memberCount > 1 };
+    options.onOutcomes?.([
+      ...failures.map(({ text, message }) => unresolvedOutcome(text, message)),
+      ...addressOutcomes(targets, outcome, self),
+    ]);
     if (outcome.joinedCount > 0) return outcome.joinedCount;
     for (const { target, message } of outcome.failures) {
       const { text, endpoint } = target;

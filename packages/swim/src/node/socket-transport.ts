@@ -1,19 +1,23 @@
 /**
  * The transport for real networks: UDP and TCP on the same address and port.
  *
+ * `0.0.0.0` is every address of both families, as in the reference. It takes a second pair of sockets for IPv6,
+ * since some systems do not let one socket serve both.
+ *
  * Source: behaviour specification §15 (binding), §14 (buffers).
  */
 import { isIP } from "node:net";
 import type { Endpoint, StreamId } from "../core/protocol-core.ts";
-import { addressZone, withZone } from "./plain-address.ts";
+import { addressZone, plainAddress, withZone } from "./plain-address.ts";
 import { bindSamePort } from "./same-port.ts";
+import { errorCode } from "./stream-failure.ts";
 import { TcpListener } from "./tcp-listener.ts";
 import { TcpStreams, type TcpStreamLimits } from "./tcp-streams.ts";
 import type { Transport, TransportHandler } from "./transport.ts";
 import { UdpSocket } from "./udp-socket.ts";
 
 export interface SocketTransportOptions {
-  /** IP address; `0.0.0.0` and `::` are every address of the machine, `::` with IPv4. */
+  /** IP address; `0.0.0.0` and `::` are every address of the machine, of both families. */
   readonly bindAddress: string;
   /** 0 lets the system choose a port that is free for both protocols. */
   readonly bindPort: number;
@@ -29,10 +33,28 @@ export interface SocketTransportOptions {
 /** How long closed connections may still send their last bytes when the transport closes. */
 const CLOSE_GRACE_MS = 1_000;
 
+const EVERY_ADDRESS = "0.0.0.0";
+/** The errors of a machine without IPv6, or of a service that is not allowed to use it. */
+const NO_IPV6: ReadonlySet<string> = new Set([
+  "EAFNOSUPPORT",
+  "EPROTONOSUPPORT",
+  "EADDRNOTAVAIL",
+  "EPERM",
+  "EACCES",
+]);
+
+/** The sockets on one address and port. */
+interface SocketPair {
+  readonly listener: TcpListener;
+  readonly udp: UdpSocket;
+}
+
 export class SocketTransport implements Transport {
   readonly localEndpoint: Endpoint;
   readonly #udp: UdpSocket;
-  readonly #listener: TcpListener;
+  /** Only beside `0.0.0.0`. */
+  readonly #ipv6Udp: UdpSocket | undefined;
+  readonly #pairs: readonly SocketPair[];
   readonly #limits: Partial<TcpStreamLimits>;
   readonly #zone: string | undefined;
   #streams: TcpStreams | undefined;
@@ -40,13 +62,14 @@ export class SocketTransport implements Transport {
 
   private constructor(
     bindAddress: string,
-    udp: UdpSocket,
-    listener: TcpListener,
+    first: SocketPair,
+    ipv6: SocketPair | undefined,
     limits: Partial<TcpStreamLimits>,
   ) {
-    this.localEndpoint = { address: bindAddress, port: listener.port };
-    this.#udp = udp;
-    this.#listener = listener;
+    this.localEndpoint = { address: bindAddress, port: first.listener.port };
+    this.#udp = first.udp;
+    this.#ipv6Udp = ipv6?.udp;
+    this.#pairs = ipv6 === undefined ? [first] : [first, ipv6];
     this.#limits = limits;
     this.#zone = addressZone(bindAddress);
   }
@@ -62,15 +85,15 @@ export class SocketTransport implements Transport {
     if (isIP(bindAddress) === 0) {
       throw new TypeError(`bindAddress is ${JSON.stringify(bindAddress)}: give an IP address`);
     }
-    const [listener, udp] = await bindSamePort({
+    const [first, ipv6] = await bindSamePort({
       bindPort,
-      bindFirst: (port) => TcpListener.bind({ bindAddress, bindPort: port }),
-      portOf: ({ port }) => port,
-      release: (unwanted) => unwanted.close(),
-      bindSecond: (port) => UdpSocket.bind({ ...options, bindPort: port }),
-      ...(signal === undefined ? {} : { signal }),
+      bindFirst: (port) => bindPair({ ...options, bindPort: port }),
+      portOf: ({ listener }) => listener.port,
+      release: (unwanted) => void closePair(unwanted),
+      bindSecond: async (port) =>
+        bindAddress === EVERY_ADDRESS ? bindIpv6Pair(options, port) : undefined,
     });
-    const transport = new SocketTransport(bindAddress, udp, listener, options.limits ?? {});
+    const transport = new SocketTransport(bindAddress, first, ipv6, options.limits ?? {});
     if (signal?.aborted === true) {
       await transport.close();
       signal.throwIfAborted();
@@ -91,21 +114,24 @@ export class SocketTransport implements Transport {
   start(handler: TransportHandler): void {
     const streams = new TcpStreams(handler, this.#limits);
     this.#streams = streams;
-    this.#udp.start({
-      handleDatagram: (datagram, receivedAtMs) => handler.handleDatagram(datagram, receivedAtMs),
-      handleDatagramFailure: (failure, nowMs) => handler.handleDatagramFailure(failure, nowMs),
-      handleSocketFailure: ({ message }) =>
-        handler.handleTransportReport({ kind: "datagram-socket-failed", message }),
-    });
-    this.#listener.start({
-      handleConnection: (socket) => streams.accept(socket),
-      handleAcceptFailure: ({ message }, retryMs) =>
-        handler.handleTransportReport({ kind: "accept-failed", message, retryMs }),
-    });
+    for (const { listener, udp } of this.#pairs) {
+      udp.start({
+        handleDatagram: (datagram, receivedAtMs) => handler.handleDatagram(datagram, receivedAtMs),
+        handleDatagramFailure: (failure, nowMs) => handler.handleDatagramFailure(failure, nowMs),
+        handleSocketFailure: ({ message }) =>
+          handler.handleTransportReport({ kind: "datagram-socket-failed", message }),
+      });
+      listener.start({
+        handleConnection: (socket) => streams.accept(socket),
+        handleAcceptFailure: ({ message }, retryMs) =>
+          handler.handleTransportReport({ kind: "accept-failed", message, retryMs }),
+      });
+    }
   }
 
   sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
-    this.#udp.send(this.#reachable(target), bytes, isCopy);
+    const udp = isIpv6(target.address) ? (this.#ipv6Udp ?? this.#udp) : this.#udp;
+    udp.send(this.#reachable(target), bytes, isCopy);
   }
 
   openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void {
@@ -135,7 +161,41 @@ export class SocketTransport implements Transport {
   }
 
   async #close(): Promise<void> {
-    this.#listener.close();
-    await Promise.all([this.#udp.close(), this.#streams?.close(CLOSE_GRACE_MS)]);
+    await Promise.all([...this.#pairs.map(closePair), this.#streams?.close(CLOSE_GRACE_MS)]);
   }
+}
+
+async function bindPair(
+  options: SocketTransportOptions & { readonly isIpv6Only?: boolean },
+): Promise<SocketPair> {
+  const [listener, udp] = await bindSamePort({
+    ...options,
+    bindFirst: (port) => TcpListener.bind({ ...options, bindPort: port }),
+    portOf: ({ port }) => port,
+    release: (unwanted) => unwanted.close(),
+    bindSecond: (port) => UdpSocket.bind({ ...options, bindPort: port }),
+  });
+  return { listener, udp };
+}
+
+/** @returns `undefined` if there is no IPv6. */
+async function bindIpv6Pair(
+  options: SocketTransportOptions,
+  bindPort: number,
+): Promise<SocketPair | undefined> {
+  try {
+    return await bindPair({ ...options, bindAddress: "::", bindPort, isIpv6Only: true });
+  } catch (error) {
+    if (NO_IPV6.has(errorCode(error))) return undefined;
+    throw error;
+  }
+}
+
+function isIpv6(address: string): boolean {
+  return address.includes(":") && plainAddress(address) === address;
+}
+
+function closePair({ listener, udp }: SocketPair): Promise<void> {
+  listener.close();
+  return udp.close();
 }

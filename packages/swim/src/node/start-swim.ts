@@ -24,15 +24,15 @@ import { joinResolver } from "./join-resolver.ts";
 import { NodeDriver, type DriverListener } from "./node-driver.ts";
 import { fillRandom } from "./random-pool.ts";
 import { RunningSwim } from "./running-swim.ts";
+import { retryJoinKinds, type RetryJoinOptions } from "./retry-join.ts";
+import { startSwimRetryJoin } from "./searching-swim.ts";
 import { SocketTransport } from "./socket-transport.ts";
 import { endpointText } from "./stream-failure.ts";
 import type { Transport, TransportReport } from "./transport.ts";
 
 /** All options of the protocol, and where to listen. All are optional. */
-export interface StartSwimOptions extends Omit<
-  SwimOptionsInput,
-  "name" | "advertiseEndpoint" | "bindPort"
-> {
+export interface StartSwimOptions
+  extends RetryJoinOptions, Omit<SwimOptionsInput, "name" | "advertiseEndpoint" | "bindPort"> {
   /** Unique in the cluster. Default: the host name. */
   readonly name?: string;
   /** `address[:port]`, IPv6 in brackets; port 0 lets the system choose. Default `0.0.0.0:7946`. */
@@ -92,7 +92,9 @@ export async function startSwim(options: StartSwimOptions = {}): Promise<Running
     throw error;
   }
   const resolve = joinResolver(transport, options.dnsConfigPath);
-  return new RunningSwim({ core, driver, events, resolve });
+  const swim = new RunningSwim({ core, driver, events, resolve });
+  startSwimRetryJoin(swim, transport, options);
+  return swim;
 }
 
 async function bindSockets(options: StartSwimOptions): Promise<Transport> {
@@ -114,6 +116,7 @@ function completeOptions(options: StartSwimOptions, transport: Transport): SwimO
     bound: transport.localEndpoint,
     advertise: options.advertise,
     isForeign: options.transport !== undefined,
+    isEncrypted: options.keyring?.isEmpty === false && options.verifyIncoming !== false,
   });
   return resolveSwimOptions({
     ...found,
@@ -139,6 +142,7 @@ const START_KINDS: Readonly<
   onTransportReport: callback,
   eventBufferLimit: unchecked,
   dnsConfigPath: text,
+  ...retryJoinKinds,
   signal,
 };
 

@@ -9,12 +9,14 @@
  * Source: behaviour specification §15 (accept back-off).
  */
 import { once } from "node:events";
-import { createServer, type Server, type Socket } from "node:net";
+import { createServer, type ListenOptions, type Server, type Socket } from "node:net";
 
 export interface TcpListenerOptions {
   readonly bindAddress: string;
   /** 0 lets the system choose. */
   readonly bindPort: number;
+  /** Bound to `::`, it leaves IPv4 to another socket. Default false. */
+  readonly isIpv6Only?: boolean;
   /** Makes the server. Tests make it fail. Default: `createServer` of node:net. */
   readonly createServer?: typeof createServer;
 }
@@ -48,7 +50,7 @@ export class TcpListener {
   /** @throws the system's error if the address cannot be bound. */
   static async bind(options: TcpListenerOptions): Promise<TcpListener> {
     const server = openServer(options);
-    server.listen(listenOptions(options.bindAddress, options.bindPort));
+    server.listen(listenOptions(options, options.bindPort));
     await once(server, "listening");
     const bound = server.address();
     if (bound === null || typeof bound === "string") {
@@ -95,7 +97,7 @@ export class TcpListener {
       this.#retryTimer = undefined;
       this.#server = openServer(this.#options);
       this.#watch(this.#server);
-      this.#server.listen(listenOptions(this.#options.bindAddress, this.#port));
+      this.#server.listen(listenOptions(this.#options, this.#port));
     }, retryMs);
     this.#handler?.handleAcceptFailure(error, retryMs);
   }
@@ -106,11 +108,7 @@ function openServer(options: TcpListenerOptions): Server {
   return (options.createServer ?? createServer)({ allowHalfOpen: true, noDelay: true });
 }
 
-function listenOptions(host: string, port: number): { host: string; port: number } & ServerOptions {
-  return { host, port, backlog: BACKLOG, exclusive: true };
-}
-
-interface ServerOptions {
-  readonly backlog: number;
-  readonly exclusive: boolean;
+function listenOptions(options: TcpListenerOptions, port: number): ListenOptions {
+  const ipv6Only = options.isIpv6Only === true;
+  return { host: options.bindAddress, port, backlog: BACKLOG, exclusive: true, ipv6Only };
 }

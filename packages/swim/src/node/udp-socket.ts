@@ -17,6 +17,8 @@ export interface UdpSocketOptions {
   readonly bindAddress: string;
   /** 0 lets the system choose. */
   readonly bindPort: number;
+  /** Bound to `::`, it leaves IPv4 to another socket. Default false. */
+  readonly isIpv6Only?: boolean;
   /**
    * The size of the kernel's buffer for datagrams that wait while the event loop is busy. Halved until the
    * system accepts it. Default 2 MiB (behaviour specification §14).
@@ -58,6 +60,7 @@ export class UdpSocket {
     const isIpv6 = bindAddress.includes(":");
     const socket = createSocket({
       type: isIpv6 ? "udp6" : "udp4",
+      ipv6Only: options.isIpv6Only === true,
       // All targets are IP addresses, so no DNS is needed.
       lookup: (hostname, _options, callback) => callback(null, hostname, isIpv6 ? 6 : 4),
     });

@@ -1,0 +1,106 @@
+import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { freePort, type RunningAgent, RunningAgents } from "../support/running-agents.ts";
+import { until } from "../support/until.ts";
+
+const HOUR_MS = 3_600_000;
+
+const agents = new RunningAgents();
+const folder = mkdtempSync(join(tmpdir(), "join-retries-"));
+afterEach(() => agents.close());
+afterAll(() => rmSync(folder, { recursive: true }));
+
+/** Writes a file of addresses. @returns its entry for `retry_join`. */
+function seedFile(name: string, ...seeds: readonly RunningAgent[]): string {
+  writeFileSync(join(folder, "next"), seeds.map(({ address }) => address).join("\n"));
+  renameSync(join(folder, "next"), join(folder, name));
+  return `file:${join(folder, name)}`;
+}
+
+function count({ log }: RunningAgent, text: string): number {
+  return log().split(text).length - 1;
+}
+
+describe("retry_join", () => {
+  it("goes on after reaching only the agent itself, which is no failed attempt", async () => {
+    const [port, later] = [await freePort(), await freePort()];
+    const retryJoin = [`127.0.0.1:${port}`, `127.0.0.1:${later}`];
+    const first = await agents.start("first", { retryJoin, retryMaxAttempts: 1 }, port);
+    await until("three attempts", () => count(first, "reached only this agent itself") >= 3);
+
+    await agents.start("second", {}, later);
+
+    await until("the join", () => first.alive().length === 2);
+    expect(first.isExhausted()).toBe(false);
+  });
+
+  it("reports that all attempts have failed, unless another member is known", async () => {
+    const seed = await agents.start("seed");
+    const failing = { retryJoin: [`127.0.0.1:${await freePort()}`], retryMaxAttempts: 1 };
+    const alone = await agents.start("alone", failing);
+    const found = await agents.start("found", { ...failing, startJoin: [seed.address] });
+
+    await until("both", () => alone.isExhausted() && found.log().includes("maximum retry"));
+
+    expect(found.isExhausted()).toBe(false);
+    expect(found.log()).toContain("attempts made; other members have found this one");
+  });
+
+  it("finds a seed that was added later, unless retry_join_once is set", async () => {
+    const [old, added, other] = await Promise.all([
+      agents.start("old"),
+      agents.start("added"),
+      agents.start("other"),
+    ]);
+    const looking = await agents.start("looking", { retryJoin: [seedFile("looking", old)] });
+    const once = await agents.start("once", {
+      retryJoin: [seedFile("once", old)],
+      retryJoinOnce: true,
+    });
+    await until("the joins", () =>
+      [looking, once].every((each) => count(each, "Join completed") > 0),
+    );
+
+    seedFile("once", other);
+    seedFile("looking", added);
+
+    await until("the new seed", () => once.alive().includes("added"));
+    await until("the log", () => looking.log().includes(`${added.address} has answered`));
+    expect(other.alive()).toEqual(["other"]);
+    expect(looking.agent.readiness.joinAddresses).toMatchObject([
+      { address: added.address, kind: "joined" },
+    ]);
+  });
+
+  it("takes a new list at once after a reload, and only its new addresses after a join", async () => {
+    const [right, added] = await Promise.all([agents.start("right"), agents.start("added")]);
+    const retryJoin = [`127.0.0.1:${await freePort()}`];
+    const member = await agents.start("member", { retryJoin, retryIntervalMs: HOUR_MS });
+    await until("the first attempt", () => count(member, "Join failed") > 0);
+
+    await member.agent.reload({ ...member.agent.config, retryJoin: [right.address] });
+    await until("the join", () => count(member, "Join completed") === 1);
+    await member.agent.reload(member.agent.config);
+    await member.agent.reload({
+      ...member.agent.config,
+      retryJoin: [right.address, added.address],
+    });
+    await until("the next join", () => count(member, "Join completed") === 2);
+
+    const tried = [...member.log().matchAll(/joining: \[(.*)\]/g)].map(([, list]) => list);
+    expect(tried).toEqual([...retryJoin, right.address, added.address]);
+  });
+
+  it("keeps waiting for an interval of a month, instead of trying without a pause", async () => {
+    const retryJoin = [`127.0.0.1:${await freePort()}`];
+    const member = await agents.start("member", { retryJoin, retryIntervalMs: 30 * 24 * HOUR_MS });
+    await until("the first attempt", () => count(member, "Join failed") > 0);
+
+    // Node's own timer would fire in the next turn.
+    for (let turn = 0; turn < 200; turn++) await new Promise(setImmediate);
+
+    expect(count(member, "Joining cluster")).toBe(1);
+  });
+});

@@ -1,0 +1,138 @@
+import { describe, expect, it } from "vitest";
+import type { SerfEvent } from "@x/serf";
+import { type RunningSerf, startSerf } from "@x/serf/node";
+import { createTestNetwork } from "@x/serf/testing";
+
+function alive({ members }: RunningSerf): string {
+  return members
+    .flatMap(({ name, status }) => (status === "alive" ? [name] : []))
+    .sort()
+    .join();
+}
+
+function userEvents(): { names: string[]; onEvent: (event: SerfEvent) => void } {
+  const names: string[] = [];
+  return { names, onEvent: (event) => void (event.kind === "user" && names.push(event.name)) };
+}
+
+describe("retryJoin of startSerf", () => {
+  it("forms one cluster from one list after a start without a network", async () => {
+    await using network = createTestNetwork();
+    const retryJoin = ["a", "b"];
+    const a = await network.start({ name: "a", retryJoin });
+    network.partition(["a"]);
+    const b = await network.start({ name: "b", retryJoin });
+    await network.advance(20_000);
+    expect([alive(a), alive(b)]).toEqual(["a", "b"]);
+
+    network.heal();
+
+    await network.until(() => alive(a) === "a,b" && alive(b) === "a,b", { withinMs: 16_000 });
+  });
+
+  it("finds the seeds that have replaced those it knew, without their old events", async () => {
+    await using network = createTestNetwork();
+    let seeds = ["old"];
+    const { names, onEvent } = userEvents();
+    await network.start({ name: "old" });
+    const member = await network.start({
+      name: "web",
+      retryJoin: () => Promise.resolve(seeds),
+      onEvent,
+    });
+    await network.until(() => alive(member) === "old,web");
+    network.crash("old");
+    await network.until(() => alive(member) === "web");
+
+    const fresh = await network.start({ name: "new" });
+    fresh.userEvent("before");
+    await network.advance(10_000);
+    seeds = ["new"];
+    await network.until(() => alive(member) === "new,web", { withinMs: 6_000 });
+    await network.advance(60_000);
+
+    expect(names).toEqual([]);
+  });
+
+  it("unites two clusters, and loses no event of the one whose clock is behind", async () => {
+    await using network = createTestNetwork();
+    let seeds = ["a1"];
+    const { names, onEvent } = userEvents();
+    const [b1] = await network.startCluster(["b1", "b2"]);
+    const a1 = await network.start({ name: "a1" });
+    const a2 = await network.start({ name: "a2", retryJoin: () => seeds, onEvent });
+    for (let count = 0; count < 20; count += 1) b1.userEvent("before");
+    await network.advance(10_000);
+
+    seeds = ["a1", "b1"];
+    await network.until(() => alive(a2) === "a1,a2,b1,b2", { withinMs: 6_000 });
+    a1.userEvent("meanwhile");
+    await network.advance(60_000);
+
+    expect(names).toEqual(["meanwhile"]);
+    expect(alive(b1)).toBe("a1,a2,b1,b2");
+  });
+
+  it("still delivers the events that a member has missed while it was cut off", async () => {
+    await using network = createTestNetwork();
+    const { names, onEvent } = userEvents();
+    const [a] = await network.startCluster(["a", "b"], {
+      reconnectIntervalMs: 0,
+      swim: { lostMemberRetryMs: 0 },
+    });
+    const c = await network.start({
+      name: "c",
+      retryJoin: "a",
+      onEvent,
+      reconnectIntervalMs: 0,
+      swim: { lostMemberRetryMs: 0 },
+    });
+    await network.advance(2_000);
+    network.partition(["c"]);
+    await network.advance(120_000);
+    a.userEvent("missed");
+    await network.start({ name: "d", join: "a" });
+    await network.advance(10_000);
+
+    network.heal();
+
+    await network.until(() => alive(c) === "a,b,c,d");
+    expect(names).toEqual(["missed"]);
+  });
+
+  it("leaves a member alone that has left and runs again", async () => {
+    await using network = createTestNetwork();
+    const seed = await network.start({ name: "seed" });
+    const member = await network.start({ name: "web", retryJoin: "seed" });
+    await network.until(() => alive(seed) === "seed,web");
+    await network.until(seed.leave());
+    await seed.close();
+
+    const again = await network.start({ name: "seed" });
+    await network.advance(300_000);
+
+    expect([alive(again), alive(member)]).toEqual(["seed", "web"]);
+  });
+
+  it("reads the list about twice per interval in the whole cluster, whatever its size", async () => {
+    await using network = createTestNetwork();
+    let readCount = 0;
+    const retryJoin = (): string[] => {
+      readCount += 1;
+      return ["m0"];
+    };
+    const names = Array.from({ length: 20 }, (_, index) => `m${index}`);
+    await network.startCluster(names, { retryJoin, retryJoinIntervalMs: 200 });
+    readCount = 0;
+
+    await network.advance(50 * 200);
+
+    expect(readCount).toBeGreaterThan(50);
+    expect(readCount).toBeLessThan(150);
+  });
+
+  it("refuses an interval of 0 and a list of numbers", async () => {
+    await expect(startSerf({ retryJoinIntervalMs: 0 })).rejects.toThrow("retryJoinIntervalMs is 0");
+    await expect(startSerf({ retryJoin: [7946] as never })).rejects.toThrow("retryJoin is [7946]");
+  });
+});

@@ -1,0 +1,83 @@
+/**
+ * Repeats a join until it has reached another member.
+ *
+ * The first waits are as long as the interval. After several failures they grow, so that many members do not
+ * overload those that they try to join.
+ *
+ * Deviation: the reference stops when the member has reached only itself. With the same list on every
+ * machine, a start while the network is down then leaves each of them alone for ever.
+ *
+ * Source: agent specification §9. Read next: `join-search.ts`, which goes on afterwards.
+ */
+
+/** How an attempt has ended, and what follows. */
+export type AttemptResult =
+  | { readonly kind: "only-itself"; readonly waitMs: number }
+  | { readonly kind: "failed"; readonly error: unknown; readonly waitMs: number }
+  /** The last attempt has failed. */
+  | { readonly kind: "exhausted"; readonly hasCompany: boolean };
+
+/** What is repeated, and how often. */
+export interface JoinAttemptsOptions {
+  /** One attempt. It rejects if no address has answered. */
+  readonly join: () => Promise<unknown>;
+  /** Whether another live member is known, no matter how. */
+  readonly hasCompany: () => boolean;
+  /** Whether an attempt that has resolved ends the series. Default: `hasCompany`. */
+  readonly isDone?: () => boolean;
+  readonly intervalMs: number;
+  /** Stop after this many failures beyond the first; 0 = never. Reaching only itself is no failure. */
+  readonly maxAttempts: number;
+  readonly onResult?: (result: AttemptResult) => void;
+  /** Settles after this time, or as soon as the signal is aborted. */
+  readonly wait: (ms: number, signal: AbortSignal) => Promise<unknown>;
+  readonly signal: AbortSignal;
+  /** Returns numbers in [0, 1). */
+  readonly random: () => number;
+}
+
+/** How many attempts use the plain interval before the waits grow. */
+export const STEADY_TRIES = 10;
+/** The longest wait, as a multiple of the interval. */
+export const LONGEST_WAIT_FACTOR = 8;
+
+/**
+ * The wait after the given number of failures in a row: the interval for the first ten, then doubled each time
+ * up to eight times the interval. It varies by a quarter, so that members do not all try at the same moment.
+ */
+export function retryWaitMs(
+  failureCount: number,
+  intervalMs: number,
+  random: () => number,
+): number {
+  if (failureCount <= STEADY_TRIES) return intervalMs;
+  const factor = Math.min(LONGEST_WAIT_FACTOR, 2 ** (failureCount - STEADY_TRIES));
+  return intervalMs * factor * (0.75 + random() * 0.5);
+}
+
+/** @returns whether this member is in a cluster; false after the last attempt or if the signal was aborted. */
+export async function repeatJoin(options: JoinAttemptsOptions): Promise<boolean> {
+  const { hasCompany, intervalMs, maxAttempts, onResult, random, signal } = options;
+  const { isDone = hasCompany } = options;
+  let failureCount = 0;
+  for (let attemptCount = 1; !signal.aborted; attemptCount += 1) {
+    const waitMs = retryWaitMs(attemptCount, intervalMs, random);
+    try {
+      await options.join();
+      if (isDone()) return true;
+      onResult?.({ kind: "only-itself", waitMs });
+    } catch (error) {
+      // The member has joined in another way, or is leaving.
+      if (signal.aborted) return false;
+      failureCount += 1;
+      if (maxAttempts > 0 && failureCount > maxAttempts) {
+        onResult?.({ kind: "exhausted", hasCompany: hasCompany() });
+        return hasCompany();
+      }
+      onResult?.({ kind: "failed", error, waitMs });
+    }
+    // A wait may reject when the signal is aborted, which ends the loop anyway.
+    await options.wait(waitMs, signal).catch(() => undefined);
+  }
+  return false;
+}

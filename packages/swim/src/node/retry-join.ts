@@ -1,0 +1,140 @@
+/**
+ * The option `retryJoin` of a program's member: joins in the background, and then keeps looking for others.
+ *
+ * Read next: `join-attempts.ts` and `join-search.ts`, which the agent uses in the same way.
+ */
+import { argumentKinds, checkArgument, type ArgumentKind } from "../core/arguments.ts";
+import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
+import { type Clock, systemClock } from "./clock.ts";
+import { repeatJoin } from "./join-attempts.ts";
+import { type JoinList, searchForMembers, type SearchingMember } from "./join-search.ts";
+import { joinResolver } from "./join-resolver.ts";
+import { lookupSrv, type SrvLookupOptions } from "./srv-lookup.ts";
+import { endpointText } from "./stream-failure.ts";
+import type { Transport } from "./transport.ts";
+
+/** Returns the current addresses of some members. The signal is aborted when the member closes. */
+export type FindAddresses = (signal: AbortSignal) => readonly string[] | Promise<readonly string[]>;
+
+/** The options of a member that finds its cluster by itself. */
+export interface RetryJoinOptions {
+  /**
+   * Where to look for other members: `[name/]host[:port]`, a name with SRV records (`_serf._tcp.example.com`),
+   * several of these, or a function that returns them. The start does not wait, and does not fail if nobody
+   * answers. The member tries until it has met another one, and from then on looks there for members that it
+   * does not know, until it leaves or closes. The list may include the member itself.
+   */
+  readonly retryJoin?: string | readonly string[] | FindAddresses;
+  /** The time between two attempts, at least 1. It grows while the member stays alone. Default 5,000. */
+  readonly retryJoinIntervalMs?: number;
+  /** Receives the last outcome at each address after each attempt. An error that it throws is an uncaught exception. */
+  readonly onRetryJoin?: (outcomes: readonly AddressOutcome[]) => void;
+}
+
+const DEFAULT_INTERVAL_MS = 5_000;
+
+/** The kinds of these options, for `checkOptions`. */
+export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKind>> = {
+  retryJoin: {
+    expected: "text, an array of texts, or a function",
+    accepts: (value) => typeof value === "function" || argumentKinds.textOrTexts.accepts(value),
+  },
+  retryJoinIntervalMs: {
+    expected: "a number from 1 on",
+    accepts: (value) => typeof value === "number" && value >= 1,
+  },
+  onRetryJoin: argumentKinds.callback,
+};
+
+/** A member, and how it makes its first join. */
+export interface RetryingMember extends Omit<SearchingMember, "resolve"> {
+  /** Default: `join`. */
+  readonly joinFirst?: SearchingMember["join"];
+}
+
+/** The options of a start that the search uses. */
+export type RetryJoinSetup = RetryJoinOptions & SrvLookupOptions;
+
+/** Runs until the signal is aborted. Never rejects. */
+export async function runRetryJoin(
+  member: RetryingMember,
+  transport: Transport,
+  options: RetryJoinSetup,
+  signal: AbortSignal,
+): Promise<void> {
+  const { onRetryJoin, retryJoinIntervalMs: intervalMs = DEFAULT_INTERVAL_MS } = options;
+  const { clock, random } = transport.simulation ?? { clock: systemClock, random: Math.random };
+  const pace = { intervalMs, wait: (ms: number) => delay(clock, ms, signal), signal, random };
+  const readList = (): Promise<JoinList> => currentList(options, signal);
+  let outcomes: readonly AddressOutcome[] = [];
+  // An error of the program's callback must not look like a failed join.
+  const tell = (told: readonly AddressOutcome[]): void => queueMicrotask(() => onRetryJoin?.(told));
+  const join = async (): Promise<void> => {
+    const { addresses, unresolved } = await readList();
+    outcomes = unresolved;
+    const onOutcomes = (each: readonly AddressOutcome[]): void => {
+      outcomes = [...unresolved, ...each];
+    };
+    try {
+      signal.throwIfAborted();
+      await (member.joinFirst ?? member.join)(addresses, { signal, onOutcomes });
+    } finally {
+      if (!signal.aborted) tell(outcomes);
+    }
+  };
+  const hasCompany = (): boolean => member.liveCount() > 1;
+  if (!(await repeatJoin({ ...pace, join, hasCompany, maxAttempts: 0 }))) return;
+  const resolve = joinResolver(transport, options.dnsConfigPath);
+  await searchForMembers({
+    ...pace,
+    member: { ...member, resolve },
+    readList,
+    outcomes,
+    onRound: (round) => tell(round.outcomes),
+  });
+}
+
+/** Resolves after this time, or as soon as the signal is aborted. */
+function delay(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
+  if (signal.aborted) return Promise.resolve();
+  return new Promise((resolve) => {
+    const end = (): void => {
+      timer.cancel();
+      signal.removeEventListener("abort", end);
+      resolve();
+    };
+    const timer = clock.startTimer(end, delayMs);
+    signal.addEventListener("abort", end);
+  });
+}
+
+async function currentList(options: RetryJoinSetup, signal: AbortSignal): Promise<JoinList> {
+  const { retryJoin = [] } = options;
+  const unresolved: AddressOutcome[] = [];
+  const failed =
+    (text: string) =>
+    (error: unknown): string[] => {
+      unresolved.push(
+        unresolvedOutcome(text, error instanceof Error ? error.message : String(error)),
+      );
+      return [];
+    };
+  const entries =
+    typeof retryJoin === "function"
+      ? await callFinder(retryJoin, signal).catch(failed("retryJoin"))
+      : [retryJoin].flat();
+  const found = entries.map(async (entry) => {
+    if (!entry.startsWith("_")) return [entry];
+    return lookupSrv(entry, options).then(
+      (targets) => targets.map(({ name, port }) => endpointText({ address: name, port })),
+      failed(entry),
+    );
+  });
+  return { addresses: (await Promise.all(found)).flat(), unresolved };
+}
+
+async function callFinder(find: FindAddresses, signal: AbortSignal): Promise<readonly string[]> {
+  const entries = await find(signal);
+  checkArgument("the result of retryJoin", entries, argumentKinds.texts);
+  return entries;
+}

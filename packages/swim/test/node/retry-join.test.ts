@@ -1,0 +1,73 @@
+import { describe, expect, it } from "vitest";
+import type { AddressOutcome } from "@x/swim/node";
+import { createTestNetwork } from "@x/swim/testing";
+
+describe("retryJoin of startSwim", () => {
+  it("says why it has not joined, survives a function that throws, and joins when it can", async () => {
+    await using network = createTestNetwork();
+    const attempts: string[][] = [];
+    const answers = [
+      () => Promise.reject(new Error("no credentials")),
+      () => "seed" as never,
+      () => ["web", "nobody"],
+    ];
+    await network.start({ name: "seed" });
+    const member = await network.start({
+      name: "web",
+      retryJoin: () => answers.shift()?.() ?? ["seed"],
+      onRetryJoin: (outcomes: readonly AddressOutcome[]) =>
+        attempts.push(
+          outcomes.map(({ text, kind, message }) =>
+            text === "retryJoin" ? message : `${text} ${kind}`,
+          ),
+        ),
+    });
+
+    await network.until(() => attempts.length === 4);
+
+    expect(attempts).toEqual([
+      ["no credentials"],
+      ['the result of retryJoin is "seed": give an array of texts'],
+      ["nobody unresolved", "web only-itself"],
+      ["seed joined"],
+    ]);
+    expect(member.members).toHaveLength(2);
+  });
+
+  it("does not bring back a member that has left, neither itself nor another", async () => {
+    await using network = createTestNetwork();
+    const retryJoin = ["a", "b"];
+    const a = await network.start({ name: "a", retryJoin });
+    const b = await network.start({ name: "b", retryJoin });
+    await network.until(() => a.members.length === 2);
+
+    await network.until(b.leave());
+    await network.advance(300_000);
+
+    expect(b.localMember.state).toBe("left");
+    expect(a.allMembers.map(({ name }) => name)).toEqual(["a"]);
+  });
+
+  it("tries each silent address in turn, and another cluster less and less often", async () => {
+    await using network = createTestNetwork();
+    let strangerCount = 0;
+    const onReport = ({ kind }: { readonly kind: string }): void =>
+      void (strangerCount += Number(kind === "stream-rejected"));
+    await network.start({ name: "stranger", label: "other", onReport });
+    const silent = ["s1", "s2", "s3", "s4", "s5"];
+    await network.start({ name: "seed" });
+    for (const name of silent) await (await network.start({ name })).close();
+    const member = await network.start({
+      name: "web",
+      retryJoin: ["seed", "stranger", ...silent],
+      retryJoinIntervalMs: 1_000,
+    });
+    await network.advance(100_000);
+
+    await network.start({ name: "s3" });
+
+    await network.until(() => member.members.length === 3, { withinMs: 7_000 });
+    expect(strangerCount).toBeGreaterThan(2);
+    expect(strangerCount).toBeLessThan(12);
+  });
+});
