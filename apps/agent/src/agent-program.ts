@@ -131,7 +131,7 @@ class AgentProgram {
     world: AgentWorld,
   ): Promise<AgentProgram> {
     const log = await openLog(config, (text) => world.writeOut(text));
-    const metrics = openMetrics(config);
+    const metrics = openMetrics(config, log);
     const network = await openNetwork(config);
     if (network.notice !== undefined) world.writeOut(`==> ${network.notice}\n`);
     const authKey = readAuthKey(config);

@@ -6,16 +6,20 @@
  */
 import type { Agent, AgentLog, CompleteAgentConfig, Metrics } from "@x/agent";
 import {
-  type HttpServer,
+  checkHttpAccess,
   type DnsServer,
   LocalAgent,
   parseListenAddress,
+  readHttpSecrets,
+  type ReloadableHttpServer,
   startDnsServer,
   startHttpServer,
 } from "@x/gateway";
 
 // The commands that run a gateway for an agent load everything from this bundle.
 export * from "@x/gateway";
+
+const HTTP_PORT = 8373;
 
 /** The parts of a running agent that the gateway uses. */
 export interface GatewayParts {
@@ -31,20 +35,39 @@ export interface GatewayParts {
 export interface RunningGateway {
   /** The address of the HTTP API; absent if only DNS is configured. */
   readonly httpUrl?: string;
+  /**
+   * Applies the names, the read token and the certificate of the HTTP server, and reads their files.
+   *
+   * @throws the fault, with the text for the operator. Then nothing has changed.
+   */
+  reload(config: CompleteAgentConfig): Promise<void>;
   close(): Promise<void>;
+}
+
+/**
+ * Checks the settings of the HTTP server, and starts nothing.
+ *
+ * @throws the fault, with the text for the operator; an `AggregateError` for several.
+ */
+export async function checkHttp(config: CompleteAgentConfig): Promise<void> {
+  const { readToken } = await readHttpSecrets(config);
+  const listen = parseListenAddress(config.httpAddress, HTTP_PORT);
+  // Only the start reads the file of the RPC token, so its path stands for what is in it.
+  checkHttpAccess({ listen, token: config.rpcAuth || config.rpcAuthFile, readToken });
 }
 
 /**
  * Starts the configured parts of the gateway.
  *
  * @throws {RangeError} for an invalid address, or one that others can reach without a token.
- * @throws the system's error if an address cannot be used.
+ * @throws an error that names the file or address which cannot be used.
  */
 export async function startGateway(parts: GatewayParts): Promise<RunningGateway> {
   const { config, log, authKey } = parts;
   const agent = new LocalAgent(parts);
   const onFault = (text: string): void => log.log("ERR", "agent", text);
-  let http: HttpServer | undefined;
+  const onWarning = (text: string): void => log.log("WARN", "agent", text);
+  let http: ReloadableHttpServer | undefined;
   let dns: DnsServer | undefined;
   const close = async (): Promise<void> => {
     await agent.close();
@@ -54,10 +77,13 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
     if (config.httpAddress !== "") {
       http = await startHttpServer({
         agent,
-        listen: parseListenAddress(config.httpAddress, 8373),
+        listen: parseListenAddress(config.httpAddress, HTTP_PORT),
         token: authKey,
+        ...(await readHttpSecrets(config)),
+        isRpcPrivate: config.disableRpc || config.rpcAddress.startsWith("unix:"),
         names: config.httpNames,
         onFault,
+        onWarning,
       });
     }
     if (config.dnsAddress !== "") {
@@ -67,11 +93,17 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
         domain: config.dnsDomain,
         ttlSeconds: config.dnsTtlSeconds,
         onFault,
+        onWarning,
       });
     }
   } catch (error) {
     await close();
     throw error;
   }
-  return { ...(http !== undefined && { httpUrl: http.url }), close };
+  return {
+    ...(http !== undefined && { httpUrl: http.url }),
+    reload: async (next) =>
+      http?.reload({ names: next.httpNames, ...(await readHttpSecrets(next)) }),
+    close,
+  };
 }

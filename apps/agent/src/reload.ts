@@ -48,6 +48,10 @@ const STEPS: readonly ReloadStep[] = [
     apply: ({ logLevel }, { log }) => log.setLevel(logLevel.toUpperCase() as LogLevel),
   },
   { failure: "Failed to update tags", apply: (config, { agent }) => agent.reload(config) },
+  {
+    failure: "Failed to reload the HTTP server",
+    apply: (config, { gateway }) => gateway?.reload(config),
+  },
 ];
 
 /** Reloads one agent. */

@@ -32,7 +32,15 @@ export const startChecks: readonly StartCheck[] = [
   { run: openNetwork },
   { run: readAuthKey },
   { field: "services", isForReload: true, run: checkServices },
+  { run: checkHttpServer, isForReload: true },
 ];
+
+/** The gateway is loaded only if it is used. */
+async function checkHttpServer(config: CompleteAgentConfig): Promise<void> {
+  if (config.httpAddress === "") return;
+  const { checkHttp } = await import("./gateway.ts");
+  await checkHttp(config);
+}
 
 /** @returns every fault, each with the flag, or the key and file, of its value. */
 export async function runChecks(

@@ -62,7 +62,8 @@ export async function openLog(
 }
 
 /** @throws {StartFailure} if an address is invalid. */
-export function openMetrics(config: CompleteAgentConfig): Metrics {
+export function openMetrics(config: CompleteAgentConfig, log: AgentLog): Metrics {
+  const onFault = (text: string): void => log.log("WARN", "agent", text);
   const hasDaemon = config.statsiteAddress !== "" || config.statsdAddress !== "";
   // Only daemons need the host name, and reading it takes Bun half a millisecond of a start.
   const metrics = new Metrics(() => Date.now(), hasDaemon ? hostname() : "");
@@ -72,7 +73,7 @@ export function openMetrics(config: CompleteAgentConfig): Metrics {
   ] as const) {
     if (config[field] === "") continue;
     try {
-      metrics.addSink(open(config[field]));
+      metrics.addSink(open(config[field], { onFault }));
     } catch (error) {
       const text = `Failed to start ${name} sink. Got: ${(error as Error).message}`;
       throw new StartFailure(text, field);

@@ -40,6 +40,7 @@ describe("@x/agent", () => {
     expect(Object.keys(flags).sort()).toEqual([
       "DurationError",
       "FlagError",
+      "LineLimit",
       "TagError",
       "agentFlags",
       "didYouMean",

@@ -7,6 +7,8 @@ import type { Invocation } from "./command.ts";
 export interface GatewaySession {
   /** Reconnects automatically. */
   readonly agent: RemoteAgent;
+  /** The address of the agent's RPC server. */
+  readonly address: string;
   readonly authKey: string;
   /** Prints an error that does not end the command. */
   readonly onFault: (text: string) => void;
@@ -29,7 +31,7 @@ export async function withGatewayAgent(
   try {
     const { address, authKey } = await agentAddress(invocation);
     agent = await gateway.RemoteAgent.open({ address, authKey, onChange: say });
-    return await body({ agent, authKey, onFault: say });
+    return await body({ agent, address, authKey, onFault: say });
   } catch (error) {
     return fail(terminal, `Error: ${errorText(error)}`);
   } finally {

@@ -8,10 +8,12 @@ it("exports the adapters, the servers and their limits, and templates", () => {
     "RemoteAgent",
     "TemplateJob",
     "TemplateRunner",
+    "checkHttpAccess",
     "dnsLimits",
     "httpLimits",
     "parseListenAddress",
     "parseTemplateSpec",
+    "readHttpSecrets",
     "startDnsServer",
     "startHttpServer",
   ]);

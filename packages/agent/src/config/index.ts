@@ -28,6 +28,7 @@ export {
   namedKinds,
   parseEventFilters,
 } from "../event-filter.ts";
+export { LineLimit } from "../log/line-limit.ts";
 export { harmless } from "../log/log-line.ts";
 export { readInputFile } from "./input-file.ts";
 export { hideSecrets, readEncryptWord, readSecret } from "./secret-words.ts";

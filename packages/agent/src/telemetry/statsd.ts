@@ -3,8 +3,9 @@
  *
  * Source: agent specification §12.
  */
-import { createSocket } from "node:dgram";
-import { connect, type Socket } from "node:net";
+import { createSocket, type Socket as DatagramSocket } from "node:dgram";
+import type { LookupAddress } from "node:dns";
+import { connect, isIP, type Socket } from "node:net";
 import { AddressError, parsePort, splitHostPort } from "../go-text/host-port.ts";
 import type { MetricKind, MetricSink } from "./metrics.ts";
 
@@ -14,6 +15,10 @@ const FLUSH_INTERVAL_MS = 100;
 /** How many bytes may wait while a statsite daemon is away. Further lines are dropped. */
 export const STATSITE_PENDING_LIMIT: number = 1024 * 1024;
 const RECONNECT_DELAY_MS = 5_000;
+/** How long the address of a statsd daemon's name is used before the name is looked up again. */
+const LOOKUP_INTERVAL_MS = 5_000;
+/** How many packets may wait for the first lookup. Further ones are dropped. */
+export const STATSD_WAITING_LIMIT = 64;
 
 const SUFFIXES: Readonly<Record<MetricKind, string>> = { counter: "c", sample: "ms", gauge: "g" };
 
@@ -61,24 +66,124 @@ function daemonAddress(address: string): { readonly host: string; readonly port:
   return { host: host === "" ? "localhost" : host, port: number };
 }
 
+/** What a sink needs besides its address. */
+export interface SinkOptions {
+  /** Called when metrics begin to get lost; not again before the daemon was reached. */
+  readonly onFault?: (text: string) => void;
+  /** Finds the addresses of a statsd daemon. Default: the system's resolver. */
+  readonly lookup?: (host: string) => Promise<readonly LookupAddress[]>;
+}
+
+/** Tells of a fault once, however long it lasts. */
+class Outage {
+  readonly #tell: (error: NodeJS.ErrnoException) => void;
+  #isTold = false;
+
+  constructor(daemon: string, { onFault }: SinkOptions) {
+    // If a name has several addresses and all fail, the error has only a code.
+    this.#tell = ({ message, code }) =>
+      onFault?.(`Metrics do not reach ${daemon}: ${message || code}`);
+  }
+
+  begin(error: Error): void {
+    if (!this.#isTold) this.#tell(error);
+    this.#isTold = true;
+  }
+
+  end(): void {
+    this.#isTold = false;
+  }
+}
+
+/**
+ * Sends packets to a name or an address. Node would look a name up for each packet, and with a slow
+ * resolver these lookups would pile up before those of a join.
+ */
+class PacketSender {
+  readonly #host: string;
+  readonly #port: number;
+  readonly #outage: Outage;
+  readonly #lookup: NonNullable<SinkOptions["lookup"]>;
+  readonly #sockets = new Map<number, DatagramSocket>();
+  readonly #waiting: string[] = [];
+  #target: LookupAddress | undefined;
+  /** `Infinity` while a lookup runs, or if none is needed any more. */
+  #nextLookupMs = 0;
+  #isClosed = false;
+
+  constructor(address: string, options: SinkOptions) {
+    ({ host: this.#host, port: this.#port } = daemonAddress(address));
+    this.#outage = new Outage(`statsd at ${address}`, options);
+    this.#lookup = options.lookup ?? lookUpAll;
+    const family = isIP(this.#host);
+    if (family === 0) return;
+    this.#target = { address: this.#host, family };
+    this.#nextLookupMs = Number.POSITIVE_INFINITY;
+  }
+
+  send(text: string): void {
+    if (this.#isClosed) return;
+    if (performance.now() >= this.#nextLookupMs) void this.#findTarget();
+    if (this.#target === undefined) {
+      if (this.#waiting.length < STATSD_WAITING_LIMIT) this.#waiting.push(text);
+      return;
+    }
+    this.#socket(this.#target.family).send(text, this.#port, this.#target.address, (error) => {
+      if (error) this.#outage.begin(error);
+      else this.#outage.end();
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    // Closing at once would drop the last packet.
+    setImmediate(() => {
+      for (const socket of this.#sockets.values()) socket.close();
+      this.#sockets.clear();
+    });
+  }
+
+  /** While lookups fail, the last address is used. */
+  async #findTarget(): Promise<void> {
+    this.#nextLookupMs = Number.POSITIVE_INFINITY;
+    try {
+      const found = await this.#lookup(this.#host);
+      // Nothing tells whether a daemon listens, and most listen on IPv4.
+      this.#target = found.find(({ family }) => family === 4) ?? found[0];
+    } catch (error) {
+      if (this.#target === undefined) this.#outage.begin(error as Error);
+    }
+    this.#nextLookupMs = performance.now() + LOOKUP_INTERVAL_MS;
+    for (const text of this.#waiting.splice(0)) this.send(text);
+  }
+
+  #socket(family: number): DatagramSocket {
+    const known = this.#sockets.get(family);
+    if (known !== undefined) return known;
+    const socket = createSocket(family === 6 ? "udp6" : "udp4").unref();
+    socket.on("error", (error) => this.#outage.begin(error));
+    this.#sockets.set(family, socket);
+    return socket;
+  }
+}
+
+function lookUpAll(host: string): Promise<readonly LookupAddress[]> {
+  return process.getBuiltinModule("node:dns").promises.lookup(host, { all: true });
+}
+
 /**
  * @param address - `host:port`.
  * @throws {AddressError} if it is invalid. Deviation: the reference reports that only when it
  *   sends.
  */
-export function openStatsd(address: string): MetricSink {
-  const { host, port } = daemonAddress(address);
-  const socket = createSocket(host.includes(":") ? "udp6" : "udp4");
-  // It is no error of the agent if the daemon does not run.
-  socket.on("error", () => {});
-  socket.unref();
-  const batch = new LineBatch(STATSD_PACKET_BYTES, (text) => socket.send(text, port, host));
+export function openStatsd(address: string, options: SinkOptions = {}): MetricSink {
+  const sender = new PacketSender(address, options);
+  const batch = new LineBatch(STATSD_PACKET_BYTES, (text) => sender.send(text));
   return {
     write: (kind, name, value) => batch.push(formatMetric(kind, name, value)),
     close: () => {
       batch.flush();
-      // Closing at once would drop the last packet.
-      setImmediate(() => socket.close());
+      sender.close();
     },
   };
 }
@@ -89,15 +194,19 @@ export function openStatsd(address: string): MetricSink {
  * @param address - `host:port`.
  * @throws {AddressError} if it is invalid.
  */
-export function openStatsite(address: string): MetricSink {
+export function openStatsite(address: string, options: SinkOptions = {}): MetricSink {
   const { host, port } = daemonAddress(address);
+  const outage = new Outage(`statsite at ${address}`, options);
   let socket: Socket | undefined;
   let retry: NodeJS.Timeout | undefined;
   let isClosed = false;
   const dial = (): void => {
     const dialled = connect({ host, port });
     dialled.unref();
-    dialled.on("error", () => {});
+    // Unread bytes would hide that the daemon has closed the connection.
+    dialled.resume();
+    dialled.once("connect", () => outage.end());
+    dialled.on("error", (error) => outage.begin(error));
     dialled.once("close", () => {
       socket = undefined;
       if (!isClosed) retry = setTimeout(dial, RECONNECT_DELAY_MS).unref();

@@ -205,6 +205,48 @@ describe("Metrics (agent specification §12)", () => {
     expect(receivedBytes).toBeLessThanOrEqual(STATSITE_PENDING_LIMIT);
   });
 
+  it("looks a daemon's name up once for many packets, and finds one that has only IPv6", async () => {
+    const socket = createSocket("udp6");
+    let packetCount = 0;
+    socket.on("message", () => (packetCount += 1));
+    await new Promise<void>((resolve) => socket.bind(0, "::1", resolve));
+    const asked: string[] = [];
+    const lookup = (host: string): Promise<{ address: string; family: number }[]> => {
+      asked.push(host);
+      return Promise.resolve([{ address: "::1", family: 6 }]);
+    };
+    const sink = openStatsd(`statsd.example.com:${socket.address().port}`, { lookup });
+
+    for (let count = 0; count < 40; count += 1) sink.write("counter", "x".repeat(1_000), 1);
+
+    await until("all packets", () => packetCount === 40);
+    sink.close();
+    socket.close();
+    expect(asked).toEqual(["statsd.example.com"]);
+  });
+
+  it("says once that metrics do not reach their daemon", async () => {
+    const server = createServer();
+    await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+    const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+    await new Promise((resolve) => server.close(resolve));
+    const faults: string[] = [];
+    const options = {
+      onFault: (text: string) => void faults.push(text),
+      lookup: () => Promise.reject(new Error("no such host")),
+    };
+    const sinks = [openStatsd("statsd.example.com:8125", options), openStatsite(address, options)];
+
+    for (let count = 0; count < 9; count += 1) sinks[0]?.write("counter", "x".repeat(1_000), 1);
+
+    await until("both faults", () => faults.length >= 2);
+    for (const sink of sinks) sink.close();
+    expect(faults.toSorted()).toEqual([
+      "Metrics do not reach statsd at statsd.example.com:8125: no such host",
+      `Metrics do not reach statsite at ${address}: connect ECONNREFUSED ${address}`,
+    ]);
+  });
+
   it("keeps metrics for a limited number of names", () => {
     const metrics = new Metrics(() => 0, "h");
 

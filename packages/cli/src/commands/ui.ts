@@ -1,8 +1,9 @@
 /** Runs the HTTP API and the dashboard for an agent. */
 import { valueFlag } from "@x/agent/flags";
-import { connectionFlags } from "../agent-connection.ts";
-import { type Command, textFlag } from "../command.ts";
-import { untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
+import type { HttpSecretSources } from "@x/gateway";
+import { connectionFlags, errorText } from "../agent-connection.ts";
+import { type Command, type Invocation, textFlag } from "../command.ts";
+import { type GatewaySession, untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
 
 const DEFAULT_PORT = 8373;
 
@@ -12,7 +13,8 @@ export const uiCommand: Command = {
   usageWords: "[options]",
   description:
     "Serves a dashboard, an HTTP API and metrics for a running agent, this project's or " +
-    "HashiCorp's. If the agent has an RPC token, clients must send it as 'Authorization: Bearer'.",
+    "HashiCorp's. If the agent has an RPC token, clients must send it as 'Authorization: Bearer'. " +
+    "SIGHUP reads the files of the certificate and the read token again.",
   flags: [
     valueFlag("text", "http-addr", "addr", "Address to listen on.", {
       shownDefault: `127.0.0.1:${DEFAULT_PORT}`,
@@ -21,25 +23,58 @@ export const uiCommand: Command = {
       "list",
       "http-name",
       "name",
-      "Host name under which browsers open -http-addr. May be repeated.",
+      "Host name by which clients or a proxy reach -http-addr. May be repeated.",
     ),
+    valueFlag("text", "http-read-token", "token", "Token that only reads, without keys and log."),
+    valueFlag("text", "http-read-token-file", "path", "File that holds that token."),
+    valueFlag("text", "http-cert-file", "path", "Serve HTTPS with this certificate chain (PEM)."),
+    valueFlag("text", "http-key-file", "path", "File with the private key of that certificate."),
     ...connectionFlags,
   ],
-  run: (invocation) =>
-    withGatewayAgent(invocation, async ({ agent, authKey, onFault }) => {
-      const { terminal, flags } = invocation;
-      const { parseListenAddress, startHttpServer } = await import("@x/gateway");
-      const address = textFlag(flags, "http-addr") || `127.0.0.1:${DEFAULT_PORT}`;
-      const server = await startHttpServer({
-        agent,
-        listen: parseListenAddress(address, DEFAULT_PORT),
-        token: authKey,
-        names: flags.lists.get("http-name") ?? [],
-        onFault,
-      });
-      terminal.writeOut(`${server.url}ui/\n`);
-      await untilInterrupt(terminal.interrupt);
-      await server.close();
-      return 0;
-    }),
+  run(invocation) {
+    if (invocation.flags.values.has("http-read-token")) invocation.terminal.hideWords();
+    return withGatewayAgent(invocation, (session) => serve(invocation, session));
+  },
 };
+
+async function serve(invocation: Invocation, session: GatewaySession): Promise<number> {
+  const { terminal, flags } = invocation;
+  const { agent, address, authKey, onFault: say } = session;
+  const { parseListenAddress, readHttpSecrets, startHttpServer } = await import("@x/gateway");
+  const names = flags.lists.get("http-name") ?? [];
+  const sources: HttpSecretSources = {
+    httpReadToken: textFlag(flags, "http-read-token"),
+    httpReadTokenFile: textFlag(flags, "http-read-token-file"),
+    httpCertFile: textFlag(flags, "http-cert-file"),
+    httpKeyFile: textFlag(flags, "http-key-file"),
+  };
+  const httpAddress = textFlag(flags, "http-addr") || `127.0.0.1:${DEFAULT_PORT}`;
+  const server = await startHttpServer({
+    agent,
+    listen: parseListenAddress(httpAddress, DEFAULT_PORT),
+    token: authKey,
+    ...(await readHttpSecrets(sources)),
+    isRpcPrivate: address.startsWith("unix:"),
+    names,
+    onFault: say,
+  });
+  const reload = async (): Promise<void> => {
+    try {
+      server.reload({ names, ...(await readHttpSecrets(sources)) });
+      say("Reloaded the files of the HTTP server");
+    } catch (error) {
+      say(`Failed to reload, so nothing has changed: ${errorText(error)}`);
+    }
+  };
+  // Without files to read, SIGHUP ends the command, as closing its terminal should.
+  if (sources.httpReadTokenFile !== "" || sources.httpCertFile !== "") {
+    let reloads = Promise.resolve();
+    terminal.onHangUp?.(() => {
+      reloads = reloads.then(reload);
+    });
+  }
+  terminal.writeOut(`${server.url}ui/\n`);
+  await untilInterrupt(terminal.interrupt);
+  await server.close();
+  return 0;
+}

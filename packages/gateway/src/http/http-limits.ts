@@ -4,14 +4,23 @@ export const httpLimits = {
   bodyBytes: 65_536,
   /** The longest headers of a request, in bytes, with the first line. */
   headerBytes: 16_384,
-  /** Connections at the same time. Further ones are closed at once. */
+  /**
+   * Connections at the same time. For a further one the oldest is closed that has not shown a
+   * token; if there is none, the new one is.
+   */
   connections: 512,
-  /** Event, log and query streams at the same time. */
+  /** Requests on one connection that are not answered yet. With one more it is closed. */
+  pipelinedRequests: 32,
+  /** Event streams, log streams and queries at the same time. */
   streams: 200,
   /** How long a client may take to send a request, in milliseconds. */
   requestMs: 30_000,
-  /** How long a connection may be open without a request, in milliseconds. */
+  /** How long a connection may be open without a request, or leave an answer unread, in milliseconds. */
   idleMs: 60_000,
+  /** The longest time in which a stream sends nothing, in milliseconds. */
+  keepAliveMs: 15_000,
+  /** How long the answer to a wrong token is delayed, in milliseconds. */
+  wrongTokenMs: 1_000,
 } as const;
 
 export type HttpLimits = { readonly [Limit in keyof typeof httpLimits]: number };

@@ -1,15 +1,19 @@
-/** Starts an HTTP server with limits for its clients. */
+/** Starts an HTTP or HTTPS server with limits for its clients. */
 import { joinHostPort } from "@x/agent/flags";
 import { once } from "node:events";
-import { createServer, type Server } from "node:http";
-import { isIP, type AddressInfo } from "node:net";
-import { getRequestListener } from "@hono/node-server";
-import { createHttpApp, type HttpAppOptions } from "./http-app.ts";
-import { type HttpLimits, httpLimits } from "./http-limits.ts";
-import { HttpProblem, problemResponse, rawProblem } from "./problem.ts";
+import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
+import type { Server as SecureServer } from "node:https";
+import { type AddressInfo, isIP, type Socket } from "node:net";
 import type { ListenAddress } from "../listen-address.ts";
+import { Connections } from "./connections.ts";
+import { type AccessRules, HttpApp, type HttpAppOptions } from "./http-app.ts";
+import type { HttpLimits } from "./http-limits.ts";
+import type { HttpSecrets, TlsIdentity } from "./http-secrets.ts";
+import { HttpProblem } from "./problem.ts";
+import { LINGER_MS, rawProblem, sendAnswer } from "./send-answer.ts";
+import { SET_TOKEN } from "./token-rules.ts";
 
-export interface HttpServerOptions extends HttpAppOptions {
+export interface HttpServerOptions extends HttpAppOptions, HttpSecrets {
   readonly listen: ListenAddress;
 }
 
@@ -20,63 +24,146 @@ export interface HttpServer {
   close(): Promise<void>;
 }
 
+/** A running server whose names, read token and certificate can be replaced. */
+export interface ReloadableHttpServer extends HttpServer {
+  /**
+   * Open connections go on, except those of a read token that is no longer valid.
+   *
+   * @throws {RangeError} as `checkHttpAccess`, or if HTTPS would be turned on or off. Then nothing
+   *   has changed.
+   */
+  reload(settings: HttpSecrets & Pick<AccessRules, "names">): void;
+}
+
+/** @throws {RangeError} if the tokens do not protect this address. */
+export function checkHttpAccess(
+  settings: Pick<HttpServerOptions, "listen" | "token" | "readToken">,
+): void {
+  const { listen, token, readToken = "" } = settings;
+  if (token === "" && readToken === "" && !listen.isLoopback) {
+    throw new RangeError(
+      `${listen.text} can be reached from other machines, and there is no token: anybody who finds it ` +
+        `could control the cluster. ${SET_TOKEN}, or listen on 127.0.0.1`,
+    );
+  }
+  if (token !== "" && token === readToken) {
+    throw new RangeError(
+      "http_read_token is the same as the RPC token, which allows everything: choose another one",
+    );
+  }
+}
+
 /**
  * Starts to listen.
  *
- * @throws {RangeError} if other machines can reach the address and there is no token.
+ * @throws {RangeError} as `checkHttpAccess`.
  * @throws the system's error if it cannot listen at the address.
  */
-export async function startHttpServer(options: HttpServerOptions): Promise<HttpServer> {
-  const { listen, token } = options;
-  if (token === "" && !listen.isLoopback) {
-    throw new RangeError(
-      `${listen.text} can be reached from other machines, and there is no token: anybody who finds it ` +
-        "could control the cluster. Set rpc_auth_file (-rpc-auth-file) on the agent, or listen on 127.0.0.1",
+export async function startHttpServer(options: HttpServerOptions): Promise<ReloadableHttpServer> {
+  const { listen, token, tls, isRpcPrivate = false } = options;
+  let { readToken = "" } = options;
+  checkHttpAccess(options);
+  const app = new HttpApp(options);
+  const connections = new Connections(app.limits);
+  const server = createNodeServer(app.limits, tls);
+  serve(server, app, connections);
+  await once(server.listen(listen.port, listen.host), "listening");
+  server.on("error", (error) => app.log.fault(error.message));
+  if (isRpcPrivate && token === "" && readToken === "") {
+    app.log.warn(
+      `${listen.text} has no token: every account of this machine can control the agent there, ` +
+        `though not over RPC. Requests for keys are refused. ${SET_TOKEN}`,
     );
   }
-  const limits = { ...httpLimits, ...options.limits };
-  const answer = getRequestListener(createHttpApp(options), {
-    errorHandler: (error) => problemResponse(new HttpProblem(400, (error as Error).message)),
-  });
-  const server = createServer(
-    {
-      maxHeaderSize: limits.headerBytes,
-      requestTimeout: limits.requestMs,
-      headersTimeout: limits.requestMs,
-      connectionsCheckingInterval: limits.requestMs / 10,
-      keepAliveTimeout: limits.idleMs,
-    },
-    (request, response) => void answer(request, response),
-  );
-  server.maxConnections = limits.connections;
-  server.on("clientError", (error: NodeJS.ErrnoException, socket) => {
-    if (socket.writable) socket.end(rawProblem(connectionProblem(error, limits)));
-    else socket.destroy();
-  });
-  await once(server.listen(listen.port, listen.host), "listening");
-  server.on("error", (error) => options.onFault(`HTTP: ${error.message}`));
   const { address, port } = server.address() as AddressInfo;
   const shown = isIP(listen.host) === 0 && listen.isLoopback ? listen.host : address;
-  return { url: `http://${joinHostPort(shown, port)}/`, close: () => closeServer(server) };
+  return {
+    url: `${tls === undefined ? "http" : "https"}://${joinHostPort(shown, port)}/`,
+    reload({ names, readToken: nextToken = "", tls: nextTls }) {
+      checkHttpAccess({ listen, token, readToken: nextToken });
+      if ((nextTls === undefined) !== (tls === undefined)) {
+        throw new RangeError("turning HTTPS on or off needs a restart");
+      }
+      if (nextTls !== undefined) (server as SecureServer).setSecureContext(nextTls);
+      app.changeRules({ names, token, readToken: nextToken, isRpcPrivate });
+      for (const connection of nextToken === readToken ? [] : connections) {
+        if (connection.role === "reader") connection.destroy();
+      }
+      readToken = nextToken;
+    },
+    close: () => closeServer(server, connections),
+  };
 }
 
-/** Describes why a connection had no valid request. */
-function connectionProblem({ code }: NodeJS.ErrnoException, limits: HttpLimits): HttpProblem {
+function createNodeServer(limits: HttpLimits, tls: TlsIdentity | undefined): Server {
+  const options = {
+    maxHeaderSize: limits.headerBytes,
+    requestTimeout: limits.requestMs,
+    headersTimeout: limits.requestMs,
+    connectionsCheckingInterval: limits.requestMs / 10,
+    keepAliveTimeout: limits.idleMs,
+    requireHostHeader: false,
+  };
+  if (tls === undefined) return createServer(options);
+  // Loaded only if it is used, since it takes memory.
+  const https = process.getBuiltinModule("node:https");
+  return https.createServer({ ...options, ...tls, handshakeTimeout: limits.requestMs });
+}
+
+function serve(server: Server, app: HttpApp, connections: Connections): void {
+  const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
+    const client = connections.of(request.socket);
+    client?.enqueue(async () => {
+      const { method = "GET", url: target = "/", headers } = request;
+      const body = (): AsyncIterable<Uint8Array> => request.iterator({ destroyOnReturn: false });
+      try {
+        const answer = await app.answer({ method, target, headers, body, client });
+        await sendAnswer(answer, response, client, app.limits);
+      } catch (error) {
+        if (!request.socket.destroyed) app.log.fault(error);
+        client.destroy();
+      }
+    });
+  };
+  server.on("connection", (socket: Socket) => connections.of(socket));
+  server.on("request", onRequest);
+  // Node would answer these itself, past all limits.
+  server.on("checkExpectation", onRequest);
+  server.on("clientError", (error: NodeJS.ErrnoException, socket: Socket) => {
+    const connection = connections.of(socket);
+    const problem = connectionProblem(error, app.limits);
+    if (problem === undefined || connection?.isAnswering !== false || !socket.writable) {
+      socket.destroy();
+      return;
+    }
+    socket.end(rawProblem(problem));
+    // A request that was too slow must not be completed and carried out after all.
+    connection.destroyAfter(problem.status === 408 ? 0 : LINGER_MS);
+  });
+}
+
+/** Describes why a connection had no valid request. @returns `undefined` if the connection failed. */
+function connectionProblem(
+  { code = "" }: NodeJS.ErrnoException,
+  limits: HttpLimits,
+): HttpProblem | undefined {
   if (code === "HPE_HEADER_OVERFLOW") {
     return new HttpProblem(431, `The headers may have at most ${limits.headerBytes} bytes`);
   }
   if (code === "ERR_HTTP_REQUEST_TIMEOUT") {
     return new HttpProblem(408, `A request may take at most ${limits.requestMs / 1_000} s`);
   }
-  return new HttpProblem(400, "This is no HTTP request");
+  return code.startsWith("HPE_") ? new HttpProblem(400, "This is no HTTP request") : undefined;
 }
 
 /** How long running answers may take after `close`, in milliseconds. */
 const CLOSING_MS = 500;
 
-function closeServer(server: Server): Promise<void> {
+function closeServer(server: Server, connections: Connections): Promise<void> {
   return new Promise((resolve) => {
-    const timer = setTimeout(() => server.closeAllConnections(), CLOSING_MS);
+    const timer = setTimeout(() => {
+      for (const connection of connections) connection.destroy();
+    }, CLOSING_MS);
     server.close(() => {
       clearTimeout(timer);
       resolve();

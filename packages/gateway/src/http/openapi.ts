@@ -10,7 +10,7 @@ const problemSchema = z.looseObject({
   errors: z
     .array(z.object({ field: z.string(), problem: z.string() }))
     .optional()
-    .describe("Every fault of the request"),
+    .describe("The faults of the request, at most 100"),
 });
 
 const PROBLEM_TYPE = "application/problem+json";
@@ -34,6 +34,8 @@ export function openApiDocument(
       version: "1",
       description: "What a Serf agent can report and do, over HTTP.",
     },
+    // Relative to this document, so that it also holds behind a proxy.
+    servers: [{ url: "." }],
     paths,
     components: {
       schemas: { Problem: schemaJson(problemSchema, "output") },

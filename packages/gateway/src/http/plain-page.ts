@@ -5,6 +5,7 @@
 import { joinHostPort, sortedKeys } from "@x/agent/flags";
 import { createHash } from "node:crypto";
 import type { ClusterMember } from "../agent/gateway-agent.ts";
+import type { Answer } from "./exchange.ts";
 import type { Route } from "./route.ts";
 
 const STYLE = `body{font:15px/1.5 system-ui,sans-serif;margin:2rem;color-scheme:light dark}
@@ -42,19 +43,19 @@ function row({ name, address, port, status, tags }: ClusterMember): string {
   return `<tr>${[name, joinHostPort(address, port), status, list.join(", ")].map(cell).join("")}</tr>`;
 }
 
-/** @param fault - why the agent does not answer; empty if it does. */
+/** @param fault - why the list cannot be trusted; empty if it can. */
 export function plainPage(
   members: readonly ClusterMember[],
   fault: string,
   routes: readonly Route[],
-): Response {
+): Answer {
   const banner =
     fault === ""
       ? ""
-      : `<p class="banner">The agent does not answer: ${escaped(fault)}. This is what was known last.</p>`;
+      : `<p class="banner">This list may be old or incomplete: ${escaped(fault)}</p>`;
   const links = routes
     .filter(({ method, path }) => method === "get" && !path.includes("{"))
-    .map(({ path, summary }) => `<li><a href="${path}">${path}</a> ${escaped(summary)}</li>`);
+    .map(({ path, summary }) => `<li><a href="..${path}">${path}</a> ${escaped(summary)}</li>`);
   const page = `<!doctype html>
 <html lang="en"><head><meta charset="utf-8"><title>Serf</title><style>${STYLE}</style></head><body>
 <h1>Serf</h1>
@@ -62,10 +63,12 @@ ${banner}
 <table><thead><tr><th>Name</th><th>Address</th><th>Status</th><th>Tags</th></tr></thead>
 <tbody>${members.map(row).join("\n")}</tbody></table>
 <h2>API</h2>
-<ul>${links.join("\n")}<li><a href="/openapi.json">/openapi.json</a> All requests and answers</li></ul>
+<ul>${links.join("\n")}<li><a href="../openapi.json">/openapi.json</a> All requests and answers</li></ul>
 </body></html>
 `;
-  return new Response(page, {
+  return {
+    status: 200,
     headers: { "content-type": "text/html; charset=utf-8", "content-security-policy": policy },
-  });
+    body: page,
+  };
 }

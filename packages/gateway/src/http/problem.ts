@@ -1,6 +1,7 @@
 /** Errors for clients, as `application/problem+json` (RFC 9457). */
 import { RpcError } from "@x/agent/rpc-client";
 import { jsonText } from "@x/agent/flags";
+import type { Answer } from "./exchange.ts";
 
 const TITLES: Readonly<Record<number, string>> = {
   400: "Bad request",
@@ -10,6 +11,7 @@ const TITLES: Readonly<Record<number, string>> = {
   405: "Method not allowed",
   408: "Request too slow",
   413: "Request too large",
+  429: "Too many requests",
   431: "Headers too large",
   500: "Internal error",
   502: "The agent could not do it",
@@ -39,38 +41,26 @@ export class HttpProblem extends Error {
   }
 }
 
-export function problemResponse(problem: HttpProblem): Response {
-  const { status, headers } = problem;
-  return new Response(problemText(problem), {
+/** The answer that tells a client of the problem. */
+export function problemAnswer(problem: HttpProblem): Answer & { readonly body: string } {
+  const { status, message, fields, headers } = problem;
+  const title = statusTitle(status);
+  return {
     status,
-    headers: { "content-type": PROBLEM_TYPE, ...headers },
-  });
+    headers: { "content-type": "application/problem+json", ...headers },
+    body: `${jsonText({ type: "about:blank", title, status, detail: message, ...fields })}\n`,
+  };
 }
 
-function problemText({ status, message, fields }: HttpProblem): string {
-  const title = TITLES[status] ?? "Error";
-  const body = { type: "about:blank", title, status, detail: message, ...fields };
-  return `${jsonText(body)}\n`;
+/** A few words for the status of an error. */
+export function statusTitle(status: number): string {
+  return TITLES[status] ?? "Error";
 }
 
-const PROBLEM_TYPE = "application/problem+json";
-
-/** The same response as raw bytes, for a connection without a valid request. */
-export function rawProblem(problem: HttpProblem): string {
-  const body = problemText(problem);
-  return (
-    `HTTP/1.1 ${problem.status} ${TITLES[problem.status] ?? "Error"}\r\n` +
-    `Content-Type: ${PROBLEM_TYPE}\r\nContent-Length: ${Buffer.byteLength(body)}\r\n` +
-    `Connection: close\r\n\r\n${body}`
-  );
-}
-
-/**
- * Converts a failure of the agent to an HTTP error. Other errors are internal and are thrown again.
- */
-export function agentProblem(error: unknown): HttpProblem {
+/** Converts a failure of the agent to an HTTP error. @returns `undefined` for an internal error. */
+export function agentProblem(error: unknown): HttpProblem | undefined {
   if (error instanceof HttpProblem) return error;
-  if (!(error instanceof RpcError)) throw error;
+  if (!(error instanceof RpcError)) return undefined;
   if (error.code !== "remote") return new HttpProblem(503, error.message);
   return new HttpProblem(400, `The agent refused: ${error.message}`);
 }

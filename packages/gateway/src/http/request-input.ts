@@ -1,8 +1,12 @@
 /** Reads the query and the body of a request. An error names all invalid fields at once. */
 import * as z from "zod";
+import { headerText, type HttpRequest } from "./exchange.ts";
 import { HttpProblem } from "./problem.ts";
 
 const decoder = new TextDecoder("utf-8", { fatal: true });
+
+/** How many faults an error names. A body of the greatest size can have 30,000. */
+const FAULT_LIMIT = 100;
 
 const noQuery = z.strictObject({});
 
@@ -13,33 +17,41 @@ interface Fault {
 }
 
 /**
+ * @param search - the text after `?`.
  * @param bodyText - `undefined` if the request has no body.
  * @throws {HttpProblem} 400 with all invalid fields of the query and the body.
  */
 export function readInput(
   schemas: { readonly query?: z.ZodObject | undefined; readonly body?: z.ZodObject | undefined },
-  url: string,
+  search: string,
   bodyText: string | undefined,
 ): { readonly query: unknown; readonly body: unknown } {
   // Most requests have neither a query nor a body. Skipping both halves the time of an answer.
-  if (!url.includes("?") && schemas.query === undefined && schemas.body === undefined) {
+  if (search === "" && schemas.query === undefined && schemas.body === undefined) {
     return { query: {}, body: undefined };
   }
   const querySchema = schemas.query ?? noQuery;
-  const query = querySchema.safeParse(queryFields(new URL(url).searchParams, querySchema));
+  const query = querySchema.safeParse(queryFields(new URLSearchParams(search), querySchema));
   const body = schemas.body?.safeParse(parseJson(bodyText ?? ""));
   const faults = [...faultsOf("query", query), ...(body ? faultsOf("body", body) : [])];
   if (faults.length > 0) {
-    const detail = faults.map(({ field, problem }) => `${field}: ${problem}`).join("; ");
-    throw new HttpProblem(400, detail, { fields: { errors: faults } });
+    const errors = faults.slice(0, FAULT_LIMIT);
+    const texts = errors.map(({ field, problem }) => `${field}: ${problem}`);
+    if (faults.length > FAULT_LIMIT) texts.push(`and ${faults.length - FAULT_LIMIT} more`);
+    throw new HttpProblem(400, texts.join("; "), { fields: { errors } });
   }
   return { query: query.data, body: body?.data };
 }
 
 /** Repeatable parameters become lists, all others texts. */
 function queryFields(search: URLSearchParams, schema: z.ZodObject): Record<string, unknown> {
-  const fields = [...new Set(search.keys())].map((name): [string, unknown] => {
-    const values = search.getAll(name);
+  const valuesByName = new Map<string, string[]>();
+  for (const [name, value] of search) {
+    const values = valuesByName.get(name);
+    if (values === undefined) valuesByName.set(name, [value]);
+    else values.push(value);
+  }
+  const fields = [...valuesByName].map(([name, values]): [string, unknown] => {
     const given = Object.hasOwn(schema.shape, name) ? schema.shape[name] : undefined;
     const isList = given instanceof z.ZodDefault && given.unwrap() instanceof z.ZodArray;
     return [name, isList || values.length > 1 ? values : values[0]];
@@ -67,17 +79,31 @@ function faultsOf(part: string, outcome: z.ZodSafeParseResult<unknown>): readonl
   });
 }
 
-/** @throws {HttpProblem} 413 if the body is too long, 400 if it is not UTF-8. */
-export async function readBody(request: Request, limitBytes: number): Promise<string> {
-  const tooLarge = new HttpProblem(413, `The body may have at most ${limitBytes} bytes`);
-  if (Number(request.headers.get("content-length") ?? 0) > limitBytes) throw tooLarge;
+/** @throws {HttpProblem} 400 if the header is no id. */
+export function readLastEventId(text: string | undefined): number | undefined {
+  if (text === undefined || text === "") return undefined;
+  const id = Number(text);
+  if (Number.isSafeInteger(id) && id >= 0) return id;
+  throw new HttpProblem(400, "Last-Event-ID: give the id of a record of this gateway");
+}
+
+/** @throws {HttpProblem} 413 if the body is too long, 400 if it is cut off or not UTF-8. */
+export async function readBody(request: HttpRequest, limitBytes: number): Promise<string> {
+  const tooLarge = (): HttpProblem =>
+    new HttpProblem(413, `The body may have at most ${limitBytes} bytes`);
+  if (Number(headerText(request.headers, "content-length") ?? 0) > limitBytes) throw tooLarge();
   const chunks: Uint8Array[] = [];
   let byteCount = 0;
-  for await (const chunk of request.body ?? []) {
-    byteCount += chunk.length;
-    if (byteCount > limitBytes) throw tooLarge;
-    chunks.push(chunk);
+  try {
+    for await (const chunk of request.body()) {
+      byteCount += chunk.length;
+      if (byteCount > limitBytes) break;
+      chunks.push(chunk);
+    }
+  } catch {
+    throw new HttpProblem(400, "The connection ended before the body was complete");
   }
+  if (byteCount > limitBytes) throw tooLarge();
   try {
     return decoder.decode(Buffer.concat(chunks));
   } catch {

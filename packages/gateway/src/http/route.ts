@@ -5,6 +5,9 @@
 import type * as z from "zod";
 import type { GatewayAgent } from "../agent/gateway-agent.ts";
 import type { RecordSource } from "../records/record-feed.ts";
+import type { Answer } from "./exchange.ts";
+import type { HeldSource } from "./stream-slots.ts";
+import type { Rights } from "./token-rules.ts";
 
 /** The validated input of a handler. */
 export interface Call<Query, Body> {
@@ -13,6 +16,8 @@ export interface Call<Query, Body> {
   readonly params: Readonly<Record<string, string>>;
   readonly query: Query;
   readonly body: Body;
+  /** What this client may do. */
+  readonly rights: Rights;
   /** The `Accept` header; empty if there is none. */
   readonly accept: string;
   /** The id of the last record that a returning reader has received. */
@@ -22,7 +27,11 @@ export interface Call<Query, Body> {
    *
    * @throws {HttpProblem} 503 if it does not.
    */
-  readonly stream: (open: () => RecordSource | Promise<RecordSource>) => Promise<Response>;
+  readonly stream: (open: () => RecordSource | Promise<RecordSource>) => Promise<Answer>;
+  /** As `stream`, for a handler that reads the records itself, and releases them then. */
+  readonly hold: <Source extends RecordSource>(
+    open: () => Promise<Source>,
+  ) => Promise<HeldSource<Source>>;
 }
 
 /** A response, as the OpenAPI document describes it. */
@@ -34,7 +43,7 @@ export interface Reply {
 }
 
 interface Definition<Query extends z.ZodObject, Body extends z.ZodObject> {
-  readonly method: "get" | "post" | "patch";
+  readonly method: "get" | "post" | "put" | "patch" | "delete";
   /** The path, with parameters in braces: `/v1/members/{name}`. */
   readonly path: string;
   readonly summary: string;
@@ -44,12 +53,14 @@ interface Definition<Query extends z.ZodObject, Body extends z.ZodObject> {
   readonly replies: Readonly<Record<number, Reply>>;
   /** Whether the route needs no token, because its answer contains nothing about the cluster. */
   readonly isOpen?: boolean;
-  readonly answer: (call: Call<z.infer<Query>, z.infer<Body>>) => Promise<Response>;
+  /** The right that a client needs. Default: none for GET, otherwise `change`. */
+  readonly needs?: keyof Rights;
+  readonly answer: (call: Call<z.infer<Query>, z.infer<Body>>) => Promise<Answer>;
 }
 
 /** A definition without the types of its schemas, which `route` has checked. */
 export type Route = Omit<Definition<z.ZodObject, z.ZodObject>, "answer"> & {
-  readonly answer: (call: Call<unknown, unknown>) => Promise<Response>;
+  readonly answer: (call: Call<unknown, unknown>) => Promise<Answer>;
 };
 
 /** Creates a route, and checks that the types of its handler match its schemas. */

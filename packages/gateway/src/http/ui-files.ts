@@ -1,6 +1,7 @@
 /** The files of the dashboard, which the bundled program contains. */
 import { extname } from "node:path";
 import { bundledUi } from "./bundled-ui.ts";
+import type { Answer } from "./exchange.ts";
 
 const TYPES: Readonly<Record<string, string>> = {
   ".css": "text/css; charset=utf-8",
@@ -30,35 +31,27 @@ export const uiPolicy: string = [
   "frame-ancestors 'none'",
 ].join("; ");
 
-/** Path below `/ui/` → content and type. Only these files can be requested. */
-type UiFiles = ReadonlyMap<string, { readonly type: string; readonly text: string }>;
-
 /**
- * The dashboard in a bundled program.
+ * The answers for the dashboard in a bundled program, by path below `/ui/`. Only these files can be
+ * requested. They are bytes, so that clients who do not read share one copy.
  *
- * @returns `undefined` if there is none.
+ * @returns `undefined` if there is no dashboard.
  */
 export function bundledUiFiles(
   texts: Readonly<Record<string, string>> = bundledUi,
-): UiFiles | undefined {
-  const index = texts["index.html"];
-  if (index === undefined) return undefined;
-  const entries = Object.entries({ ...texts, "": index });
-  return new Map(entries.map(([path, text]) => [path, { text, type: typeOf(path) }]));
+): ReadonlyMap<string, Answer> | undefined {
+  if (texts["index.html"] === undefined) return undefined;
+  const files = new Map(
+    Object.entries(texts).map(([path, text]) => [path, fileAnswer(path, text)]),
+  );
+  return files.set("", fileAnswer("index.html", texts["index.html"]));
 }
 
-function typeOf(path: string): string {
-  return TYPES[extname(path === "" ? "index.html" : path)] ?? "application/octet-stream";
-}
-
-export function uiFileResponse(files: UiFiles, path: string): Response | undefined {
-  const found = files.get(path);
-  if (found === undefined) return undefined;
-  return new Response(found.text, {
-    headers: {
-      "content-type": found.type,
-      "content-security-policy": uiPolicy,
-      "cache-control": "no-cache",
-    },
-  });
+function fileAnswer(path: string, text: string): Answer {
+  const headers = {
+    "content-type": TYPES[extname(path)] ?? "application/octet-stream",
+    "content-security-policy": uiPolicy,
+    "cache-control": "no-cache",
+  };
+  return { status: 200, headers, body: Buffer.from(text) };
 }

@@ -1,18 +1,23 @@
 /**
- * Writes the agent's metrics, under the reference's names, and the numbers of members, for
- * Prometheus.
+ * Writes the agent's metrics, under the reference's names, and the numbers of members and
+ * instances, for Prometheus.
  *
  * Source: https://prometheus.io/docs/instrumenting/exposition_formats/
  */
 import type { MetricsSnapshot } from "@x/agent";
 import type { RpcMember } from "@x/agent/rpc-client";
+import { INSTANCE_STATES, servicesOf } from "@x/serf/services";
+import { metricHelp } from "./metric-help.ts";
 
 export const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
 /** The data for the metrics. */
 export interface MetricsParts {
+  readonly isAnswering: boolean;
   readonly isReady: boolean;
-  readonly members: readonly RpcMember[];
+  /** `undefined` if the agent was never reached. */
+  readonly members: readonly RpcMember[] | undefined;
+  readonly missingCount: number;
   /** The groups of `serf info`; empty if no agent can be reached. */
   readonly stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
   /** Absent if the agent cannot send its metrics. */
@@ -41,6 +46,7 @@ const START_COUNTERS = [
   "serf_member_failed",
   "serf_member_flap",
   "serf_events",
+  "serf_lost_events",
   "serf_queries",
 ];
 
@@ -49,12 +55,10 @@ export function metricsText(parts: MetricsParts): string {
   const page = new MetricsPage();
   const { members, stats, snapshot } = parts;
   const upHelp = "Whether the agent answers; 0 = everything here is what was known last";
-  page.add("serf_agent_up", "gauge", upHelp, [["", parts.isReady ? 1 : 0]]);
-  const counts = STATUSES.map((status): Sample => {
-    const count = members.filter((member) => member.status === status).length;
-    return [`{status="${status}"}`, count];
-  });
-  page.add("serf_members", "gauge", "Members by status", counts);
+  page.add("serf_agent_up", "gauge", upHelp, [["", Number(parts.isAnswering)]]);
+  const readyHelp = "Whether the list of members can be trusted, as in /readyz";
+  page.add("serf_agent_ready", "gauge", readyHelp, [["", Number(parts.isReady)]]);
+  if (members !== undefined) addMembers(page, members);
   const serf = stats["serf"] ?? {};
   for (const [key, name, help] of FIGURES) {
     if (serf[key] !== undefined) page.add(name, "gauge", help, [["", Number(serf[key])]]);
@@ -66,8 +70,36 @@ export function metricsText(parts: MetricsParts): string {
   if (depths.length > 0) {
     page.add("serf_queue_depth", "gauge", "Messages that wait to be sent on", depths);
   }
-  if (snapshot !== undefined) addSnapshot(page, snapshot);
+  if (snapshot !== undefined) {
+    const help = "Members that the snapshot knew, and that were not seen since the agent's start";
+    page.add("serf_members_missing", "gauge", help, [["", parts.missingCount]]);
+    addSnapshot(page, snapshot);
+  }
   return page.text;
+}
+
+/** Every state has a sample, also with 0: an alert cannot compare what is absent. */
+function addMembers(page: MetricsPage, members: readonly RpcMember[]): void {
+  const counts = STATUSES.map((status): Sample => {
+    const count = members.filter((member) => member.status === status).length;
+    return [`{status="${status}"}`, count];
+  });
+  page.add("serf_members", "gauge", "Members by status", counts);
+  // A label must be UTF-8, and Prometheus refuses a page on which two such names became equal.
+  const services = servicesOf(members).filter(({ name }) => !/\p{Surrogate}/u.test(name));
+  const instanceCounts = services.flatMap(({ name, instances }) =>
+    INSTANCE_STATES.map((state): Sample => {
+      const count = instances.filter((instance) => instance.state === state).length;
+      return [`{service="${labelValue(name)}",state="${state}"}`, count];
+    }),
+  );
+  const help = "Instances of a service by state; passing and warning ones are usable";
+  page.add("serf_service_instances", "gauge", help, instanceCounts);
+}
+
+/** A tag `role` may be any text. */
+function labelValue(text: string): string {
+  return text.replaceAll(/["\\]/g, "\\$&").replaceAll("\n", "\\n");
 }
 
 /** The end of the metric's name, and the value. */
@@ -79,14 +111,14 @@ type Sample = readonly [suffix: string, value: number];
  */
 function addSnapshot(page: MetricsPage, { gauges, counters, samples }: MetricsSnapshot): void {
   for (const [name, values] of byName(gauges)) {
-    page.add(name, "gauge", "", [["", values.at(-1)?.value ?? 0]]);
+    page.add(name, "gauge", metricHelp(name), [["", values.at(-1)?.value ?? 0]]);
   }
   for (const [name, values] of byName(counters)) {
-    page.add(name, "counter", "", [["", total(values, "sum")]]);
+    page.add(name, "counter", metricHelp(name), [["", total(values, "sum")]]);
   }
-  for (const name of START_COUNTERS) page.add(name, "counter", "", [["", 0]]);
+  for (const name of START_COUNTERS) page.add(name, "counter", metricHelp(name), [["", 0]]);
   for (const [name, values] of byName(samples)) {
-    page.add(name, "summary", "", [
+    page.add(name, "summary", metricHelp(name), [
       ["_sum", total(values, "sum")],
       ["_count", total(values, "count")],
     ]);
@@ -131,8 +163,7 @@ class MetricsPage {
     const names = type === "summary" ? [name, `${name}_sum`, `${name}_count`] : [name];
     if (names.some((each) => this.#names.has(each))) return;
     for (const each of names) this.#names.add(each);
-    if (help !== "") this.text += `# HELP ${name} ${help}\n`;
-    this.text += `# TYPE ${name} ${type}\n`;
+    this.text += `# HELP ${name} ${help}\n# TYPE ${name} ${type}\n`;
     for (const [suffix, value] of samples) this.text += `${name}${suffix} ${value}\n`;
   }
 }

@@ -35,6 +35,11 @@ export interface FeedRecord {
 
 /** The source of a stream's records. */
 export interface RecordSource {
+  /**
+   * The id with which a reader that has had everything so far can come back; absent or `undefined`
+   * while records wait for it, or if it cannot come back.
+   */
+  readonly caughtUpId?: number | undefined;
   /** @returns an empty list if nothing new came in this time; `undefined` at the end. */
   next(waitMs: number): Promise<readonly FeedRecord[] | undefined>;
   close(): void;
@@ -183,6 +188,11 @@ export class FeedReader implements RecordSource {
     this.#feed = feed;
     this.#filter = filter;
     this.#nextId = nextId;
+  }
+
+  get caughtUpId(): number | undefined {
+    const isCaughtUp = this.#gap === undefined && this.#nextId === this.#feed.nextId;
+    return isCaughtUp ? this.#nextId - 1 : undefined;
   }
 
   /**

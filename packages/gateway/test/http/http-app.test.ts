@@ -1,7 +1,7 @@
 import { RpcError } from "@x/agent/rpc-client";
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { beforeEach, describe, expect, it } from "vitest";
-import { createHttpApp, type HttpAppOptions } from "../../src/http/http-app.ts";
+import { HttpApp, type HttpAppOptions } from "../../src/http/http-app.ts";
 import { eventFilter } from "../../src/http/routes/events.ts";
 import { DescribedApi } from "../support/described-api.ts";
 import { hostileTexts, member } from "../support/members.ts";
@@ -13,7 +13,7 @@ let api: DescribedApi;
 
 function createApi(more: Partial<HttpAppOptions> = {}): DescribedApi {
   const onFault = (text: string): void => void faults.push(text);
-  return new DescribedApi(createHttpApp({ agent, token: "", names: [], onFault, ...more }));
+  return new DescribedApi(new HttpApp({ agent, token: "", names: [], onFault, ...more }));
 }
 
 beforeEach(() => {
@@ -48,6 +48,7 @@ describe("the OpenAPI document", () => {
       "/v1/agent",
       "/v1/coordinates",
       "/v1/doctor",
+      "/v1/drain",
       "/v1/events",
       "/v1/join",
       "/v1/keys",
@@ -62,6 +63,9 @@ describe("the OpenAPI document", () => {
       "/v1/prometheus-targets",
       "/v1/queries",
       "/v1/rtt",
+      "/v1/services",
+      "/v1/services/{name}",
+      "/v1/status",
       "/v1/tags",
     ]);
   });
@@ -90,6 +94,17 @@ describe("reading", () => {
       expect(await json(`/v1/members/${encodeURIComponent(name)}`)).toMatchObject({ name });
     }
     expect((await api.ask("GET", "/v1/members/nobody")).status).toBe(404);
+  });
+
+  it("finds a member whose name a proxy has decoded, or curl has not encoded", async () => {
+    agent.list = [member("web/2"), member("wéb")];
+
+    expect(await json("/v1/members/web/2")).toMatchObject({ name: "web/2" });
+    expect(await json(Buffer.from("/v1/members/wéb").toString("latin1"))).toMatchObject({
+      name: "wéb",
+    });
+    expect((await api.ask("POST", "/v1/members/web/2/force-leave")).status).toBe(204);
+    expect(agent.calls).toEqual([["forceLeave", "web/2", { prune: false }]]);
   });
 
   it("estimates round-trip times, and names whom it knows no coordinate of", async () => {
@@ -134,7 +149,7 @@ describe("reading", () => {
     expect((await api.ask("GET", "/metrics")).text).toContain("\nserf_agent_up 0\n");
     const { status, text } = await api.ask("GET", "/readyz");
     expect([status, text.includes("connection refused")]).toEqual([503, true]);
-    expect((await api.ask("GET", "/ui/")).text).toContain("The agent does not answer");
+    expect((await api.ask("GET", "/ui/")).text).toContain("incomplete: connection refused");
   });
 });
 
@@ -226,6 +241,14 @@ describe("changing", () => {
     ]);
   });
 
+  it("tells a sender of events to slow down", async () => {
+    agent.failure = new RpcError("remote", "no room for the event: 64 wait already");
+
+    const { status, headers } = await api.ask("POST", "/v1/events", { name: "e" });
+
+    expect([status, headers.get("retry-after")]).toEqual([429, "1"]);
+  });
+
   it("says what the agent refuses, and that it cannot be reached", async () => {
     agent.failure = new RpcError("remote", "user event exceeds 512 bytes");
     const refused = await api.ask("POST", "/v1/events", { name: "e" });
@@ -250,8 +273,8 @@ describe("the examination of the cluster", () => {
     const answers = await Promise.all([json("/v1/doctor"), json("/v1/doctor")]);
 
     expect(answers).toEqual([
-      { members: 2, findings: [finding] },
-      { members: 2, findings: [finding] },
+      { members: 2, services: [], findings: [finding], unchecked: [] },
+      { members: 2, services: [], findings: [finding], unchecked: [] },
     ]);
     expect(agent.calls).toEqual([["diagnose"]]);
   });
@@ -265,6 +288,15 @@ describe("filters of events", () => {
     ];
 
     expect(records.filter(eventFilter(text))).toEqual(records);
+  });
+
+  it("may have blanks around their items, and many blanks cost no time", () => {
+    const before = process.cpuUsage();
+
+    const filter = eventFilter(` member-join , user:a${" ".repeat(200_000)}b `);
+
+    expect(filter({ event: "member-join", name: "" })).toBe(true);
+    expect(process.cpuUsage(before).user).toBeLessThan(1_000_000);
   });
 
   it("let suspicions and partitions through to those who name them", () => {
@@ -299,6 +331,12 @@ describe("faulty requests", () => {
     ["POST", "/v1/queries", { name: "x", timeout: "5" }, 400, "5s"],
     ["POST", "/v1/queries", { name: "x", relay: 256 }, 400, "255"],
     ["POST", "/v1/events", { name: "x".repeat(65_536) }, 413, "65536 bytes"],
+    ["GET", "/ui/%", undefined, 400, "%25"],
+    ["GET", "/v1/members/%ff", undefined, 400, "UTF-8"],
+    ["GET", `/v1/events?filter=${"user,".repeat(300)}user`, undefined, 400, "at most 256"],
+    ["POST", "/v1/queries", { name: "x", nodes: Array(500).fill(1) }, 400, "and 400 more"],
+    ["POST", "/ui/", undefined, 405, "takes GET"],
+    ["GET", "/v1/members/a/force-leave", undefined, 405, "takes POST"],
     ["GET", "/v1/nothing", undefined, 404, "/openapi.json"],
     ["DELETE", "/v1/members", undefined, 405, "takes GET"],
   ])("%s %s says what to do", async (method, path, body, status, words) => {
@@ -307,6 +345,14 @@ describe("faulty requests", () => {
     expect([answer.status, answer.text]).toEqual([status, expect.stringContaining(words)]);
     expect(answer.headers.get("content-type")).toBe("application/problem+json");
     expect(faults).toEqual([]);
+  });
+
+  it("cannot flood the log, even if each finds a fault of the gateway", async () => {
+    agent.stats = () => Promise.reject(new Error("broken"));
+
+    for (let count = 0; count < 30; count += 1) await api.ask("GET", "/v1/agent");
+
+    expect(faults).toHaveLength(10);
   });
 
   it("tell the operator of a fault of the gateway, and the client nothing of it", async () => {
@@ -322,60 +368,13 @@ describe("faulty requests", () => {
   });
 });
 
-describe("browsers and strangers", () => {
-  it.each([
-    ["127.0.0.1:8373", 200],
-    ["[::1]:8373", 200],
-    ["LOCALHOST", 200],
-    ["serf.example:8373", 200],
-    ["other.example", 403],
-    ["127.0.0.1.example", 403],
-  ])("are answered as %s: %i", async (host, status) => {
-    api = createApi({ names: ["Serf.example."] });
-
-    expect((await api.ask("GET", "/v1/members", undefined, { host })).status).toBe(status);
-  });
-
-  it.each([
-    ["http://127.0.0.1:8373", 200],
-    ["http://127.0.0.1:80", 403],
-    ["https://other.example", 403],
-    ["null", 403],
-  ])("from pages of %s: %i", async (origin, status) => {
-    const { headers, ...answer } = await api.ask("GET", "/v1/members", undefined, { origin });
-
-    expect(answer.status).toBe(status);
-    expect([...headers.keys()].filter((name) => name.startsWith("access-control"))).toEqual([]);
-  });
-
-  it("present the agent's token, except where nothing is told", async () => {
-    api = createApi({ token: "p\u00e4ss word" });
-    const asked = async (path: string, authorization?: string): Promise<number> =>
-      (await api.ask("GET", path, undefined, authorization === undefined ? {} : { authorization }))
-        .status;
-    const sent = Buffer.from("p\u00e4ss word").toString("latin1");
-
-    expect(await asked("/v1/members")).toBe(401);
-    expect(await asked("/metrics")).toBe(401);
-    expect(await asked("/ui/")).toBe(401);
-    expect(await asked("/v1/members", "Bearer wrong")).toBe(401);
-    expect(await asked("/v1/members", `Bearer ${sent}`)).toBe(200);
-    expect(await asked("/healthz")).toBe(200);
-    expect(await asked("/readyz")).toBe(200);
-  });
-
-  it("see their texts as text", async () => {
+describe("members", () => {
+  it("have texts that stay text", async () => {
     agent.list = hostileTexts.map((text) => member(text, { x: text }));
 
     const page = (await api.ask("GET", "/ui/")).text;
-    const metrics = (await api.ask("GET", "/metrics")).text;
 
     expect(page).not.toContain("<img");
     expect(page).toContain("&lt;img src=x onerror=alert(1)&gt;");
-    expect(
-      metrics
-        .split("\n")
-        .filter((line) => !/^(# (HELP|TYPE) |[a-z_]+(\{[a-z]+="[a-z]+"\})? \d+$|$)/.test(line)),
-    ).toEqual([]);
   });
 });

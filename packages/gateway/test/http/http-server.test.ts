@@ -1,118 +1,172 @@
-import { connect, type Socket } from "node:net";
-import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
-import type { HttpLimits } from "../../src/http/http-limits.ts";
-import { type HttpServer, startHttpServer } from "../../src/http/http-server.ts";
+import { describe, expect, it, vi } from "vitest";
+import { startHttpServer } from "../../src/http/http-server.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
-import { member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
+import { serve, soon } from "../support/served-agent.ts";
 
-let agent: ScriptedAgent;
-let server: HttpServer | undefined;
-const sockets: Socket[] = [];
-
-beforeEach(() => {
-  agent = new ScriptedAgent();
-  agent.list = [member("a")];
-});
-afterEach(async () => {
-  for (const socket of sockets.splice(0)) socket.destroy();
-  agent.events.close();
-  await server?.close();
-  server = undefined;
-});
-
-async function start(limits: Partial<HttpLimits> = {}): Promise<void> {
-  const listen = parseListenAddress("127.0.0.1:0", 1);
-  const onFault = (text: string): void => {
-    throw new Error(text);
-  };
-  server = await startHttpServer({ agent, listen, token: "", names: [], onFault, limits });
-}
-
-/** A connection, and everything that came over it. */
-function talk(request: string): { readonly text: () => string; readonly isClosed: () => boolean } {
-  const socket = connect(Number(new URL(server?.url ?? "").port), "127.0.0.1");
-  sockets.push(socket);
-  let [text, isClosed] = ["", false];
-  socket.on("data", (chunk) => {
-    text += chunk.toString();
-  });
-  socket.on("error", () => {});
-  socket.on("close", () => {
-    isClosed = true;
-  });
-  if (request !== "") socket.write(`${request}\r\nHost: 127.0.0.1\r\n\r\n`);
-  return { text: () => text, isClosed: () => isClosed };
-}
-
-const soon = { timeout: 30_000, interval: 5 };
+const HEALTH = "GET /healthz HTTP/1.1\r\n\r\n";
+const MEMBERS = "GET /v1/members HTTP/1.1\r\nAuthorization: Bearer secret\r\n\r\n";
 
 describe("the HTTP server", () => {
-  it("does not listen where other machines reach it, unless clients need a token", async () => {
-    const listen = parseListenAddress("0.0.0.0:0", 1);
-    const onFault = vi.fn<() => void>();
-
-    await expect(startHttpServer({ agent, listen, token: "", names: [], onFault })).rejects.toThrow(
+  it.each([
+    [
+      "0.0.0.0:0",
+      "",
+      "",
       "Set rpc_auth_file (-rpc-auth-file) on the agent, or listen on 127.0.0.1",
-    );
+    ],
+    ["127.0.0.1:0", "same", "same", "choose another one"],
+  ])("does not listen at %s with the tokens %j and %j", async (address, token, readToken, text) => {
+    const options = { agent: new ScriptedAgent(), names: [], onFault: vi.fn<() => void>() };
+    const listen = parseListenAddress(address, 1);
+
+    await expect(startHttpServer({ ...options, listen, token, readToken })).rejects.toThrow(text);
+  });
+
+  it("warns at its start if it is open to accounts that the RPC server is not", async () => {
+    expect((await serve({ isRpcPrivate: true })).warnings).toEqual([
+      expect.stringMatching(/keys are refused\. Set rpc_auth_file/),
+    ]);
+    expect((await serve({ isRpcPrivate: true, token: "secret" })).warnings).toEqual([]);
+  });
+
+  it("leaves the globals of its program alone", async () => {
+    const before = [globalThis.Request, globalThis.Response];
+
+    await serve();
+
+    expect([globalThis.Request, globalThis.Response]).toEqual(before);
+  });
+
+  it.each(["GET /v1/keys HTTP/1.1", "GET /v1/events HTTP/1.1", "GET /none HTTP/1.1", "HELLO"])(
+    "forbids storing the answer to %s, and guessing its type",
+    async (line) => {
+      const client = (await serve()).talk(`${line}\r\n\r\n`);
+
+      await expect.poll(client.text, soon).toContain("x-content-type-options: nosniff\r\n");
+      expect(client.text()).toContain("cache-control: no-store\r\n");
+    },
+  );
+
+  it.each([
+    ["OPTIONS / HTTP/1.0", 200],
+    ["OPTIONS * HTTP/1.0", 200],
+    ["OPTIONS /healthz HTTP/1.0", 200],
+    ["OPTIONS /readyz HTTP/1.0", 503],
+    ["GET /healthz HTTP/1.0", 200],
+    ["HEAD /healthz?t=1 HTTP/1.1", 200],
+    ["GET / HTTP/1.1\r\nHost: 10.0.1.185:8373\r\nUser-Agent: ELB-HealthChecker/2.0", 200],
+    ["GET / HTTP/1.1\r\nHost: 10.0.1.185\r\nUser-Agent: GoogleHC/1.0", 200],
+  ])("answers the health request %j with %i", async (request, status) => {
+    const { agent, talk } = await serve({ token: "secret" });
+    agent.link = { isReady: false, fault: "it has met nobody" };
+
+    await expect.poll(talk(`${request}\r\n\r\n`).text, soon).toMatch(`HTTP/1.1 ${status} `);
   });
 
   it("refuses headers beyond the limit, and what is no HTTP, in its usual form", async () => {
-    await start({ headerBytes: 2_000 });
+    const { talk } = await serve({ limits: { headerBytes: 2_000 } });
 
-    const large = talk(`GET /healthz HTTP/1.1\r\nX: ${"x".repeat(2_100)}`);
-    const strange = talk("HELLO");
+    const large = talk(`GET /healthz HTTP/1.1\r\nX: ${"x".repeat(2_100)}\r\n\r\n`);
+    const strange = talk("HELLO\r\n\r\n");
 
     await expect.poll(large.text, soon).toMatch(/^HTTP\/1\.1 431 [\s\S]*problem\+json[\s\S]*2000/);
     await expect.poll(strange.text, soon).toMatch(/^HTTP\/1\.1 400 [\s\S]*problem\+json/);
   });
 
-  it("closes connections beyond the limit, and keeps the others", async () => {
-    await start({ connections: 2 });
-    const kept = [talk("GET /healthz HTTP/1.1"), talk("GET /healthz HTTP/1.1")];
-    for (const { text } of kept) await expect.poll(text, soon).toContain("ok\n");
+  it("refuses a body beyond the limit before it has ended, and closes if it does not end", async () => {
+    const { talk } = await serve({ limits: { bodyBytes: 10 } });
 
-    const third = talk("GET /healthz HTTP/1.1");
+    const client = talk(
+      "POST /v1/events HTTP/1.1\r\nTransfer-Encoding: chunked\r\n\r\nb\r\nhello world\r\n",
+    );
+
+    await expect.poll(client.isClosed, soon).toBe(true);
+    expect(client.text()).toMatch(/^HTTP\/1\.1 413 /);
+  });
+});
+
+describe("connections", () => {
+  it("beyond the limit are closed, if all others have shown the token", async () => {
+    const { talk } = await serve({ token: "secret", limits: { connections: 2 } });
+    const kept = [talk(MEMBERS), talk(MEMBERS)];
+    for (const { text } of kept) await expect.poll(text, soon).toContain("200 OK");
+
+    const third = talk(MEMBERS);
 
     await expect.poll(third.isClosed, soon).toBe(true);
     expect([third.text(), ...kept.map(({ isClosed }) => isClosed())]).toEqual(["", false, false]);
   });
 
-  it("closes a connection that has no request for too long", async () => {
-    await start({ idleMs: 50 });
+  it("of strangers give way to a new one, the oldest first", async () => {
+    const { talk } = await serve({ token: "secret", limits: { connections: 3 } });
+    const [known, older] = [talk(MEMBERS), talk(HEALTH)];
+    for (const { text } of [known, older]) await expect.poll(text, soon).toContain("200 OK");
+    const silent = talk("");
 
-    const idle = talk("GET /healthz HTTP/1.1");
+    await expect.poll(talk(HEALTH).text, soon).toContain("ok\n");
+
+    await expect.poll(older.isClosed, soon).toBe(true);
+    expect([known.isClosed(), silent.isClosed()]).toEqual([false, false]);
+  });
+
+  it("are closed if they have no request for too long", async () => {
+    const idle = (await serve({ limits: { idleMs: 50 } })).talk(HEALTH);
 
     await expect.poll(idle.isClosed, soon).toBe(true);
     expect(idle.text()).toContain("ok\n");
   });
 
-  it("answers a client that sends no whole request in time", async () => {
-    await start({ requestMs: 100 });
+  it("are closed if no whole request comes in time, even if the client keeps its end open", async () => {
+    const { talk } = await serve({ limits: { requestMs: 100, connections: 1 } });
+    const slow = talk(`${HEALTH}GET /healthz HTTP/1.1\r\n`, { allowHalfOpen: true });
+    await expect.poll(slow.text, soon).toMatch(/HTTP\/1\.1 408 [\s\S]*at most 0\.1 s/);
 
-    const silent = talk("");
-
-    await expect.poll(silent.text, soon).toMatch(/^HTTP\/1\.1 408 [\s\S]*at most 0\.1 s/);
+    await expect.poll(() => talk(MEMBERS).firstText, soon).toContain("200 OK");
   });
 
-  it("opens no more streams than it may, and one more when a reader has gone", async () => {
-    await start({ streams: 1 });
-    const first = talk("GET /v1/events HTTP/1.1");
-    await expect.poll(first.text, soon).toContain("text/event-stream");
+  it("are closed if their answer is not read", async () => {
+    const { agent, talk } = await serve({ limits: { idleMs: 50, connections: 1 } });
+    const wasAsked = new Promise<void>((resolve) => {
+      agent.stats = () => {
+        resolve();
+        return Promise.resolve({ big: { text: "x".repeat(16 * 2 ** 20) } });
+      };
+    });
+    talk("GET /v1/agent HTTP/1.1\r\n\r\n").socket.pause();
+    await wasAsked;
 
-    const second = talk("GET /v1/events HTTP/1.1");
-    await expect.poll(second.text, soon).toMatch(/^HTTP\/1\.1 503 [\s\S]*1 streams are open/);
+    await expect.poll(() => talk(HEALTH).firstText, soon).toContain("200 OK");
+  });
 
-    sockets[0]?.destroy();
-    await expect.poll(() => agent.events.readerCount, soon).toBe(0);
-    // Who asks for the head alone gets no stream.
-    await expect.poll(talk("HEAD /v1/events HTTP/1.1").text, soon).toContain("200 OK");
-    const third = talk("GET /v1/events HTTP/1.1");
-    await expect.poll(third.text, soon).toContain("200 OK");
-    agent.events.push({ event: "user", name: "x", fields: { name: "x" } });
-    await expect
-      .poll(third.text, soon)
-      .toMatch(/\nid: 1000\nevent: user\ndata: \{"id":1000,.*"name":"x"\}\n\n/);
+  it("have their pipelined requests answered in order, up to a limit", async () => {
+    const { talk } = await serve({ limits: { pipelinedRequests: 4 } });
+
+    const few = talk(`${HEALTH}GET /none HTTP/1.1\r\n\r\n${HEALTH}${HEALTH}`);
+    const many = talk(`GET /v1/events HTTP/1.1\r\n\r\n${HEALTH.repeat(4)}`);
+
+    const statuses = (): unknown => few.text().match(/(?<=HTTP\/1\.1 )\d+/g);
+    await expect.poll(statuses, soon).toEqual(["200", "404", "200", "200"]);
+    await expect.poll(many.isClosed, soon).toBe(true);
+    expect(few.isClosed()).toBe(false);
+  });
+
+  it("with costly requests leave time for other work between them", async () => {
+    const { agent, talk } = await serve();
+    const clients = Array.from({ length: 6 }, () => talk(HEALTH));
+    for (const { text } of clients) await expect.poll(text, soon).toContain("ok\n");
+    const work: string[] = [];
+    agent.stats = () => {
+      work.push("request");
+      setImmediate(() => work.push("other"));
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 15);
+      return Promise.resolve({});
+    };
+
+    for (const { socket } of clients) socket.write("GET /v1/agent HTTP/1.1\r\n\r\n");
+
+    await expect.poll(() => work.length, soon).toBe(12);
+    expect(work.join()).not.toContain("request,request,request");
   });
 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bundledUiFiles, uiFileResponse } from "../../src/http/ui-files.ts";
+import { bundledUiFiles } from "../../src/http/ui-files.ts";
 
 describe("a dashboard that is part of the program", () => {
   const files = bundledUiFiles({ "index.html": "<p>Zürich</p>", "dashboard.js": "start()" });
@@ -7,11 +7,11 @@ describe("a dashboard that is part of the program", () => {
   it.each([
     ["", "<p>Zürich</p>", "text/html; charset=utf-8"],
     ["dashboard.js", "start()", "text/javascript; charset=utf-8"],
-  ])("answers %j", async (path, text, type) => {
-    const response = files && uiFileResponse(files, path);
+  ])("answers %j", (path, text, type) => {
+    const response = files?.get(path);
 
-    expect(await response?.text()).toBe(text);
-    expect(response?.headers.get("content-type")).toBe(type);
+    expect(response?.body).toEqual(Buffer.from(text));
+    expect(response?.headers?.["content-type"]).toBe(type);
   });
 
   it("is not there in the sources", () => {

@@ -1,4 +1,6 @@
 import { Ajv2020 } from "ajv/dist/2020.js";
+import { Readable } from "node:stream";
+import type { RequestHeaders } from "../../src/http/exchange.ts";
 import type { HttpApp } from "../../src/http/http-app.ts";
 
 interface Content {
@@ -18,6 +20,13 @@ interface Document {
   readonly components: { readonly schemas: Readonly<Record<string, object>> };
 }
 
+/** An answer with its body as text. */
+export interface TextAnswer {
+  readonly status: number;
+  readonly text: string;
+  readonly headers: Headers;
+}
+
 const ajv = new Ajv2020({ strict: false });
 /** The same for every app: making and compiling it takes longest. */
 let document: Document | undefined;
@@ -35,29 +44,42 @@ export class DescribedApi {
     method: string,
     path: string,
     body?: unknown,
-    headers: Readonly<Record<string, string>> = {},
-  ): Promise<{ readonly status: number; readonly text: string; readonly headers: Headers }> {
-    const response = await this.#app(
-      new Request(`http://127.0.0.1:8373${path}`, {
-        method,
-        headers: { host: "127.0.0.1:8373", ...headers },
-        ...(body !== undefined && { body: typeof body === "string" ? body : JSON.stringify(body) }),
-      }),
-    );
-    const text = await response.text();
-    await this.#check(method, path, response, text);
-    return { status: response.status, text, headers: response.headers };
+    headers: RequestHeaders = {},
+  ): Promise<TextAnswer> {
+    const answer = await this.#answer(method, path, body, headers);
+    await this.#check(method, path, answer);
+    return answer;
   }
 
   async document(): Promise<Document> {
-    const request = new Request("http://127.0.0.1/openapi.json", {
-      headers: { host: "127.0.0.1" },
-    });
-    document ??= (await (await this.#app(request)).json()) as Document;
+    document ??= JSON.parse((await this.#answer("GET", "/openapi.json")).text) as Document;
     return document;
   }
 
-  async #check(method: string, path: string, response: Response, text: string): Promise<void> {
+  /** A stream is closed unread. */
+  async #answer(
+    method: string,
+    target: string,
+    body?: unknown,
+    headers: RequestHeaders = {},
+  ): Promise<TextAnswer> {
+    const sent = typeof body === "string" ? body : (JSON.stringify(body) ?? "");
+    const answer = await this.#app.answer({
+      method,
+      target,
+      headers: { host: "127.0.0.1:8373", ...headers },
+      body: () => Readable.from([Buffer.from(sent)]),
+      client: { address: "192.0.2.7", gone: new AbortController().signal, role: undefined },
+    });
+    const { status, body: content = "" } = answer;
+    const isWhole = typeof content === "string" || content instanceof Uint8Array;
+    if (!isWhole) content.release();
+    const text = isWhole ? Buffer.from(content).toString() : "";
+    return { status, text, headers: new Headers(answer.headers) };
+  }
+
+  async #check(method: string, path: string, response: TextAnswer): Promise<void> {
+    const { text } = response;
     const { paths, components } = await this.document();
     const [plainPath = ""] = path.split("?");
     const described = Object.entries(paths).find(

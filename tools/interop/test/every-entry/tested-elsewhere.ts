@@ -8,6 +8,9 @@ const turnsOn =
   "turns encryption on in a running cluster: each agent finds the others at every step";
 const doctor = "packages/cli/test/commands/doctor.test.ts";
 const syslog = "packages/agent/test/log/syslog-socket.test.ts";
+const httpAccess = "tools/interop/test/gateway-access.long.test.ts";
+const readsOnly = "gives Prometheus less than everything, in the agent and beside HashiCorp's";
+const renews = "takes a renewed certificate and token at a reload, and keeps them after a bad one";
 const mdns = "packages/agent/test/discovery/mdns.test.ts";
 const services = "tools/interop/test/services.long.test.ts";
 const announces = [services, "announces the services of flags, files and directories"] as const;
@@ -17,6 +20,14 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "key log_format": [agentStart, "writes JSON log lines on request"],
   "key rpc_auth_file": [agentStart, "takes the RPC token from a file on both sides"],
   "key disable_rpc": [agentStart, "runs without an RPC server when told so"],
+  "key http_read_token": [httpAccess, readsOnly],
+  "key http_read_token_file": [httpAccess, renews],
+  "key http_cert_file": [httpAccess, renews],
+  "key http_key_file": [httpAccess, renews],
+  "command ui -http-read-token": [httpAccess, readsOnly],
+  "command ui -http-read-token-file": [httpAccess, renews],
+  "command ui -http-cert-file": [httpAccess, renews],
+  "command ui -http-key-file": [httpAccess, renews],
   // Needs a syslog daemon, which this machine may not have.
   "key enable_syslog": [syslog, "writes to a stream socket and refuses a machine without syslog"],
   "key syslog_facility": [

@@ -2,15 +2,13 @@
 import { RpcError } from "@x/agent/rpc-client";
 import { sortedKeys } from "@x/agent/flags";
 import * as z from "zod";
-import { jsonResponse } from "../json-text.ts";
+import { jsonAnswer } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";
 import { type Route, route } from "../route.ts";
 import { texts } from "../schemas.ts";
 
 /** How many addresses a request may have. The agent contacts all of them at the same time. */
 const JOIN_ADDRESS_LIMIT = 64;
-
-const done = (): Response => new Response(null, { status: 204 });
 
 const infoRoute = route({
   method: "get",
@@ -21,7 +19,7 @@ const infoRoute = route({
   },
   async answer({ agent }) {
     const groups = Object.entries(sortedKeys(await agent.stats()));
-    return jsonResponse(
+    return jsonAnswer(
       Object.fromEntries(groups.map(([name, figures]) => [name, sortedKeys(figures)])),
     );
   },
@@ -58,7 +56,7 @@ const joinRoute = route({
       if (outcome.status === "fulfilled") return [];
       return [{ address: addresses[index] ?? "", reason: joinFault(outcome.reason) }];
     });
-    if (failed.length < addresses.length) return jsonResponse({ joined, failed });
+    if (failed.length < addresses.length) return jsonAnswer({ joined, failed });
     const list = failed.map(({ address, reason }) => `${address}: ${reason}`).join("; ");
     throw new HttpProblem(502, `No address could be joined. ${list}`, { fields: { failed } });
   },
@@ -83,7 +81,7 @@ const leaveRoute = route({
   replies: { 204: { description: "The agent has left the cluster" } },
   async answer({ agent }) {
     await agent.leave();
-    return done();
+    return { status: 204 };
   },
 });
 
@@ -97,7 +95,7 @@ const forceLeaveRoute = route({
   replies: { 204: { description: "The change was sent to the cluster" } },
   async answer({ agent, params: { name = "" }, body }) {
     await agent.forceLeave(name, body);
-    return done();
+    return { status: 204 };
   },
 });
 
@@ -115,7 +113,7 @@ const tagsRoute = route({
   replies: { 204: { description: "The change was sent to the cluster" } },
   async answer({ agent, body }) {
     await agent.updateTags({ set: body.set, deleted: body.delete });
-    return done();
+    return { status: 204 };
   },
 });
 

@@ -1,19 +1,27 @@
 /** Routes for events and log lines. */
 import { eventKinds, isValidFilter, matchesFilter, parseEventFilters } from "@x/agent/flags";
 import * as z from "zod";
+import { isNoRoom } from "../../agent/gateway-agent.ts";
 import type { RecordFilter } from "../../records/record-feed.ts";
 import { HttpProblem } from "../problem.ts";
 import { type Route, route } from "../route.ts";
 import { hasOnePayload, ONE_PAYLOAD, payloadBytes, payloadShape } from "../schemas.ts";
 
+/** How many events a filter may name. Each record is compared with all of them, for each reader. */
+const FILTER_ITEM_LIMIT = 256;
+
 /**
  * Parses a filter of event handlers, such as `member-join,user:deploy`. An empty one means all
  * events.
  *
- * @throws {HttpProblem} 400 with the unknown event.
+ * @throws {HttpProblem} 400 with the unknown event, or if there are too many.
  */
 export function eventFilter(text: string): RecordFilter {
-  const filters = parseEventFilters(text.replaceAll(/^\s+|\s+$|\s*(,)\s*/g, "$1"));
+  const items = text.split(",").map((item) => item.trim());
+  if (items.length > FILTER_ITEM_LIMIT) {
+    throw new HttpProblem(400, `query.filter: Name at most ${FILTER_ITEM_LIMIT} events`);
+  }
+  const filters = parseEventFilters(items.join());
   const unknown = filters.find((filter) => !isValidFilter(filter));
   if (unknown !== undefined) {
     const known = [...eventKinds, "user:NAME", "query:NAME", "*"].join(", ");
@@ -59,11 +67,21 @@ const sendRoute = route({
         .describe("Members may deliver only the newest event of this name"),
     })
     .refine(hasOnePayload, ONE_PAYLOAD),
-  replies: { 202: { description: "The event was sent" } },
+  replies: {
+    202: { description: "The event was sent" },
+    429: { description: "Events come faster than the cluster takes them; this one was not sent" },
+  },
   async answer({ agent, body }) {
     const { name, coalesce } = body;
-    await agent.userEvent(name, payloadBytes(body) ?? new Uint8Array(), { coalesce });
-    return new Response(null, { status: 202 });
+    try {
+      await agent.userEvent(name, payloadBytes(body) ?? new Uint8Array(), { coalesce });
+    } catch (error) {
+      if (!isNoRoom(error)) throw error;
+      const text =
+        "The agent has no room for more events, and has not sent this one: send it again in a second";
+      throw new HttpProblem(429, text, { headers: { "retry-after": "1" } });
+    }
+    return { status: 202 };
   },
 });
 
@@ -72,6 +90,7 @@ const LEVELS = ["TRACE", "DEBUG", "INFO", "WARN", "ERR"] as const;
 const logsRoute = route({
   method: "get",
   path: "/v1/logs",
+  needs: "logs",
   summary: "Read the last lines of the agent's log, and follow it",
   query: z.strictObject({
     level: z

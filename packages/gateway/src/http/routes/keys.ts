@@ -4,7 +4,7 @@ import type { RpcKeyOutcome } from "@x/agent/rpc-client";
 import * as z from "zod";
 import type { GatewayAgent, KeyAction } from "../../agent/gateway-agent.ts";
 import { silentMembers } from "../../agent/silent-members.ts";
-import { jsonResponse } from "../json-text.ts";
+import { type Answer, jsonAnswer } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";
 import { type Route, route } from "../route.ts";
 import { texts } from "../schemas.ts";
@@ -41,11 +41,11 @@ async function namedMessages(
  * @returns 207 if only some members succeeded.
  * @throws {HttpProblem} 502 if none did.
  */
-async function outcomeResponse(
+async function outcomeAnswer(
   agent: GatewayAgent,
   outcome: RpcKeyOutcome,
   more: Record<string, unknown> = {},
-): Promise<Response> {
+): Promise<Answer> {
   const { error, memberCount, responseCount, errorCount } = outcome;
   const fields = {
     ...more,
@@ -54,8 +54,8 @@ async function outcomeResponse(
     errors: errorCount,
     messages: sortedKeys(await namedMessages(agent, outcome)),
   };
-  if (error === undefined) return jsonResponse(fields);
-  if (responseCount > errorCount) return jsonResponse({ ...fields, error }, 207);
+  if (error === undefined) return jsonAnswer(fields);
+  if (responseCount > errorCount) return jsonAnswer({ ...fields, error }, 207);
   const reasons = [...new Set(Object.values(fields.messages))].join("; ");
   throw new HttpProblem(502, reasons === "" ? error : `${error}: ${reasons}`, {
     fields: { messages: fields.messages },
@@ -65,6 +65,7 @@ async function outcomeResponse(
 const listRoute = route({
   method: "get",
   path: "/v1/keys",
+  needs: "keys",
   summary: "List the encryption keys of all members",
   replies: {
     ...REPLIES,
@@ -75,7 +76,7 @@ const listRoute = route({
   },
   async answer({ agent }) {
     const outcome = await agent.listKeys();
-    return outcomeResponse(agent, outcome, { keys: sortedKeys(outcome.keys) });
+    return outcomeAnswer(agent, outcome, { keys: sortedKeys(outcome.keys) });
   },
 });
 
@@ -83,11 +84,12 @@ function changeRoute(action: KeyAction, summary: string): Route {
   return route({
     method: "post",
     path: `/v1/keys/${action}`,
+    needs: "keys",
     summary,
     body: z.strictObject({ key: z.base64().min(1).describe("Base64 of 16, 24 or 32 bytes") }),
     replies: REPLIES,
     answer: async ({ agent, body }) =>
-      outcomeResponse(agent, await agent.changeKey(action, body.key)),
+      outcomeAnswer(agent, await agent.changeKey(action, body.key)),
   });
 }
 

@@ -5,7 +5,7 @@ import { estimatedRttSeconds } from "@x/vivaldi";
 import * as z from "zod";
 import type { ClusterMember, GatewayAgent } from "../../agent/gateway-agent.ts";
 import { filterMembers } from "../../agent/member-filter.ts";
-import { jsonHeaders, jsonResponse } from "../json-text.ts";
+import { jsonHeaders, jsonAnswer } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";
 import { type Route, route } from "../route.ts";
 import { memberSchema, tagText } from "../schemas.ts";
@@ -36,7 +36,7 @@ const membersRoute = route({
   async answer({ agent, query: { name, status, tag } }) {
     const filter = { name, status, tags: Object.fromEntries(tag) };
     const members = filterMembers(await agent.members(), filter);
-    return jsonResponse({ members: members.length === 0 ? null : members.map(memberJson) });
+    return jsonAnswer({ members: members.length === 0 ? null : members.map(memberJson) });
   },
 });
 
@@ -56,7 +56,7 @@ const memberRoute = route({
         `There is no member ${JSON.stringify(name)}: GET /v1/members lists them`,
       );
     }
-    return new Response(memberText(member), { headers: jsonHeaders });
+    return { status: 200, headers: jsonHeaders, body: memberText(member) };
   },
 });
 
@@ -104,7 +104,7 @@ const rttRoute = route({
     if (source === undefined || target === undefined) {
       throw new HttpProblem(404, `There is no coordinate for member ${JSON.stringify(missing)}`);
     }
-    return jsonResponse({ seconds: estimatedRttSeconds(source, target) });
+    return jsonAnswer({ seconds: estimatedRttSeconds(source, target) });
   },
 });
 
@@ -126,7 +126,7 @@ const coordinatesRoute = route({
       schema: z.object({ coordinates: z.array(coordinateSchema) }),
     },
   },
-  answer: async ({ agent }) => jsonResponse({ coordinates: await allCoordinates(agent) }),
+  answer: async ({ agent }) => jsonAnswer({ coordinates: await allCoordinates(agent) }),
 });
 
 async function allCoordinates(agent: GatewayAgent): Promise<readonly unknown[]> {

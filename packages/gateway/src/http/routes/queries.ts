@@ -1,9 +1,9 @@
 /** The route for queries. */
 import { sortedKeys } from "@x/agent/flags";
 import * as z from "zod";
-import type { ClusterAnswers, ClusterQuery } from "../../agent/gateway-agent.ts";
+import type { ClusterQuery } from "../../agent/gateway-agent.ts";
 import { QueryRecords, type QueryTally } from "../../agent/query-records.ts";
-import { jsonResponse } from "../json-text.ts";
+import { type Answer, jsonAnswer } from "../exchange.ts";
 import { type Route, route } from "../route.ts";
 import {
   durationText,
@@ -13,6 +13,7 @@ import {
   payloadShape,
   texts,
 } from "../schemas.ts";
+import type { HeldSource } from "../stream-slots.ts";
 
 const querySchema = z
   .strictObject({
@@ -50,10 +51,13 @@ function tallyJson({ acks, responses }: QueryTally): unknown {
   };
 }
 
-async function collect(answers: ClusterAnswers): Promise<Response> {
-  const records = new QueryRecords(answers);
-  while ((await records.next()) !== undefined);
-  return jsonResponse(tallyJson(records.tally));
+async function collect({ source, release }: HeldSource<QueryRecords>): Promise<Answer> {
+  try {
+    while ((await source.next()) !== undefined);
+    return jsonAnswer(tallyJson(source.tally));
+  } finally {
+    release();
+  }
 }
 
 /** The client gets one object only if it accepts nothing else. */
@@ -75,7 +79,7 @@ const askRoute = route({
       type: "text/event-stream",
     },
   },
-  async answer({ agent, body, accept, stream }) {
+  async answer({ agent, body, accept, hold, stream }) {
     const { name, nodes, tags, ack, relay, timeout } = body;
     const query: ClusterQuery = {
       name,
@@ -86,8 +90,8 @@ const askRoute = route({
       relayFactor: relay,
       timeoutMs: timeout ?? 0,
     };
-    if (wantsOneObject(accept)) return collect(await agent.query(query));
-    return stream(async () => new QueryRecords(await agent.query(query)));
+    const ask = async (): Promise<QueryRecords> => new QueryRecords(await agent.query(query));
+    return wantsOneObject(accept) ? collect(await hold(ask)) : stream(ask);
   },
 });
 

@@ -1,0 +1,108 @@
+/**
+ * The open connections of a server, with their limits.
+ *
+ * Node's own limit refuses the newest connection, so strangers who send nothing could lock out
+ * everybody else. Here the oldest stranger gives way.
+ */
+import type { Socket } from "node:net";
+import type { HttpClient, Role } from "./exchange.ts";
+import type { HttpLimits } from "./http-limits.ts";
+
+/** One connection. It handles its requests one after the other. */
+export class Connection implements HttpClient {
+  readonly address: string;
+  readonly gone: AbortSignal;
+  role: Role | undefined;
+  /** Whether part of an answer is written, so that nothing else may be. */
+  isAnswering = false;
+  readonly #socket: Socket;
+  readonly #pipelineLimit: number;
+  /** The first one is running. */
+  readonly #requests: (() => Promise<void>)[] = [];
+
+  constructor(socket: Socket, pipelineLimit: number) {
+    const closing = new AbortController();
+    socket.once("close", () => closing.abort());
+    this.address = socket.remoteAddress ?? "";
+    this.gone = closing.signal;
+    this.#socket = socket;
+    this.#pipelineLimit = pipelineLimit;
+  }
+
+  /**
+   * Handles a request after the earlier ones, unless the client has gone by then.
+   *
+   * @param handle - never rejects.
+   */
+  enqueue(handle: () => Promise<void>): void {
+    if (this.#requests.length >= this.#pipelineLimit) this.destroy();
+    else if (this.#requests.push(handle) === 1) void this.#handleAll();
+  }
+
+  /** Closes the connection after this time. @returns a function that keeps it open after all. */
+  destroyAfter(delayMs: number): () => void {
+    const timer = setTimeout(() => this.destroy(), delayMs).unref();
+    return () => clearTimeout(timer);
+  }
+
+  destroy(): void {
+    this.#socket.destroy();
+  }
+
+  async #handleAll(): Promise<void> {
+    while (!this.#socket.destroyed && this.#requests[0] !== undefined) {
+      await this.#requests[0]();
+      this.#requests.shift();
+    }
+    this.#requests.length = 0;
+  }
+}
+
+/** All connections, the oldest first. */
+export class Connections implements Iterable<Connection> {
+  readonly #limits: Pick<HttpLimits, "connections" | "pipelinedRequests">;
+  /** By the addresses of both ends: a TLS socket has them in common with the socket below it. */
+  readonly #open = new Map<string, Connection>();
+
+  constructor(limits: Pick<HttpLimits, "connections" | "pipelinedRequests">) {
+    this.#limits = limits;
+  }
+
+  /**
+   * The connection of a socket. A new one is added if there is room, and closed otherwise.
+   *
+   * @returns `undefined` if it is closed.
+   */
+  of(socket: Socket): Connection | undefined {
+    if (socket.destroyed) return undefined;
+    const ends = `${socket.remoteAddress} ${socket.remotePort} ${socket.localAddress}`;
+    const known = this.#open.get(ends);
+    if (known !== undefined) return known;
+    // A socket has no address if the client has gone already.
+    if (socket.remoteAddress === undefined || !this.#makeRoom()) {
+      socket.destroy();
+      return undefined;
+    }
+    const connection = new Connection(socket, this.#limits.pipelinedRequests);
+    this.#open.set(ends, connection);
+    socket.once("close", () => {
+      if (this.#open.get(ends) === connection) this.#open.delete(ends);
+    });
+    return connection;
+  }
+
+  [Symbol.iterator](): Iterator<Connection> {
+    return this.#open.values();
+  }
+
+  #makeRoom(): boolean {
+    if (this.#open.size < this.#limits.connections) return true;
+    for (const [ends, connection] of this.#open) {
+      if (connection.role !== undefined) continue;
+      this.#open.delete(ends);
+      connection.destroy();
+      return true;
+    }
+    return false;
+  }
+}

@@ -1,0 +1,58 @@
+/** A request and its answer as plain data, between the server and the application. */
+import { jsonText } from "@x/agent/flags";
+import type { RecordStream } from "./record-stream.ts";
+
+/** The headers of a request, by their names in lower case. */
+export type RequestHeaders = Readonly<Record<string, string | readonly string[] | undefined>>;
+
+/** A request whose headers have arrived. */
+export interface HttpRequest {
+  readonly method: string;
+  /** The path and the query, as they were sent. */
+  readonly target: string;
+  readonly headers: RequestHeaders;
+  /** Reads the body. What is not read is discarded. */
+  readonly body: () => AsyncIterable<Uint8Array>;
+  readonly client: HttpClient;
+}
+
+/** The other end of a connection. */
+export interface HttpClient {
+  /** Its IP address. */
+  readonly address: string;
+  /** Aborted when the connection is closed. */
+  readonly gone: AbortSignal;
+  /** Set when a request on this connection has passed the check of the token. */
+  role: Role | undefined;
+}
+
+/**
+ * `operator` may do everything, `reader` has the read token, and `neighbour` is any account of this
+ * machine, where the agent's RPC server is not open to all of them.
+ */
+export type Role = "operator" | "reader" | "neighbour";
+
+/** What the server sends. It adds the headers that all answers have. */
+export interface Answer {
+  readonly status: number;
+  readonly headers?: Readonly<Record<string, string>>;
+  readonly body?: string | Uint8Array | RecordStream;
+}
+
+/** The value of a header; `undefined` if the request does not have it. */
+export function headerText(headers: RequestHeaders, name: string): string | undefined {
+  const value = headers[name];
+  return typeof value === "object" ? value.join(", ") : value;
+}
+
+export const jsonHeaders: Readonly<Record<string, string>> = { "content-type": "application/json" };
+
+/** An answer in JSON, as the commands write it with `-format=json`. */
+export function jsonAnswer(value: unknown, status = 200): Answer {
+  return { status, headers: jsonHeaders, body: `${jsonText(value)}\n` };
+}
+
+/** A successful answer in plain text. */
+export function textAnswer(body: string, type = "text/plain; charset=utf-8"): Answer {
+  return { status: 200, headers: { "content-type": type }, body };
+}

@@ -1,0 +1,117 @@
+/** Reads the read token and the certificate of a server from their files. */
+import { readInputFile, readSecret } from "@x/agent/flags";
+import { decodeText } from "@x/swim/text";
+import { createPrivateKey, X509Certificate } from "node:crypto";
+import { resolve } from "node:path";
+
+/** A certificate chain and its private key, both in PEM. */
+export interface TlsIdentity {
+  readonly cert: string;
+  readonly key: string;
+}
+
+/** What a server can take from files. */
+export interface HttpSecrets {
+  /** The token that allows what only reads, except keys and the log; empty or absent = none. */
+  readonly readToken?: string | undefined;
+  /** With it the server speaks only HTTPS. */
+  readonly tls?: TlsIdentity | undefined;
+}
+
+/** The settings of the same names; empty = not set. */
+export interface HttpSecretSources {
+  /** Counts instead of the file. */
+  readonly httpReadToken: string;
+  readonly httpReadTokenFile: string;
+  readonly httpCertFile: string;
+  readonly httpKeyFile: string;
+}
+
+/** Longer than any chain of certificates. */
+const PEM_LIMIT_BYTES = 1024 * 1024;
+
+/**
+ * Reads the files, and checks that the key belongs to the certificate.
+ *
+ * @throws {AggregateError} with one error for each fault. Its message has all of them.
+ */
+export async function readHttpSecrets(sources: HttpSecretSources): Promise<HttpSecrets> {
+  const outcomes = await Promise.allSettled([readReadToken(sources), readIdentity(sources)]);
+  const [readToken, tls] = outcomes;
+  if (readToken.status === "fulfilled" && tls.status === "fulfilled") {
+    return { readToken: readToken.value, tls: tls.value };
+  }
+  const errors = outcomes.flatMap((outcome) =>
+    outcome.status === "rejected" ? [outcome.reason as Error] : [],
+  );
+  throw new AggregateError(errors, errors.map(({ message }) => message).join("; "));
+}
+
+async function readReadToken(sources: HttpSecretSources): Promise<string> {
+  const { httpReadToken, httpReadTokenFile: path } = sources;
+  const token =
+    httpReadToken !== "" || path === ""
+      ? httpReadToken
+      : await naming("http_read_token_file", readSecret(`@${resolve(path)}`, undefined, "token"));
+  // Such a token would never match, since a header cannot carry it.
+  if (token !== token.trim() || /\p{Cc}/u.test(token)) {
+    throw new Error("http_read_token: a token is one line, without blanks around it");
+  }
+  return token;
+}
+
+async function readIdentity(sources: HttpSecretSources): Promise<TlsIdentity | undefined> {
+  const { httpCertFile: certPath, httpKeyFile: keyPath } = sources;
+  if (certPath === "" && keyPath === "") return undefined;
+  if (certPath === "" || keyPath === "") {
+    throw new Error(
+      "HTTPS needs both http_cert_file (-http-cert-file) and http_key_file (-http-key-file)",
+    );
+  }
+  const cert = await naming("http_cert_file", readPem(certPath));
+  const key = await naming("http_key_file", readPem(keyPath));
+  const certificate = parsed(
+    () => new X509Certificate(cert),
+    `http_cert_file: ${certPath} holds no certificate in PEM ("-----BEGIN CERTIFICATE-----")`,
+  );
+  const privateKey = parsed(
+    // Without a passphrase OpenSSL would ask for one on the terminal.
+    () => createPrivateKey({ key, passphrase: "" }),
+    key.includes("ENCRYPTED")
+      ? `http_key_file: the key in ${keyPath} has a passphrase: remove it with openssl pkey`
+      : `http_key_file: ${keyPath} holds no private key in PEM ("-----BEGIN PRIVATE KEY-----")`,
+  );
+  if (!certificate.checkPrivateKey(privateKey)) {
+    throw new Error(
+      `http_key_file: the key in ${keyPath} does not belong to the first certificate in ${certPath}`,
+    );
+  }
+  // This finds the rest, such as a damaged chain or a key that is too short.
+  const { createSecureContext } = process.getBuiltinModule("node:tls");
+  parsed(() => createSecureContext({ cert, key }), `http_cert_file: ${certPath} cannot be used`);
+  return { cert, key };
+}
+
+/** OpenSSL does not read lines that were indented, as in a copy from YAML. */
+async function readPem(path: string): Promise<string> {
+  const { text } = decodeText(await readInputFile(resolve(path), PEM_LIMIT_BYTES));
+  const lines = text.split(/[\r\n]/).map((line) => line.trim());
+  return `${lines.filter((line) => line !== "").join("\n")}\n`;
+}
+
+/** Puts the name of the setting before an error. */
+function naming<Value>(setting: string, reading: Promise<Value>): Promise<Value> {
+  return reading.catch((cause: Error) => {
+    throw new Error(`${setting}: ${cause.message}`, { cause });
+  });
+}
+
+/** Explains an error of OpenSSL, whose own text only follows. */
+function parsed<Value>(parse: () => Value, fault: string): Value {
+  try {
+    return parse();
+  } catch (cause) {
+    const { reason, message } = cause as Error & { readonly reason?: string };
+    throw new Error(`${fault} (${reason ?? message})`, { cause });
+  }
+}

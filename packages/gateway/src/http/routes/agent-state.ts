@@ -1,0 +1,31 @@
+/** What is known of an agent, for the routes that must answer while it is away. */
+import { RpcError } from "@x/agent/rpc-client";
+import type { AgentStats, GatewayAgent, MissingMember } from "../../agent/gateway-agent.ts";
+
+export interface AgentState {
+  readonly isAnswering: boolean;
+  readonly isReady: boolean;
+  /** Why it is not ready; empty if it is. */
+  readonly fault: string;
+  /** Empty if the agent was never reached. */
+  readonly stats: AgentStats;
+  readonly missing: readonly MissingMember[];
+}
+
+export async function agentState(agent: GatewayAgent): Promise<AgentState> {
+  const [stats, missing] = await Promise.all([
+    unlessAway(agent.stats(), {}),
+    unlessAway(agent.missingMembers?.() ?? Promise.resolve([]), []),
+  ]);
+  // Read last, since these calls may have found that the agent hangs.
+  const { isReady, fault, isAnswering = isReady } = agent.link;
+  return { isAnswering, isReady, fault, stats, missing };
+}
+
+/** The result of a call, or `fallback` if the agent cannot give it. */
+export function unlessAway<Value>(call: Promise<Value>, fallback: Value): Promise<Value> {
+  return call.catch((error: unknown) => {
+    if (error instanceof RpcError) return fallback;
+    throw error;
+  });
+}

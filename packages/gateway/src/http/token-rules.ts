@@ -1,0 +1,90 @@
+/** Decides from its token what a client may do. */
+import { createHash, timingSafeEqual } from "node:crypto";
+import type { Role } from "./exchange.ts";
+import { HttpProblem } from "./problem.ts";
+
+/** The tokens that clients send in `Authorization: Bearer …`. Without both, none is needed. */
+export interface Tokens {
+  /** The token that allows everything; empty = none. */
+  readonly token: string;
+  /** The token that allows what only reads, except keys and the log; empty or absent = none. */
+  readonly readToken?: string | undefined;
+  /**
+   * Whether the agent's RPC server is switched off, or closed to other accounts of its machine. Then
+   * HTTP must not give them the keys, so these need a token.
+   */
+  readonly isRpcPrivate?: boolean | undefined;
+}
+
+/** What a client may do besides reading. */
+export interface Rights {
+  readonly change: boolean;
+  readonly keys: boolean;
+  readonly logs: boolean;
+}
+
+export const rightsOf: Readonly<Record<Role, Rights>> = {
+  operator: { change: true, keys: true, logs: true },
+  neighbour: { change: true, keys: false, logs: true },
+  reader: { change: false, keys: false, logs: false },
+};
+
+/** How to get a token that allows everything. */
+export const SET_TOKEN = "Set rpc_auth_file (-rpc-auth-file) on the agent";
+
+const SEND_TOKEN = "Send the agent's RPC token (rpc_auth) as 'Authorization: Bearer TOKEN'.";
+
+/** Compares tokens in constant time. */
+export class TokenRules {
+  /** The role of every client if no token is needed. */
+  readonly roleOfAll: Role | undefined;
+  readonly #digests: readonly (readonly [Role, Buffer])[];
+  readonly #hasFullToken: boolean;
+
+  constructor({ token, readToken = "", isRpcPrivate = false }: Tokens) {
+    const tokens = [["reader", readToken] as const, ["operator", token] as const];
+    this.#digests = tokens.flatMap(([role, text]) => (text === "" ? [] : [[role, digest(text)]]));
+    this.#hasFullToken = token !== "";
+    if (this.#digests.length === 0) this.roleOfAll = isRpcPrivate ? "neighbour" : "operator";
+  }
+
+  /** @param authorization - the header. */
+  roleOf(authorization: string | undefined): Role | "no-token" | "wrong-token" {
+    if (this.roleOfAll !== undefined) return this.roleOfAll;
+    const scheme = "bearer ";
+    if (authorization?.slice(0, scheme.length).toLowerCase() !== scheme) return "no-token";
+    // Header values are Latin-1 strings, whatever encoding the client used. `trim` would also cut
+    // the byte 0xA0 from a character such as "à".
+    const given = authorization.slice(scheme.length).replace(/^ +/, "");
+    // All digests have the same length, so the time of the comparison says nothing about the token.
+    const givenDigest = digest(Buffer.from(given, "latin1"));
+    const matches = this.#digests.filter(([, known]) => timingSafeEqual(givenDigest, known));
+    return matches[0]?.[0] ?? "wrong-token";
+  }
+
+  /** The answer to a client without a valid token. */
+  refusal(reason: "no-token" | "wrong-token"): HttpProblem {
+    const what = reason === "no-token" ? "No token was sent" : "The token is not the agent's";
+    const advice = this.#hasFullToken
+      ? SEND_TOKEN
+      : "Send the read token (http_read_token) as 'Authorization: Bearer TOKEN'.";
+    return new HttpProblem(401, `${what}. ${advice}`, {
+      headers: { "www-authenticate": "Bearer" },
+    });
+  }
+
+  /** @throws {HttpProblem} 403 if the role does not have this right. */
+  checkRight(role: Role, right: keyof Rights): void {
+    if (rightsOf[role][right]) return;
+    const what =
+      role === "reader"
+        ? "This token only reads, and neither keys nor the log"
+        : "Keys need a token here, because the agent's RPC server is not open to every account";
+    const advice = this.#hasFullToken ? SEND_TOKEN : `${SET_TOKEN}, and send that token.`;
+    throw new HttpProblem(403, `${what}. ${advice}`);
+  }
+}
+
+function digest(token: string | Buffer): Buffer {
+  return createHash("sha256").update(token).digest();
+}

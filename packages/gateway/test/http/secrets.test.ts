@@ -1,0 +1,112 @@
+import { createPrivateKey } from "node:crypto";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect } from "node:tls";
+import { afterAll, describe, expect, it } from "vitest";
+import { type HttpSecretSources, readHttpSecrets } from "../../src/http/http-secrets.ts";
+import { writeCertificate } from "../support/certificates.ts";
+import { type RawClient, rawClient, serve, soon } from "../support/served-agent.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "serf-secrets-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const [old, renewed] = [writeCertificate(folder, "old"), writeCertificate(folder, "renewed")];
+const NOTHING = { httpReadToken: "", httpReadTokenFile: "", httpCertFile: "", httpKeyFile: "" };
+
+function read(sources: Partial<HttpSecretSources>): ReturnType<typeof readHttpSecrets> {
+  return readHttpSecrets({ ...NOTHING, ...sources });
+}
+
+function file(name: string, content: string | Buffer): string {
+  writeFileSync(join(folder, name), content);
+  return join(folder, name);
+}
+
+describe("the files of the HTTP server", () => {
+  it.each<[string, (text: string) => string | Buffer]>([
+    ["with a BOM and CRLF", (text) => `\ufeff${text.replaceAll("\n", "\r\n")}`],
+    ["as UTF-16", (text) => Buffer.from(`\ufeff${text}`, "utf16le")],
+    ["indented", (text) => text.replaceAll(/^/gm, "    ")],
+    ["without the last line break", (text) => text.trim()],
+  ])("are read the same %s", async (_, save) => {
+    const saved = {
+      httpReadTokenFile: file("token", save("pässword\n")),
+      httpCertFile: file("cert", save(readFileSync(old.httpCertFile, "utf8"))),
+      httpKeyFile: file("key", save(readFileSync(old.httpKeyFile, "utf8"))),
+    };
+
+    expect(await read(saved)).toEqual(await read({ ...old, httpReadToken: "pässword" }));
+  });
+
+  const locked = createPrivateKey(readFileSync(old.httpKeyFile)).export({
+    type: "pkcs8",
+    format: "pem",
+    cipher: "aes-128-cbc",
+    passphrase: "secret",
+  });
+
+  it.each<[string, Partial<HttpSecretSources>]>([
+    ["needs both", { httpCertFile: old.httpCertFile }],
+    ["holds no certificate", { httpCertFile: old.httpKeyFile, httpKeyFile: old.httpCertFile }],
+    ["holds no private key", { ...old, httpKeyFile: old.httpCertFile }],
+    ["does not belong", { ...old, httpKeyFile: renewed.httpKeyFile }],
+    ["has a passphrase", { ...old, httpKeyFile: file("locked", locked) }],
+    ["http_cert_file: ENOENT", { ...old, httpCertFile: join(folder, "none") }],
+    ["holds no token", { httpReadTokenFile: file("empty", " \n") }],
+    ["is one line", { httpReadTokenFile: file("two", "# for Prometheus\nsecret\n") }],
+  ])("are refused with a message that says %j", async (words, sources) => {
+    await expect(read(sources)).rejects.toThrow(words);
+  });
+});
+
+describe("a reload", () => {
+  /** Trusts only this certificate. */
+  function ask(port: number, trusted: typeof old, path: string, token = ""): RawClient {
+    const socket = connect({ port, host: "127.0.0.1", ca: readFileSync(trusted.httpCertFile) });
+    return rawClient(socket, `GET ${path} HTTP/1.1\r\nAuthorization: Bearer ${token}\r\n\r\n`);
+  }
+
+  it("replaces the certificate, and lets streams go on", async () => {
+    const { agent, server, port, talk } = await serve(await read(old));
+    const stream = ask(port, old, "/v1/events");
+    expect(await stream.firstText).toContain("200 OK");
+
+    server.reload({ names: [], ...(await read(renewed)) });
+
+    const clients = [ask(port, renewed, "/healthz"), ask(port, old, "/healthz")];
+    const texts = await Promise.all(clients.map(({ firstText }) => firstText));
+    expect(texts).toEqual([expect.stringContaining("200 OK"), ""]);
+    expect(await talk("GET /healthz HTTP/1.1\r\n\r\n").firstText).toBe("");
+    agent.events.push({ event: "user", name: "deploy", fields: { name: "deploy" } });
+    await expect.poll(stream.text, soon).toContain("deploy");
+    expect(server.url).toBe(`https://127.0.0.1:${port}/`);
+    for (const { socket } of [stream, ...clients]) socket.destroy();
+    await expect.poll(() => agent.events.readerCount, soon).toBe(0);
+  });
+
+  it("replaces the read token and the names, and ends the streams of the old token", async () => {
+    const limits = { wrongTokenMs: 0 };
+    const { server, talk } = await serve({ token: "all", readToken: "old", limits });
+    const follow = (token: string, host = "localhost"): RawClient =>
+      talk(`GET /v1/events HTTP/1.1\r\nHost: ${host}\r\nAuthorization: Bearer ${token}\r\n\r\n`);
+    const [reader, operator] = [follow("old"), follow("all")];
+    await Promise.all([reader.firstText, operator.firstText]);
+
+    server.reload({ names: ["ops.example.com"], readToken: "new" });
+
+    await expect.poll(reader.isClosed, soon).toBe(true);
+    expect(await follow("old").firstText).toContain("HTTP/1.1 401");
+    expect(await follow("new", "ops.example.com").firstText).toContain("200 OK");
+    expect(operator.isClosed()).toBe(false);
+  });
+
+  it("changes nothing if it would turn HTTPS on", async () => {
+    const { server, talk } = await serve();
+    const secrets = await read({ ...old, httpReadToken: "read" });
+
+    expect(() => server.reload({ names: [], ...secrets })).toThrow("needs a restart");
+
+    expect(await talk("GET /v1/members HTTP/1.1\r\n\r\n").firstText).toContain("200 OK");
+  });
+});

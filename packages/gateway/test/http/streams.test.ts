@@ -1,0 +1,132 @@
+import { describe, expect, it } from "vitest";
+import type { ScriptedAgent } from "../support/scripted-agent.ts";
+import { serve, soon } from "../support/served-agent.ts";
+
+/** HTTP/1.0, as nginx asks, so that the body is not cut into chunks. */
+function get(path: string, ...headers: readonly string[]): string {
+  return `${[`GET ${path} HTTP/1.0`, ...headers].join("\r\n")}\r\n\r\n`;
+}
+
+function askQuery(accept: string): string {
+  const body = '{"name":"load","timeout":"1h"}';
+  return `POST /v1/queries HTTP/1.1\r\nAccept: ${accept}\r\nContent-Length: ${body.length}\r\n\r\n${body}`;
+}
+
+const bodyOf = (text: string): string => text.slice(text.indexOf("\r\n\r\n") + 4);
+
+function push(agent: ScriptedAgent, name: string): void {
+  agent.events.push({ event: "user", name, fields: { name } });
+}
+
+/** Lets queries go on until they are closed. @returns how many are open. */
+function endlessQueries(agent: ScriptedAgent): () => number {
+  let openCount = 0;
+  agent.query = () => {
+    openCount += 1;
+    let end = (): void => {};
+    const ended = new Promise<IteratorResult<never>>((resolve) => {
+      end = () => resolve({ done: true, value: undefined });
+    });
+    return Promise.resolve({
+      asked: [],
+      droppedCount: 0,
+      [Symbol.asyncIterator]: () => ({ next: () => ended }),
+      close: () => {
+        openCount -= 1;
+        end();
+      },
+    });
+  };
+  return () => openCount;
+}
+
+describe("a stream", () => {
+  it("tells its position before the first record, so that a reader who is cut off misses nothing", async () => {
+    const { agent, talk } = await serve();
+    const first = talk(get("/v1/events"));
+    await expect.poll(() => bodyOf(first.text()), soon).toBe("id: 999\n\n");
+    first.socket.destroy();
+    push(agent, "meanwhile");
+
+    const second = talk(get("/v1/events", "Last-Event-ID: 999"));
+
+    await expect
+      .poll(() => bodyOf(second.text()), soon)
+      .toMatch(/^id: 1000\nevent: user\ndata: \{"id":1000,.*"name":"meanwhile"\}\n\n$/);
+  });
+
+  it("with a filter moves its position past the records that it leaves out", async () => {
+    const { agent, talk } = await serve({ limits: { keepAliveMs: 10 } });
+    const reader = talk(get("/v1/events?filter=user:deploy"));
+    await expect.poll(reader.text, soon).toContain("id: 999\n\n:\n\n");
+
+    push(agent, "other");
+
+    await expect.poll(reader.text, soon).toContain("id: 1000\n\n:\n\n");
+    expect(reader.text().match(/^(?:id|data):.*/gm)).toEqual(["id: 999", "id: 1000"]);
+  });
+
+  it("of JSON lines is kept alive without a line that is no record", async () => {
+    const { agent, talk } = await serve({ limits: { keepAliveMs: 10 } });
+    const reader = talk(get("/v1/events", "Accept: application/x-ndjson"));
+    await expect.poll(reader.text, soon).toMatch(/\r\n\r\n {2,}$/);
+
+    push(agent, "deploy");
+
+    await expect.poll(reader.text, soon).toContain("deploy");
+    const lines = bodyOf(reader.text()).split("\n").slice(0, -1);
+    expect(lines.map((line) => JSON.parse(line) as unknown)).toMatchObject([{ id: 1000 }]);
+    expect(reader.text()).toContain("last-event-id: 999\r\n");
+  });
+
+  it("of a query is kept alive while no member answers", async () => {
+    const { agent, talk } = await serve({ limits: { keepAliveMs: 10 } });
+    endlessQueries(agent);
+
+    await expect.poll(talk(askQuery("text/event-stream")).text, soon).toContain(":\n\n");
+  });
+});
+
+describe("the slot of a stream", () => {
+  it("is refused beyond the limit, and free again when its reader has gone", async () => {
+    const { agent, talk } = await serve({ limits: { streams: 1 } });
+    const first = talk(get("/v1/events"));
+    await expect.poll(first.text, soon).toContain("text/event-stream");
+
+    const second = talk(get("/v1/events"));
+    await expect.poll(second.text, soon).toMatch(/^HTTP\/1\.1 503 [\s\S]*1 streams are open/);
+
+    first.socket.destroy();
+    await expect.poll(() => agent.events.readerCount, soon).toBe(0);
+    // Who asks for the head alone gets no stream.
+    expect(await talk("HEAD /v1/events HTTP/1.1\r\n\r\n").firstText).toContain("200 OK");
+    expect(await talk(get("/v1/events")).firstText).toContain("200 OK");
+  });
+
+  it("is not taken by requests that wait behind a stream", async () => {
+    const { agent, talk } = await serve();
+    const client = talk("GET /v1/events HTTP/1.1\r\n\r\n".repeat(20));
+    await client.firstText;
+    expect(agent.events.readerCount).toBe(1);
+
+    client.socket.destroy();
+
+    await expect.poll(() => agent.events.readerCount, soon).toBe(0);
+  });
+
+  it.each(["application/json", "application/x-ndjson"])(
+    "is held by a query for %s only as long as its client waits",
+    async (accept) => {
+      const { agent, talk } = await serve({ limits: { streams: 1 } });
+      const openCount = endlessQueries(agent);
+      const client = talk(askQuery(accept));
+      await expect.poll(openCount, soon).toBe(1);
+      expect(await talk(askQuery(accept)).firstText).toContain("HTTP/1.1 503");
+
+      client.socket.destroy();
+
+      await expect.poll(openCount, soon).toBe(0);
+      expect(await talk(get("/v1/events")).firstText).toContain("200 OK");
+    },
+  );
+});

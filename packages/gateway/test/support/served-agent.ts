@@ -1,0 +1,77 @@
+import { connect, type Socket } from "node:net";
+import { expect, onTestFinished } from "vitest";
+import {
+  type HttpServerOptions,
+  type ReloadableHttpServer,
+  startHttpServer,
+} from "../../src/http/http-server.ts";
+import { parseListenAddress } from "../../src/listen-address.ts";
+import { member } from "./members.ts";
+import { ScriptedAgent } from "./scripted-agent.ts";
+
+/** For `expect.poll`. */
+export const soon = { timeout: 30_000, interval: 5 };
+
+/** A connection, and everything that came over it. */
+export interface RawClient {
+  readonly socket: Socket;
+  readonly text: () => string;
+  readonly isClosed: () => boolean;
+  /** The first bytes that came; empty if the connection was closed before. */
+  readonly firstText: Promise<string>;
+}
+
+/** A scripted agent behind a real server. */
+export interface ServedAgent {
+  readonly agent: ScriptedAgent;
+  readonly server: ReloadableHttpServer;
+  readonly port: number;
+  readonly warnings: readonly string[];
+  /** Connects, and sends these bytes. */
+  readonly talk: (request: string, options?: { readonly allowHalfOpen: boolean }) => RawClient;
+}
+
+/** Starts a server for one test, which fails if the server reports a fault. */
+export async function serve(more: Partial<HttpServerOptions> = {}): Promise<ServedAgent> {
+  const agent = new ScriptedAgent();
+  agent.list = [member("a")];
+  const [faults, warnings]: [string[], string[]] = [[], []];
+  const sockets: Socket[] = [];
+  const server = await startHttpServer({
+    agent,
+    listen: parseListenAddress("127.0.0.1:0", 1),
+    token: "",
+    names: [],
+    onFault: (text) => void faults.push(text),
+    onWarning: (text) => void warnings.push(text),
+    ...more,
+  });
+  onTestFinished(async () => {
+    for (const socket of sockets) socket.destroy();
+    await server.close();
+    expect(faults).toEqual([]);
+  });
+  const port = Number(new URL(server.url).port);
+  const talk: ServedAgent["talk"] = (request, options) => {
+    const socket = connect({ port, host: "127.0.0.1", ...options });
+    sockets.push(socket);
+    return rawClient(socket, request);
+  };
+  return { agent, server, port, warnings, talk };
+}
+
+/** Sends a request over a socket, and collects what comes back. */
+export function rawClient(socket: Socket, request: string): RawClient {
+  let [text, isClosed] = ["", false];
+  // A reset is one way in which the server closes a connection.
+  socket.on("error", () => {});
+  const firstText = new Promise<string>((resolve) => {
+    socket.on("data", (chunk) => resolve((text += chunk.toString())));
+    socket.on("close", () => {
+      isClosed = true;
+      resolve(text);
+    });
+  });
+  socket.write(request);
+  return { socket, text: () => text, isClosed: () => isClosed, firstText };
+}

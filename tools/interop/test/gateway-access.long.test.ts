@@ -1,0 +1,141 @@
+/** Tokens, HTTPS and their reload in the running program: in our agent, and in `serf ui`. */
+import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { writeCertificate } from "../../../packages/gateway/test/support/certificates.ts";
+import { AgentGroup, freePort, runCommand } from "../src/agent-process.ts";
+import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
+import { curl, RunningProgram } from "../src/running-program.ts";
+
+const ours = ourProgram();
+const reference = referenceProgram();
+const encrypt = "-encrypt=T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
+const folder = mkdtempSync(join(tmpdir(), "serf-access-"));
+const group = new AgentGroup();
+const commands: RunningProgram[] = [];
+
+afterEach(async () => {
+  await Promise.all(commands.splice(0).map((command) => command.kill()));
+  await group.close();
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+/** A process with an HTTP server. */
+interface Place {
+  readonly program: RunningProgram;
+  readonly base: string;
+}
+
+async function startUi(...flags: readonly string[]): Promise<Place> {
+  const program = RunningProgram.serf(ours, ["ui", "-http-addr=[::1]:0", ...flags]);
+  commands.push(program);
+  return { program, base: await program.sees(/(https?:\S+)ui\//) };
+}
+
+async function startAgent(...flags: readonly string[]): Promise<Place & { readonly rpc: string }> {
+  const address = `-http-addr=127.0.0.1:${await freePort()}`;
+  const program = await group.start(ours, { node: "own", flags: [encrypt, address, ...flags] });
+  return { program, base: await program.sees(/https?:\/\/[\d.:]+\//), rpc: program.rpc };
+}
+
+async function statusOf(url: string, token: string, ...words: string[]): Promise<number> {
+  return (await curl(url, "-H", `Authorization: Bearer ${token}`, ...words)).status;
+}
+
+function file(name: string, text: string): string {
+  writeFileSync(join(folder, name), text);
+  return join(folder, name);
+}
+
+describe.skipIf(reference === undefined || programOnPath("curl") === undefined)("HTTP", () => {
+  const withToken = `-config-file=${file("token.json", '{"rpc_auth": "all"}')}`;
+
+  it("gives Prometheus less than everything, in the agent and beside HashiCorp's", async () => {
+    const theirs = await group.start(reference ?? ours, { node: "b", flags: [encrypt, withToken] });
+    const read = "-http-read-token=only-reads";
+    const places = [
+      await startAgent(withToken, read),
+      await startUi(`-rpc-addr=${theirs.rpc}`, "-rpc-auth=all", read),
+    ];
+
+    for (const { program, base } of places) {
+      const statuses = await Promise.all([
+        statusOf(`${base}metrics`, "only-reads"),
+        statusOf(`${base}v1/prometheus-targets`, "only-reads"),
+        statusOf(`${base}v1/keys`, "only-reads"),
+        statusOf(`${base}v1/logs`, "only-reads"),
+        statusOf(`${base}v1/leave`, "only-reads", "-XPOST"),
+        statusOf(`${base}v1/keys`, "all"),
+        statusOf(`${base}metrics`, "guess"),
+      ]);
+
+      expect(statuses).toEqual([200, 200, 403, 403, 403, 200, 401]);
+      await program.sees(/Refused a wrong token from (?:127\.0\.0\.1|::1)/);
+      expect(readFileSync(`/proc/${program.pid}/cmdline`, "utf8")).not.toContain("only-reads");
+    }
+  });
+
+  it("takes a renewed certificate and token at a reload, and keeps them after a bad one", async () => {
+    const [first, second] = [writeCertificate(folder, "first"), writeCertificate(folder, "second")];
+    const used = writeCertificate(folder, "used");
+    const install = (cert: typeof first, key: typeof first, token: string): void => {
+      copyFileSync(cert.httpCertFile, used.httpCertFile);
+      copyFileSync(key.httpKeyFile, used.httpKeyFile);
+      file("read-token", `${token}\r\n`);
+    };
+    install(first, first, "one");
+    const settings = {
+      http_cert_file: used.httpCertFile,
+      http_key_file: used.httpKeyFile,
+      http_read_token_file: join(folder, "read-token"),
+    };
+    const config = `-config-file=${file("https.json", JSON.stringify(settings))}`;
+    const flags = Object.entries(settings).map(
+      ([key, path]) => `-${key.replaceAll("_", "-")}=${path}`,
+    );
+    const agent = await startAgent(withToken, config);
+    const places = [agent, await startUi(`-rpc-addr=${agent.rpc}`, "-rpc-auth=all", ...flags)];
+    const statuses = (trusted: typeof first, token: string): Promise<unknown[]> =>
+      Promise.all(
+        places.map(({ base }) =>
+          statusOf(`${base}metrics`, token, "--cacert", trusted.httpCertFile).catch(String),
+        ),
+      );
+    expect(await statuses(first, "one")).toEqual([200, 200]);
+
+    install(second, second, "two");
+    for (const { program } of places) program.signal("SIGHUP");
+
+    await expect.poll(() => statuses(second, "two"), { timeout: 45_000 }).toEqual([200, 200]);
+    expect(await statuses(second, "one")).toEqual([401, 401]);
+
+    install(first, second, "three");
+    for (const { program } of places) program.signal("SIGHUP");
+
+    for (const { program } of places)
+      await program.sees("does not belong to the first certificate");
+    expect(await statuses(second, "two")).toEqual([200, 200]);
+    const start = await runCommand(ours, [
+      "ui",
+      `-rpc-addr=${agent.rpc}`,
+      "-rpc-auth=all",
+      ...flags,
+    ]);
+    expect([start.exitCode, start.stdout]).toEqual([1, expect.stringContaining("does not belong")]);
+  });
+
+  it("does not give every account the keys that a private RPC server keeps from them", async () => {
+    const socket = `-rpc-addr=unix:${join(folder, "rpc.sock")}`;
+    const off = `-config-file=${file("off.json", '{"disable_rpc": true}')}`;
+    const places = [await startAgent(socket), await startUi(socket), await startAgent(off)];
+
+    for (const { program, base } of places) {
+      const { status, body } = await curl(`${base}v1/keys`);
+
+      expect([status, body]).toEqual([403, expect.stringContaining("Set rpc_auth_file")]);
+      expect((await curl(`${base}v1/members`)).status).toBe(200);
+      await program.sees("Requests for keys are refused. Set rpc_auth_file");
+    }
+  });
+});
