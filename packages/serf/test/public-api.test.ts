@@ -34,6 +34,7 @@ it("exports exactly what the README promises, for Node.js", () => {
     "readJson",
     "readKeyringFile",
     "readTextFile",
+    "refuseSpecialFile",
     "replaceFile",
     "searchingSerf",
     "startSerf",

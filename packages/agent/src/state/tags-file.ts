@@ -3,7 +3,7 @@
  *
  * Source: agent specification §8.
  */
-import { errnoText, readJson, readTextFile, replaceFile } from "@x/serf/node";
+import { errnoText, readJson, readTextFile, refuseSpecialFile, replaceFile } from "@x/serf/node";
 import type { DecodedText } from "@x/swim/node";
 import { jsonText, sortedKeys } from "../go-text/json.ts";
 
@@ -28,6 +28,8 @@ export interface TagsFile {
 export async function readTagsFile(path: string): Promise<TagsFile | undefined> {
   let file: DecodedText;
   try {
+    // A pipe would block the start, and could not keep the tags.
+    await refuseSpecialFile(path);
     file = readTextFile(path);
   } catch (error) {
     if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;

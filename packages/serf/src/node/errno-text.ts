@@ -10,6 +10,7 @@ const TEXTS: Readonly<Record<string, string>> = {
   EEXIST: "file exists",
   ENOSPC: "no space left on device",
   EROFS: "read-only file system",
+  EMFILE: "too many open files",
   EADDRINUSE: "address already in use",
   EADDRNOTAVAIL: "cannot assign requested address",
   ECONNRESET: "connection reset by peer",

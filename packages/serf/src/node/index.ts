@@ -34,6 +34,7 @@ export { JsonError, type JsonValue, readFirstJson, readJson } from "./json-reade
 export { readTextFile } from "./read-text-file.ts";
 export { replaceFile } from "./replace-file.ts";
 export { RequestFilters } from "./request-filters.ts";
+export { refuseSpecialFile } from "./special-file.ts";
 export { openSnapshot } from "./open-snapshot.ts";
 export {
   SnapshotFile,

@@ -9,7 +9,12 @@
 import { SnapshotLog } from "../snapshot/snapshot-log.ts";
 import { SnapshotReplay } from "../snapshot/snapshot-state.ts";
 import { closeQuietly, SnapshotFile, type SnapshotFileOptions } from "./snapshot-file.ts";
-import { nodeSnapshotFilesystem, type SnapshotFilesystem } from "./snapshot-filesystem.ts";
+import {
+  nodeSnapshotFilesystem,
+  nullSnapshotFilesystem,
+  type SnapshotFilesystem,
+} from "./snapshot-filesystem.ts";
+import { isNullDevice, refuseSpecialFile } from "./special-file.ts";
 
 const LINE_BREAK = 0x0a;
 /** The only line break of old editors on a Mac. */
@@ -22,12 +27,12 @@ const COMPACT_SUFFIX = ".compact";
 const LAST_LINE_BYTES = 64;
 
 /**
- * Opens a snapshot and reads its content, or creates a new file.
+ * Opens a snapshot and reads its content, or creates a new file. At the null device nothing is kept.
  *
  * @throws the file system's error if the file cannot be read or opened for writing.
  */
 export async function openSnapshot(options: SnapshotFileOptions): Promise<SnapshotFile> {
-  const filesystem = options.filesystem ?? nodeSnapshotFilesystem;
+  const filesystem = options.filesystem ?? (await filesystemFor(options.path));
   const path = (await filesystem.followLinks?.(options.path)) ?? options.path;
   // If the directory cannot be listed, this member has left no temporary files in it.
   await filesystem.removeLeftovers?.(path).catch(() => undefined);
@@ -64,6 +69,12 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
     { ...options, path, filesystem },
     { log, recovered, handle, completeBytes },
   );
+}
+
+async function filesystemFor(path: string): Promise<SnapshotFilesystem> {
+  if (await isNullDevice(path)) return nullSnapshotFilesystem;
+  await refuseSpecialFile(path);
+  return nodeSnapshotFilesystem;
 }
 
 async function replayOf(

@@ -23,6 +23,7 @@ import {
   stat,
 } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
+import { isNullDevice, refuseSpecialFile } from "./special-file.ts";
 
 /** System errors that mean: no rename here, but the file itself may be writable. */
 const RENAME_REFUSALS = new Set([
@@ -73,7 +74,8 @@ export async function removeLeftovers(path: string, ageMs: number): Promise<void
 const LAST_WRITES = new Map<string, Promise<void>>();
 
 /**
- * Writes `content` to the file at `path`, or creates it.
+ * Writes `content` to the file at `path`, or creates it. The null device takes it without effect;
+ * other devices, pipes and sockets are refused.
  *
  * @param newFileMode - for a new file; an existing one keeps its mode.
  * @throws the system's error; the old content is still there then.
@@ -90,6 +92,8 @@ export function replaceFile(path: string, content: string, newFileMode: number):
 }
 
 async function replaceNow(path: string, content: Buffer, newFileMode: number): Promise<void> {
+  if (await isNullDevice(path)) return;
+  await refuseSpecialFile(path);
   const target = await followLinks(path);
   const existing = await statOf(target);
   // A file that was made read-only on purpose is not replaced, even if its directory allows it.
@@ -188,20 +192,26 @@ async function overwrite(file: FileHandle, content: Buffer): Promise<void> {
   await file.sync();
 }
 
-/** Makes a rename in this directory survive a loss of power. */
-export async function syncDirectory(path: string): Promise<void> {
-  let directory: FileHandle;
+/**
+ * The directory is not readable, or cannot be synced: on Windows (EISDIR, EPERM), and on some
+ * network and shared file systems (EINVAL, ENOTSUP).
+ */
+const DIRECTORY_SYNC_REFUSALS = ["EACCES", "EISDIR", "EPERM", "EINVAL", "ENOTSUP"];
+
+/** Makes a rename in this directory survive a loss of power, if the system can do that. */
+export async function syncDirectory(
+  path: string,
+  openDirectory: (path: string) => Promise<Pick<FileHandle, "sync" | "close">> = open,
+): Promise<void> {
   try {
-    directory = await open(path, "r");
+    const directory = await openDirectory(path);
+    try {
+      await directory.sync();
+    } finally {
+      await directory.close();
+    }
   } catch (error) {
-    // Windows cannot open directories, and some directories are writable but not readable.
-    if (["EISDIR", "EPERM", "EACCES"].some((code) => hasCode(error, code))) return;
-    throw error;
-  }
-  try {
-    await directory.sync();
-  } finally {
-    await directory.close();
+    if (!DIRECTORY_SYNC_REFUSALS.some((code) => hasCode(error, code))) throw error;
   }
 }
 

@@ -1,4 +1,5 @@
 /** The file system operations of a snapshot. Tests replace them and let them fail at any byte. */
+import { constants } from "node:fs";
 import { type FileHandle, open, rename, rm } from "node:fs/promises";
 import { dirname } from "node:path";
 import {
@@ -9,6 +10,7 @@ import {
   statOf,
   syncDirectory,
 } from "./replace-file.ts";
+import { refuseSpecialFile } from "./special-file.ts";
 
 /** A file open for writing. */
 export interface SnapshotHandle {
@@ -53,36 +55,64 @@ export interface SnapshotFilesystem {
 const SNAPSHOT_MODE = 0o644;
 const PIECE_BYTES = 65_536;
 
+/** The file system of this machine, used as `platform` needs it. */
+export function snapshotFilesystemOn(platform: NodeJS.Platform): SnapshotFilesystem {
+  // Windows cannot cut a file that is open for appending, so each write names its position there.
+  // Source: `fs__open` in libuv, which takes FILE_WRITE_DATA away.
+  const canAppend = platform !== "win32";
+  const flags = constants.O_WRONLY | constants.O_CREAT | (canAppend ? constants.O_APPEND : 0);
+  return {
+    async read(path) {
+      await refuseSpecialFile(path);
+      try {
+        return piecesOf(await open(path, "r"));
+      } catch (error) {
+        if (hasCode(error, "ENOENT")) return undefined;
+        throw error;
+      }
+    },
+    async open(path, mode, model) {
+      const file = await open(
+        path,
+        mode === "create" ? flags | constants.O_EXCL : flags,
+        SNAPSHOT_MODE,
+      );
+      try {
+        const existing = model === undefined ? undefined : await statOf(model);
+        if (existing !== undefined) await copyOwnerAndMode(existing, file);
+      } catch (error) {
+        await file.close();
+        throw error;
+      }
+      return nodeHandle(file, async () => (canAppend ? null : (await file.stat()).size));
+    },
+    async rename(source, target) {
+      await refuseSpecialFile(target);
+      await rename(source, target);
+    },
+    async remove(path) {
+      await rm(path, { force: true });
+    },
+    syncDirectory: (path) => syncDirectory(dirname(path)),
+    followLinks,
+    // All of them can be removed, since only one member uses a snapshot at a time.
+    removeLeftovers: (path) => removeLeftovers(path, 0),
+  };
+}
+
 /** The file system of this machine. */
-export const nodeSnapshotFilesystem: SnapshotFilesystem = {
-  async read(path) {
-    try {
-      return piecesOf(await open(path, "r"));
-    } catch (error) {
-      if (hasCode(error, "ENOENT")) return undefined;
-      throw error;
-    }
-  },
-  async open(path, mode, model) {
-    if (mode === "append") return nodeHandle(await open(path, "a", SNAPSHOT_MODE));
-    const file = await open(path, "ax", SNAPSHOT_MODE);
-    try {
-      const existing = model === undefined ? undefined : await statOf(model);
-      if (existing !== undefined) await copyOwnerAndMode(existing, file);
-    } catch (error) {
-      await file.close();
-      throw error;
-    }
-    return nodeHandle(file);
-  },
-  rename,
-  async remove(path) {
-    await rm(path, { force: true });
-  },
-  syncDirectory: (path) => syncDirectory(dirname(path)),
-  followLinks,
-  // All of them can be removed, since only one member uses a snapshot at a time.
-  removeLeftovers: (path) => removeLeftovers(path, 0),
+export const nodeSnapshotFilesystem: SnapshotFilesystem = snapshotFilesystemOn(process.platform);
+
+const nothing = (): Promise<undefined> => Promise.resolve(undefined);
+
+/** For a snapshot at the null device: it is empty, and takes everything. */
+export const nullSnapshotFilesystem: SnapshotFilesystem = {
+  read: nothing,
+  open: () =>
+    Promise.resolve({ append: nothing, truncate: nothing, sync: nothing, close: nothing }),
+  rename: nothing,
+  remove: nothing,
+  syncDirectory: nothing,
 };
 
 /** Reads a file and closes it. The first use of a read stream would make the start of an agent slower. */
@@ -98,12 +128,18 @@ async function* piecesOf(file: FileHandle): AsyncIterable<Uint8Array> {
   }
 }
 
-function nodeHandle(file: FileHandle): SnapshotHandle {
+/** @param endPosition - where the next bytes go; `null` leaves that to the system. */
+function nodeHandle(file: FileHandle, endPosition: () => Promise<number | null>): SnapshotHandle {
   return {
     async append(bytes) {
       let written = 0;
       while (written < bytes.length) {
-        const { bytesWritten } = await file.write(bytes, written, bytes.length - written);
+        const { bytesWritten } = await file.write(
+          bytes,
+          written,
+          bytes.length - written,
+          await endPosition(),
+        );
         if (bytesWritten === 0) throw new Error("the file system took no bytes");
         written += bytesWritten;
       }

@@ -1,0 +1,94 @@
+import { execFileSync } from "node:child_process";
+import { once } from "node:events";
+import { lstatSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { symlinkSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { openSnapshot } from "../../src/node/open-snapshot.ts";
+import { replaceFile, syncDirectory } from "../../src/node/replace-file.ts";
+import { snapshotFilesystemOn } from "../../src/node/snapshot-filesystem.ts";
+
+let folder = "";
+let path = "";
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "special-file-"));
+  path = join(folder, "file");
+});
+afterEach(() => rmSync(folder, { recursive: true }));
+
+async function expectRefused(kind: string): Promise<void> {
+  const { ino } = lstatSync(path);
+  const link = join(folder, "link");
+  symlinkSync(path, link);
+
+  for (const each of [path, link]) {
+    await expect(replaceFile(each, "new", 0o600)).rejects.toThrow(
+      `is a ${kind}, not a regular file`,
+    );
+    await expect(openSnapshot({ path: each })).rejects.toThrow(`is a ${kind}, not a regular file`);
+  }
+
+  expect(lstatSync(path).ino).toBe(ino);
+  expect(readdirSync(folder).toSorted()).toEqual(["file", "link"]);
+}
+
+describe("a path that is no regular file", () => {
+  it("is refused if it is a pipe, without waiting for a writer", async () => {
+    execFileSync("mkfifo", [path]);
+
+    await expectRefused("pipe");
+  });
+
+  it("is refused if it is a socket", async () => {
+    const server = createServer().listen(path);
+    onTestFinished(() => void server.close());
+    await once(server, "listening");
+
+    await expectRefused("socket");
+  });
+
+  // Only root can make devices. These are private copies of Linux's `zero` and `null`.
+  describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("as a device", () => {
+    it("is refused", async () => {
+      execFileSync("mknod", [path, "c", "1", "5"]);
+
+      await expectRefused("device");
+    });
+
+    it("keeps nothing and stays a device if it is the null device", async () => {
+      execFileSync("mknod", [path, "c", "1", "3"]);
+
+      await replaceFile(path, "new", 0o600);
+      const snapshot = await openSnapshot({ path });
+      await snapshot.leave();
+      await snapshot.close(7n);
+
+      expect(lstatSync(path).isCharacterDevice()).toBe(true);
+      expect(readdirSync(folder)).toEqual(["file"]);
+    });
+  });
+});
+
+describe("files on Windows", () => {
+  const failingSync = (code: string) => () =>
+    Promise.resolve({
+      sync: () => Promise.reject(Object.assign(new Error(code), { code })),
+      close: () => Promise.resolve(),
+    });
+
+  it("are written although a directory cannot be synced, but not if the disk fails", async () => {
+    await expect(syncDirectory(folder, failingSync("EPERM"))).resolves.toBeUndefined();
+    await expect(syncDirectory(folder, failingSync("EIO"))).rejects.toThrow("EIO");
+  });
+
+  it("take a snapshot's lines at their end, without the mode for appending", async () => {
+    writeFileSync(path, "clock: 3\ntorn");
+
+    const snapshot = await openSnapshot({ path, filesystem: snapshotFilesystemOn("win32") });
+    await snapshot.close(8n);
+
+    expect(readFileSync(path, "utf8")).toBe("clock: 3\nclock: 7\n");
+  });
+});
