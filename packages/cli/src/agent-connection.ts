@@ -6,6 +6,7 @@
 import { type FlagSpec, readSecret, valueFlag } from "@x/agent/flags";
 import { connectRpc, DEFAULT_RPC_ADDRESS, RpcError, type RpcClient } from "@x/agent/rpc-client";
 import { exitFailure, type Invocation, textFlag } from "./command.ts";
+import { shownText } from "./format/shown-text.ts";
 import { readInput, type Terminal } from "./terminal.ts";
 
 /** The flags of every command that connects to an agent. */
@@ -33,8 +34,11 @@ export const connectionFlags: readonly FlagSpec[] = [
  * @returns the exit code for a failure.
  */
 export function fail(terminal: Terminal, text: string): number {
-  if (terminal.environment["SERF_ERRORS"] === "stderr") terminal.writeErr(`${text}\n`);
-  else terminal.writeOut(`${text}\n`);
+  // An agent's error may quote other members.
+  if (terminal.environment["SERF_ERRORS"] === "stderr") {
+    const isInteractive = terminal.isErrInteractive === true;
+    terminal.writeErr(`${shownText({ isInteractive }, text)}\n`);
+  } else terminal.writeOut(`${shownText(terminal, text)}\n`);
   return exitFailure;
 }
 
@@ -102,8 +106,12 @@ function connectionAdvice(error: unknown): string {
     readonly code?: unknown;
     readonly name?: unknown;
   };
+  const isSocketFile = error.message.startsWith("dial unix");
   if (name === "AddressError") {
-    return `\nWrite the address as HOST:PORT, such as ${DEFAULT_RPC_ADDRESS}.`;
+    return isSocketFile ? "" : `\nWrite the address as HOST:PORT, such as ${DEFAULT_RPC_ADDRESS}.`;
+  }
+  if (isSocketFile && code === "EACCES") {
+    return "\nThis account may not open the socket. Use the agent's account, or its group if its address ends in ,mode=0660.";
   }
   // A socket file does not exist before its agent has started.
   if (error.code !== "dial-failed" || (code !== "ECONNREFUSED" && code !== "ENOENT")) return "";

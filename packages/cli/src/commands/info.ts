@@ -2,6 +2,7 @@
 import { jsonText, sortedKeys } from "@x/agent/flags";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag, textFlag } from "../command.ts";
+import { shownJson, shownText, withoutLineBreaks } from "../format/shown-text.ts";
 
 type Groups = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
@@ -9,7 +10,7 @@ function groupsText(groups: Groups): string {
   return Object.entries(sortedKeys(groups))
     .map(([name, figures]) => {
       const lines = Object.entries(sortedKeys(figures)).map(
-        ([key, value]) => `\t${key} = ${value}\n`,
+        ([key, value]) => `\t${withoutLineBreaks(`${key} = ${value}`)}\n`,
       );
       return `${name}:\n${lines.join("")}`;
     })
@@ -32,13 +33,13 @@ export const infoCommand: Command = {
         const sorted = Object.entries(sortedKeys(groups)).map(
           ([name, figures]): [string, Record<string, string>] => [name, sortedKeys(figures)],
         );
-        terminal.writeOut(`${jsonText(Object.fromEntries(sorted))}\n`);
+        terminal.writeOut(`${shownJson(terminal, jsonText(Object.fromEntries(sorted)))}\n`);
         return 0;
       }
       if (format !== "text") {
         return fail(terminal, `Encoding error: Invalid output format "${format}"`);
       }
-      terminal.writeOut(`${groupsText(groups)}\n`);
+      terminal.writeOut(`${shownText(terminal, groupsText(groups))}\n`);
       return 0;
     });
   },

@@ -3,12 +3,12 @@
  *
  * Source: CLI specification §5.11.
  */
-import { jsonText, readSecret, sortedKeys, valueFlag } from "@x/agent/flags";
+import { harmless, jsonText, readSecret, sortedKeys, valueFlag } from "@x/agent/flags";
 import type { RpcClient, RpcKeyOutcome } from "@x/agent/rpc-client";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, formatFlag, textFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
-import { shownText } from "../format/shown-text.ts";
+import { shownJson, shownText, shownValue } from "../format/shown-text.ts";
 import { readInput, type Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
 
@@ -111,7 +111,7 @@ function showJson(terminal: Terminal, { flag }: KeyAction, outcome: RpcKeyOutcom
     messages: sortedKeys(messages),
     ...(error !== undefined && { error }),
   };
-  terminal.writeOut(`${jsonText(fields)}\n`);
+  terminal.writeOut(`${shownJson(terminal, jsonText(fields))}\n`);
   return error === undefined ? 0 : exitFailure;
 }
 
@@ -125,14 +125,17 @@ function show(terminal: Terminal, action: KeyAction, outcome: RpcKeyOutcome): nu
   terminal.writeOut(`==> ${action.last}\n`);
   if (action.flag !== "list") return 0;
   const rows = Object.entries(sortedKeys(outcome.keys)).map(([key, count]) => [
-    key,
+    // A member may answer any text, and no real key has control characters.
+    harmless(key),
     `[${count}/${outcome.memberCount}]`,
   ]);
   terminal.writeOut(`\n${formatColumns(rows)}\n`);
   // A member of the reference with more than 18 keys lists only some of them, and says so in its
   // message.
   for (const [name, text] of messages) {
-    terminal.writeErr(`${shownText(terminal, `Keys may be missing: ${name}: ${text}`)}\n`);
+    // Standard error is usually a terminal, even if the output is not.
+    const line = shownValue({ isInteractive: true }, `Keys may be missing: ${name}: ${text}`);
+    terminal.writeErr(`${line}\n`);
   }
   return 0;
 }

@@ -8,7 +8,7 @@ import { connectionFlags, errorText, fail, withAgent } from "../agent-connection
 import { booleanFlag, type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { LiveLines, paint } from "../format/live-lines.ts";
 import { memberTable, sortMembers } from "../format/member-line.ts";
-import { shownText } from "../format/shown-text.ts";
+import { shownJson, shownText } from "../format/shown-text.ts";
 
 const REPAINT_DELAY_MS = 50;
 const FAILURE = "Error retrieving members";
@@ -76,7 +76,7 @@ async function list(
   const format = textFlag(flags, "format") || "text";
   if (format === "json") {
     const list = members.length === 0 ? null : members.map(memberJson);
-    terminal.writeOut(`${jsonText({ members: list })}\n`);
+    terminal.writeOut(`${shownJson(terminal, jsonText({ members: list }))}\n`);
   } else if (format === "text") {
     const table = memberTable(members, booleanFlag(flags, "detailed"));
     terminal.writeOut(`${shownText(terminal, table)}\n`);

@@ -10,6 +10,7 @@ import {
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { type GoValue, goSyntax } from "../format/go-syntax.ts";
+import { shownJson, shownText } from "../format/shown-text.ts";
 
 const QUEUE_LIMIT = 1024;
 
@@ -35,6 +36,7 @@ async function watch(client: RpcClient, { terminal, flags }: Invocation): Promis
   const format = textFlag(flags, "format") || "text";
   if (format !== "text" && format !== "json") return fail(terminal, `Invalid format: ${format}`);
   const isJson = format === "json";
+  const shown = isJson ? shownJson : shownText;
   const options = { signal: terminal.interrupt, bufferLimit: QUEUE_LIMIT };
   const wantsEvents = !booleanFlag(flags, "no-events");
   try {
@@ -49,12 +51,12 @@ async function watch(client: RpcClient, { terminal, flags }: Invocation): Promis
     const showEvents = async (): Promise<void> => {
       if (events === undefined) return;
       for await (const event of events) {
-        terminal.writeOut(isJson ? `${eventJson(event)}\n` : eventText(event));
+        terminal.writeOut(shown(terminal, isJson ? `${eventJson(event)}\n` : eventText(event)));
       }
     };
     const showLines = async (): Promise<void> => {
       for await (const line of lines) {
-        terminal.writeOut(isJson ? `${formatLine({ log: line })}\n` : `${line}\n`);
+        terminal.writeOut(`${shown(terminal, isJson ? formatLine({ log: line }) : line)}\n`);
       }
     };
     await Promise.all([showEvents(), showLines()]);

@@ -13,7 +13,7 @@ import {
   textFlag,
 } from "../command.ts";
 import { LiveLines, paint } from "../format/live-lines.ts";
-import { shownText } from "../format/shown-text.ts";
+import { shownJson, shownText, withoutLineBreaks } from "../format/shown-text.ts";
 import { payloadFlag, readNamedPayload } from "../payload.ts";
 
 const FAILURE = "Error sending query";
@@ -111,7 +111,9 @@ async function ask(
     failure = `${FAILURE}: ${errorText(error)}`;
   }
   terminal.writeOut(
-    isText ? totals(tally, wantsAcks) : `${tallyJson(tally, format === "base64")}\n`,
+    isText
+      ? totals(tally, wantsAcks)
+      : `${shownJson(terminal, tallyJson(tally, format === "base64"))}\n`,
   );
   return failure === undefined ? 0 : fail(terminal, `Answers may be missing: ${failure}`);
 }
@@ -122,9 +124,10 @@ function collect(tally: Tally, answer: RpcAnswer): void {
 }
 
 function answerText(answer: RpcAnswer): string {
-  if (answer.kind === "ack") return `Ack from '${answer.from}'\n`;
+  const from = withoutLineBreaks(answer.from);
+  if (answer.kind === "ack") return `Ack from '${from}'\n`;
   const text = decodeText(answer.payload);
-  return `Response from '${answer.from}': ${text.endsWith("\n") ? text.slice(0, -1) : text}\n`;
+  return `Response from '${from}': ${text.endsWith("\n") ? text.slice(0, -1) : text}\n`;
 }
 
 function progressText(tally: Tally, wantsAcks: boolean): string {

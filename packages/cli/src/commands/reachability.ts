@@ -3,7 +3,7 @@ import type { RpcClient } from "@x/agent/rpc-client";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, type Invocation } from "../command.ts";
 import { LiveLines, paint } from "../format/live-lines.ts";
-import { shownText } from "../format/shown-text.ts";
+import { shownValue } from "../format/shown-text.ts";
 import type { Terminal } from "../terminal.ts";
 
 const TROUBLESHOOTING = `
@@ -46,7 +46,7 @@ async function test(client: RpcClient, { terminal, flags }: Invocation): Promise
     for await (const answer of answers) {
       if (answer.kind !== "ack") continue;
       progress.clear();
-      const name = shownText(terminal, answer.from);
+      const name = shownValue(terminal, answer.from);
       ackCount += 1;
       lastAckMs = performance.now() - startMs;
       if (isVerbose) terminal.writeOut(`\tAck from '${name}'\n`);
@@ -86,7 +86,7 @@ function verdict(
   const list = (names: readonly string[]): string =>
     names
       .toSorted()
-      .map((name) => `\t${shownText(terminal, name)}\n`)
+      .map((name) => `\t${shownValue(terminal, name)}\n`)
       .join("");
   if (ackCount === live.size) {
     terminal.writeOut("Successfully contacted all live nodes\n");

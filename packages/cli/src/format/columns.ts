@@ -3,6 +3,7 @@
  *
  * Source: CLI specification §4.
  */
+import { withoutLineBreaks } from "./shown-text.ts";
 
 const GAP = "  ";
 
@@ -18,14 +19,14 @@ function width(text: string): number {
  * row.
  *
  * Deviation: a `|` inside a cell is printed. The reference starts a new column there (CLI
- * specification §9).
+ * specification §9). Line breaks inside a cell are escaped, so that each row is one line.
  *
  * @example
  * formatColumns([["a", "x"], ["bcd", "y"]]); // => "a    x\nbcd  y"
  */
 export function formatColumns(rows: readonly (readonly string[])[]): string {
   const widths: number[] = [];
-  const trimmed = rows.map((row) => row.map((cell) => cell.trim()));
+  const trimmed = rows.map((row) => row.map((cell) => withoutLineBreaks(cell.trim())));
   for (const row of trimmed) {
     for (const [index, cell] of row.entries()) {
       widths[index] = Math.max(widths[index] ?? 0, width(cell));
