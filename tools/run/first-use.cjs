@@ -9,10 +9,12 @@
 const { createHash } = require("node:crypto");
 const fs = require("node:fs");
 const { tmpdir, userInfo } = require("node:os");
-const { isAbsolute, join } = require("node:path");
+const { dirname, isAbsolute, join } = require("node:path");
 const { isCurrent, replaceFolder } = require("./bundle-folder.cjs");
 
 const root = join(__dirname, "..", "..");
+/** In a folder with this bit, such as /tmp, only the owner of a file can replace it. */
+const STICKY = 0o1000;
 
 /**
  * @param installed - the folder for the bundles in the installation.
@@ -31,7 +33,7 @@ async function fill(folder) {
 }
 
 /**
- * For users without a home folder: every start makes the bundles again, and removes them at its
+ * For users without a private cache: every start makes the bundles again, and removes them at its
  * end.
  */
 async function temporaryBundles() {
@@ -56,18 +58,44 @@ function privateFolder() {
   try {
     // `$HOME` is not used, since with sudo it may belong to another user.
     const { XDG_CACHE_HOME: named = "" } = process.env;
-    const caches = isAbsolute(named) ? named : join(userInfo().homedir, ".cache");
-    fs.mkdirSync(caches, { recursive: true, mode: 0o700 });
-    if (!isOurs(caches)) return undefined;
+    const given = isAbsolute(named) ? named : join(userInfo().homedir, ".cache");
+    fs.mkdirSync(given, { recursive: true, mode: 0o700 });
+    // Without links, so that the path leads to the same place when it is used.
+    const caches = fs.realpathSync(given);
+    if (!isOurs(caches) || !isGuarded(caches)) return undefined;
     const own = join(caches, "serf-ts");
     fs.mkdirSync(own, { recursive: true, mode: 0o700 });
-    // A link could lead to a folder that others can write to.
-    if (!fs.lstatSync(own).isDirectory() || !isOurs(own)) return undefined;
+    const folder = join(own, createHash("sha256").update(root).digest("hex").slice(0, 16));
+    // Closing a folder that was open does not help: others may have put code there already.
+    if (!isClosed(own) || (fs.existsSync(folder) && !isClosed(folder))) return undefined;
     fs.chmodSync(own, 0o700);
-    return join(own, createHash("sha256").update(root).digest("hex").slice(0, 16));
+    return folder;
   } catch {
     return undefined;
   }
+}
+
+/** Whether it is a real folder of this user, to which nobody else can write. */
+function isClosed(folder) {
+  const found = fs.lstatSync(folder);
+  return found.isDirectory() && isOurs(folder) && !mayOthersWrite(found);
+}
+
+/** Whether nobody else can replace what this user has in the folder, or in one above it. */
+function isGuarded(folder) {
+  if (process.getuid === undefined) return true;
+  const found = fs.statSync(folder);
+  if (found.uid !== 0 && found.uid !== process.getuid()) return false;
+  if (mayOthersWrite(found) && (found.mode & STICKY) === 0) return false;
+  return dirname(folder) === folder || isGuarded(dirname(folder));
+}
+
+function mayOthersWrite({ mode, uid, gid }) {
+  // Windows has no such modes, and keeps a user's folders private by itself.
+  if (process.getuid === undefined) return false;
+  // Many systems give each user a group of the same number, and let it write to new folders.
+  const isOwnGroup = gid === uid && uid === process.getuid();
+  return (mode & (isOwnGroup ? 0o002 : 0o022)) !== 0;
 }
 
 module.exports = { bundleFolder };

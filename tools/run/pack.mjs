@@ -3,7 +3,8 @@
  * does.
  */
 import { execFileSync } from "node:child_process";
-import { mkdirSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
 import { fileURLToPath } from "node:url";
 import { fail, prepare, root, run } from "./prepare.mjs";
@@ -20,10 +21,16 @@ export function publishedPackages() {
     .map((manifest) => manifest.name);
 }
 
-/** Packs them. @returns the file of each name. */
+/**
+ * Packs them. In `target` only packages of the same name and version are replaced.
+ *
+ * @returns the file of each name.
+ */
 export function packInto(target) {
-  rmSync(target, { recursive: true, force: true });
   mkdirSync(target, { recursive: true });
+  const packed = mkdtempSync(join(tmpdir(), "serf-pack-"));
+  // Also after `fail`, which ends the process.
+  process.on("exit", () => rmSync(packed, { recursive: true, force: true }));
   const filters = publishedPackages().map((name) => `--filter=${name}`);
   const hooks = `--config.pnpmfile=${join(root, "tools", "run", "packed-manifest.cjs")}`;
   const status = run(
@@ -36,12 +43,15 @@ export function packInto(target) {
       "--recursive",
       "pack",
       "--pack-destination",
-      target,
+      packed,
     ],
     { stdio: ["ignore", "ignore", 2], shell: isWindows },
   );
   if (status !== 0) fail("Packing failed: see the lines above.");
-  const files = readdirSync(target).map((name) => join(target, name));
+  const files = readdirSync(packed).map((name) => {
+    copyFileSync(join(packed, name), join(target, name));
+    return join(target, name);
+  });
   return new Map(files.map((file) => [manifestIn(file).name, file]));
 }
 
@@ -62,13 +72,16 @@ export function withOurs(name, packages, found = new Set()) {
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
   await prepare();
-  const [, , target = join(root, "dist", "packages")] = process.argv;
-  const packages = packInto(resolve(target));
+  const [, , given] = process.argv;
+  const own = join(root, "dist", "packages");
+  // A release publishes all that is there, so no older version may stay.
+  if (given === undefined) rmSync(own, { recursive: true, force: true });
+  const packages = packInto(given === undefined ? own : resolve(given));
   console.log("\nTo install one of them, with those that it needs:");
   for (const name of packages.keys()) {
-    const [own, ...needed] = withOurs(name, packages);
-    const isProgram = manifestIn(own).bin !== undefined;
-    const files = [own, ...needed].join(" \\\n    ");
+    const [file, ...needed] = withOurs(name, packages);
+    const isProgram = manifestIn(file).bin !== undefined;
+    const files = [file, ...needed].join(" \\\n    ");
     console.log(`\n  npm install ${isProgram ? "--global " : ""}${files}`);
   }
 }

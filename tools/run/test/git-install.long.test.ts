@@ -2,6 +2,7 @@ import { execFileSync } from "node:child_process";
 import {
   chmodSync,
   chownSync,
+  cpSync,
   existsSync,
   mkdirSync,
   mkdtempSync,
@@ -10,6 +11,7 @@ import {
   rmSync,
   statSync,
   symlinkSync,
+  writeFileSync,
 } from "node:fs";
 import { tmpdir } from "node:os";
 import { dirname, join } from "node:path";
@@ -79,6 +81,21 @@ describe("what npm installs from the git URL", () => {
     expect(versionOf(caches)).toMatch(versionText);
     expect(readdirSync(caches)).toEqual([]);
   });
+
+  it.each(["", "serf-ts"])(
+    "does not run code from a cache whose folder %j others can write to",
+    (open) => {
+      const caches = emptyFolder(`open-${open}`);
+      cpSync(join(folder, "caches"), caches, { recursive: true });
+      const [planted = ""] = readdirSync(join(caches, "serf-ts"));
+      writeFileSync(join(caches, "serf-ts", planted, "serf.cjs"), 'console.log("planted")');
+      expect(versionOf(caches)).toBe("planted\n");
+
+      chmodSync(join(caches, open), 0o777);
+
+      expect(versionOf(caches)).toMatch(versionText);
+    },
+  );
 
   it("keeps the bundles beside it, for everybody, when its owner runs it", () => {
     if (isRoot) chownSync(installed, 0, 0);
