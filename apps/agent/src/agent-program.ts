@@ -13,6 +13,7 @@ import {
   type CompleteAgentConfig,
   ConfigError,
   errnoText,
+  limitLines,
   type LoadedConfig,
   loadConfig,
   type Metrics,
@@ -162,7 +163,9 @@ class AgentProgram {
     this.#world.writeOut(
       banner(config, this.#agent.network, this.#agent.rpcAddress, this.#gateway?.httpUrl),
     );
-    const stopSampling = keepSampling(this.#metrics);
+    const logFault = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
+    const stopSurviving = this.#world.onFault?.((text) => logFault("ERR", text));
+    const stopSampling = keepSampling(this.#metrics, (text) => logFault("WARN", text));
     // First answer programs that wait for the RPC port.
     setImmediate(() => {
       tuneEngine();
@@ -183,6 +186,7 @@ class AgentProgram {
       clearTimeout(gate);
       this.#log.openGate();
       stopSampling();
+      stopSurviving?.();
       this.#signals.close();
       this.#metrics.close();
       this.#log.close();

@@ -6,4 +6,10 @@ export interface AgentWorld {
   readonly usage: string;
   /** Calls the handler on INT, TERM, HUP and USR1. @returns a function that stops this. */
   onSignal(handler: (signal: NodeJS.Signals) => void): () => void;
+  /**
+   * Lets the process survive uncaught errors of side jobs, and reports them and lost output.
+   *
+   * @returns a function that stops this.
+   */
+  onFault?(report: (text: string) => void): () => void;
 }

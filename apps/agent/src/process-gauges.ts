@@ -3,7 +3,7 @@
  *
  * Source: agent specification §12.
  */
-import type { Metrics } from "@x/agent";
+import { errnoText, type Metrics } from "@x/agent";
 import { garbageCollector, SpareHeap } from "./spare-heap.ts";
 
 /** The same interval as in the reference, for daemons that draw curves. */
@@ -16,15 +16,19 @@ const DUMP_INTERVAL_MS = 10_000;
  * otherwise once per interval of the dump. Waking an idle agent every second would cause a tenth of
  * its work. Unused memory is also returned to the system here.
  *
+ * @param warn - called when measuring begins to fail.
  * @returns a function that stops this.
  */
-export function keepSampling(metrics: Metrics): () => void {
+export function keepSampling(metrics: Metrics, warn: (text: string) => void): () => void {
   const collect = garbageCollector();
   const spareHeap = collect === undefined ? undefined : new SpareHeap(collect);
+  let wasMeasured = true;
   const timer = setInterval(
     () => {
-      const { heapTotal } = sampleProcess(metrics);
-      spareHeap?.look(heapTotal);
+      const { memory, failure } = sampleProcess(metrics);
+      if (memory !== undefined) spareHeap?.look(memory.heapTotal);
+      else if (wasMeasured) warn(`Failed to measure the process: ${failure}`);
+      wasMeasured = memory !== undefined;
     },
     metrics.hasSinks ? SINK_INTERVAL_MS : DUMP_INTERVAL_MS,
   );
@@ -32,9 +36,21 @@ export function keepSampling(metrics: Metrics): () => void {
   return () => clearInterval(timer);
 }
 
-/** Measures the process once. @returns its memory usage. */
-export function sampleProcess(metrics: Metrics): NodeJS.MemoryUsage {
-  const memory = process.memoryUsage();
+/** The memory of the process, or why it is unknown. */
+export interface ProcessSample {
+  readonly memory?: NodeJS.MemoryUsage;
+  readonly failure?: string;
+}
+
+/** Measures the process once. If that fails, the gauges keep their last values. */
+export function sampleProcess(metrics: Metrics): ProcessSample {
+  let memory: NodeJS.MemoryUsage;
+  try {
+    // This reads a file of /proc, and so needs a free file descriptor.
+    memory = process.memoryUsage();
+  } catch (error) {
+    return { failure: errnoText(error) };
+  }
   const usage = process.resourceUsage();
   metrics.gauge(["runtime", "alloc_bytes"], memory.heapUsed);
   metrics.gauge(["runtime", "sys_bytes"], memory.rss);
@@ -44,5 +60,5 @@ export function sampleProcess(metrics: Metrics): NodeJS.MemoryUsage {
   metrics.gauge(["runtime", "free_count"], 0);
   metrics.gauge(["runtime", "total_gc_pause_ns"], 0);
   metrics.gauge(["runtime", "total_gc_runs"], 0);
-  return memory;
+  return { memory };
 }

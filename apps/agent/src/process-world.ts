@@ -1,35 +1,53 @@
 /** Connects the agent program to this process. */
 import type { AgentWorld } from "./agent-world.ts";
+import { BoundedOutput } from "./bounded-output.ts";
 import { gatherOutput } from "./gathered-output.ts";
 import { openStderrLate } from "./late-stderr.ts";
+import { surviveSideFaults } from "./process-faults.ts";
 
 /** The signal for the metrics dump. Windows has no USR1. Source: agent specification §7. */
 const dumpSignal = process.platform === "win32" ? "SIGBREAK" : "SIGUSR1";
 const SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP", dumpSignal];
 
+/** How long an agent that ends waits for the reader of its output. */
+const LAST_OUTPUT_MS = 5_000;
+
 /** The process, with a way to wait for its output. */
 export interface ProcessWorld extends AgentWorld {
-  /** Resolves when all output has been written. */
+  /** Resolves when all output has been written, or its reader seems to hang. */
   written(): Promise<void>;
 }
 
 /** @param usage - returns the help text for invalid arguments. Only called to print it. */
 export function processWorld(usage: () => string): ProcessWorld {
   openStderrLate();
-  const output = gatherOutput((text) => write(process.stdout, text));
+  let reportFault: ((text: string) => void) | undefined;
+  const opened = new Map<"stdout" | "stderr", BoundedOutput>();
+  const open = (name: "stdout" | "stderr"): BoundedOutput => {
+    const onLoss = (count: number): void =>
+      reportFault?.(`The reader of ${name} was too slow: ${count} lines were dropped`);
+    const bounded = opened.get(name) ?? new BoundedOutput(process[name], onLoss);
+    opened.set(name, bounded);
+    return bounded;
+  };
+  const output = gatherOutput((text) => open("stdout").write(text));
   return {
     writeOut: output.write,
     async written() {
       output.release();
-      await new Promise((resolve) => process.stdout.write("", resolve));
+      await open("stdout").written(LAST_OUTPUT_MS);
     },
     writeErr(text) {
       // On a terminal, an error stands below the text that came before it.
       output.release();
-      write(process.stderr, text);
+      open("stderr").write(text);
     },
     get usage(): string {
       return usage();
+    },
+    onFault(report) {
+      reportFault = report;
+      return surviveSideFaults(report);
     },
     onSignal(handler) {
       const listeners = SIGNALS.map((signal) => {
@@ -43,10 +61,4 @@ export function processWorld(usage: () => string): ProcessWorld {
       };
     },
   };
-}
-
-/** If the program that reads our output ends first, the agent continues. */
-function write(stream: NodeJS.WriteStream, text: string): void {
-  if (stream.listenerCount("error") === 0) stream.on("error", () => {});
-  stream.write(text);
 }

@@ -2,10 +2,13 @@
 import type { AgentError } from "@x/agent";
 
 /** @returns a sentence that follows the error and where its value was set; empty if there is none. */
-export function startAdvice({ cause, field }: AgentError): string {
+export function startAdvice({ cause, field, message }: AgentError): string {
   const code = (cause as { readonly code?: unknown } | undefined)?.code;
   if (code === "no-private-address") {
     return ". Name one with -bind=ADDRESS. For members on this machine only, use -bind=127.0.0.1";
+  }
+  if (code === "EADDRINUSE" && message.includes("listen unix ")) {
+    return ". Give this agent a path of its own";
   }
   if (code === "EADDRINUSE" && (field === "bind" || field === "rpcAddress")) {
     return ". If another agent uses it, give this one ports of its own, as in -bind=127.0.0.1:7947 -rpc-addr=127.0.0.1:7374";

@@ -7,7 +7,7 @@
  * Source: agent specification §3 (sequence).
  */
 import { hostname } from "node:os";
-import { errnoText, type RunningSerf, searchingSerf, startSerf } from "@x/serf/node";
+import { type RunningSerf, searchingSerf, startSerf } from "@x/serf/node";
 import { prepareAead, resolveJoinAddress } from "@x/swim/node";
 import { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
@@ -25,6 +25,8 @@ import { EventFanout } from "./event-fanout.ts";
 import { HandlerRunner } from "./handler/handler-runner.ts";
 import { parseHandlerSpec } from "./handler/handler-spec.ts";
 import { parseUnixAddress } from "./rpc/unix-address.ts";
+import { limitLines } from "./log/line-limit.ts";
+import { listenFault } from "./rpc/server/session/rpc-listener.ts";
 import { type RpcServer, startRpcServer } from "./rpc/server/session/rpc-server.ts";
 import { OwnTags } from "./state/own-tags.ts";
 import { JoinRetries } from "./join-retries.ts";
@@ -65,7 +67,7 @@ export class Agent {
     const { config, log, metrics } = parts;
     this.#handlers = new HandlerRunner(config.eventHandlers.flatMap(parseHandlerSpec), {
       self: () => serf.localMember,
-      log: (level, text) => log.log(level, "agent", text),
+      log: limitLines("scripts", (level, text) => log.log(level, "agent", text)),
       timeoutMs: config.handlerTimeoutMs,
       onRun: (script, durationMs) => metrics.sample(["agent", "invoke", script], durationMs),
       nowMs: () => performance.now(),
@@ -344,14 +346,4 @@ export class Agent {
     await this.#serf.close();
     log.log("INFO", "agent", "shutdown complete");
   }
-}
-
-/** `listen tcp 127.0.0.1:7373: bind: address already in use`. */
-function listenFault(address: string, error: unknown): string {
-  const { code, message } = error as NodeJS.ErrnoException;
-  if (code === undefined) return `listen tcp: ${message}`;
-  if (code === "ENOTFOUND" || code === "EAI_AGAIN") {
-    return `listen tcp: lookup ${splitHostPort(address).host}: no such host`;
-  }
-  return `listen tcp ${address}: bind: ${errnoText(error)}`;
 }

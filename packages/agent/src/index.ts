@@ -29,6 +29,7 @@ export type { ConfigChanges } from "./config/running-config.ts";
 export { EventFanout } from "./event-fanout.ts";
 export { AgentLog } from "./log/agent-log.ts";
 export type { AgentLogOptions, LogSink } from "./log/agent-log.ts";
+export { limitLines, type WriteLine } from "./log/line-limit.ts";
 export { isLogLevel, logLevels } from "./log/log-level.ts";
 export type { LogLevel } from "./log/log-level.ts";
 export { openSyslog } from "./log/syslog.ts";

@@ -66,13 +66,7 @@ export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): Sta
     onSnapshotReport: (report) => {
       log.log(snapshotReportLevel(report.kind), "serf", report.message);
     },
-    onTransportReport: (report) => {
-      const text =
-        report.kind === "stream-refused"
-          ? `Refused a stream from=${joinHostPort(report.remote.address, report.remote.port)} (${report.reason})`
-          : report.message;
-      log.log("WARN", "memberlist", text);
-    },
+    onTransportReport: (report) => reports.handleTransport(report, performance.now()),
   };
 }
 

@@ -23,6 +23,7 @@ describe("@x/agent", () => {
       "examineConfig",
       "isLogLevel",
       "joinHostPort",
+      "limitLines",
       "loadConfig",
       "logLevels",
       "openStatsd",

@@ -43,6 +43,7 @@ describe("@x/swim", () => {
       "defaultTcpStreamLimits",
       "endpointText",
       "fillRandom",
+      "isCoreFault",
       "isMalformedIpv4",
       "joinResolver",
       "longDelay",

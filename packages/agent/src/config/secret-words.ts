@@ -37,7 +37,11 @@ export function hideSecrets(): void {
   ];
   process.title = maskSecrets(words).join(" ");
   // Setting the title also changes the short process name, which `pidof` and `killall` use.
-  if (name !== undefined) writeFileSync("/proc/self/comm", name.trim());
+  try {
+    if (name !== undefined) writeFileSync("/proc/self/comm", name.trim());
+  } catch {
+    // The file belongs to root if the program has file capabilities. The secrets are hidden anyway.
+  }
 }
 
 function readOwn(file: "cmdline" | "comm"): string | undefined {

@@ -25,7 +25,11 @@ export class LocalNetworks {
     const nowMs = this.#nowMs();
     if (nowMs - this.#readMs >= REFRESH_MS) {
       this.#readMs = nowMs;
-      this.#networks = readNetworks();
+      try {
+        this.#networks = readNetworks();
+      } catch {
+        // There is no free file descriptor. The networks that were read last are still the best guess.
+      }
     }
     const plain = address.split("%", 1)[0] ?? "";
     return this.#networks.check(plain, isIPv6(plain) ? "ipv6" : "ipv4");

@@ -7,7 +7,7 @@
  *
  * Source: RFC 1035 §4.1; RFC 6762 §17.
  */
-import { createSocket, type Socket } from "node:dgram";
+import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 
 /** Longest accepted packet, in bytes. Source: RFC 6762 §17, without the headers. */
 export const MDNS_PACKET_BYTES_LIMIT = 9_000;
@@ -27,15 +27,16 @@ export function isPlausiblePacket(bytes: Uint8Array): boolean {
   return HEADER_BYTES + leastBytes <= bytes.length;
 }
 
-/** A socket for mDNS that drops implausible packets. */
+/** A socket for mDNS that drops implausible packets, and those from port 0: it takes no answer. */
 export function plausibleSocket(type: "udp4" | "udp6"): Socket {
   // Without `ipv6Only` the IPv6 socket would also receive, and answer, every IPv4 question.
   const socket = createSocket({ type, reuseAddr: true, ipv6Only: type === "udp6" });
   const emit = socket.emit.bind(socket) as (name: string, ...details: unknown[]) => boolean;
   // Replaces `emit`, because the mDNS library adds its own listener to the socket.
   socket.emit = ((name: string, ...details: unknown[]): boolean => {
-    const isImplausible = name === "message" && !isPlausiblePacket(details[0] as Uint8Array);
-    return isImplausible ? false : emit(name, ...details);
+    if (name !== "message") return emit(name, ...details);
+    const [bytes, source] = details as [Uint8Array, RemoteInfo];
+    return source.port !== 0 && isPlausiblePacket(bytes) && emit(name, ...details);
   }) as typeof socket.emit;
   return socket;
 }

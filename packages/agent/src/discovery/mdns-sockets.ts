@@ -28,6 +28,7 @@ export async function openMulticast(
   const options = familyOptions(family, interfaceName);
   const type = family === "ipv4" ? "udp4" : "udp6";
   const socket = multicastDns({ ...options, socket: plausibleSocket(type), port });
+  guardUpdates(socket);
   try {
     await new Promise<void>((resolve, reject) => {
       // The library emits a bind error twice, so this listener is not removed.
@@ -39,6 +40,21 @@ export async function openMulticast(
     socket.destroy();
     throw error;
   }
+}
+
+/**
+ * The library lists the interfaces in a timer, every five seconds. That throws while the process has
+ * no free file descriptor.
+ */
+function guardUpdates(socket: MulticastDNS & { update?: () => void }): void {
+  const { update } = socket;
+  socket.update = () => {
+    try {
+      update?.();
+    } catch (error) {
+      socket.emit("warning", error);
+    }
+  };
 }
 
 function familyOptions(family: IpFamily, interfaceName: string | undefined): multicastDns.Options {

@@ -11,6 +11,7 @@
  */
 import type { MulticastDNS, QueryPacket, RemoteInfoOutgoing, ResponsePacket } from "multicast-dns";
 import { joinHostPort } from "../go-text/host-port.ts";
+import { limitLines } from "../log/line-limit.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { LocalNetworks } from "./local-networks.ts";
 import { type IpFamily, multicastGroups, openMulticast } from "./mdns-sockets.ts";
@@ -76,7 +77,8 @@ export class MdnsDiscovery {
    * @throws {Error} `No multicast listeners could be started`, with the system's reasons, if
    *   neither family can be used.
    */
-  static async start(options: MdnsOptions): Promise<MdnsDiscovery> {
+  static async start(given: MdnsOptions): Promise<MdnsDiscovery> {
+    const options = { ...given, log: limitLines("mDNS", given.log) };
     const { disableIpv4, disableIpv6, port = MULTICAST_PORT } = options;
     const listeners: MulticastDNS[] = [];
     const askers: Asker[] = [];

@@ -10,6 +10,8 @@ import { joinHostPort } from "../go-text/host-port.ts";
 const TIME_TO_LIVE_SECONDS = 120;
 const SERVICE_PRIORITY = 10;
 const SERVICE_WEIGHT = 1;
+const LABEL_BYTES = 63;
+const NAME_BYTES = 253;
 
 /** The member that announces itself. */
 export interface Announcer {
@@ -26,6 +28,17 @@ export function serviceName(cluster: string): string {
 }
 
 /**
+ * A member's name may be no name of DNS, and nobody could then read the answer. It is cut to one
+ * label in that case: others use only the address and the port. Source: RFC 1035 §2.3.4.
+ */
+function instanceName(memberName: string, service: string): string {
+  const whole = `${memberName}.${service}`;
+  const isLabel = (text: string): boolean => text !== "" && Buffer.byteLength(text) <= LABEL_BYTES;
+  if (Buffer.byteLength(whole) <= NAME_BYTES && memberName.split(".").every(isLabel)) return whole;
+  return `${memberName.replaceAll(/[^\w-]/g, "-").slice(0, LABEL_BYTES)}.${service}`;
+}
+
+/**
  * The answer of this member to one question, or nothing. A PTR question for the service gets PTR,
  * SRV, A or AAAA, and TXT records, as in the reference.
  */
@@ -34,7 +47,7 @@ export function answersTo(
   options: Announcer,
 ): Answer[] {
   const service = serviceName(options.cluster);
-  const instance = `${options.memberName}.${service}`;
+  const instance = instanceName(options.memberName, service);
   const name = question.name.replace(/\.$/, "").toLowerCase();
   const isPointer = question.type === "PTR" || question.type === "ANY";
   if (name === "_services._dns-sd._udp.local" && isPointer) {

@@ -1,13 +1,15 @@
 /**
- * Writes the reports of the protocol cores to the log. Reports that other members can cause are
- * limited, so that they do not fill the disk.
+ * Writes the reports of the protocol cores to the log. Every kind has a limit, so that others
+ * cannot fill the disk.
  *
  * Source: wire specification §13 (logs are rate-limited).
  */
 import { type SerfReport, serfReportLevel } from "@x/serf";
 import { type ReportLevel, type SwimReport, swimReportLevel } from "@x/swim";
+import type { TransportReport } from "@x/swim/node";
+import { joinHostPort } from "../go-text/host-port.ts";
 import type { LogLevel } from "./log-level.ts";
-import { LineLimit } from "./line-limit.ts";
+import { LINE_LIMIT, LineLimit } from "./line-limit.ts";
 import { type LogComponent, oneLine, shortened } from "./log-line.ts";
 import { isSwimReport, serfReportText, swimReportText } from "./report-text.ts";
 
@@ -18,6 +20,11 @@ import { isSwimReport, serfReportText, swimReportText } from "./report-text.ts";
 export const PROVOKED_LINE_LIMIT = 20;
 /** The period of that limit, in milliseconds. */
 export const PROVOKED_WINDOW_MS = 10_000;
+
+/** The limit for joins, for leaves, for failures and for reaps: a whole cluster may have each. */
+export const MEMBER_LINE_LIMIT = 2_000;
+/** The limit for changes of tags, which one member can repeat at any rate. */
+export const UPDATE_LINE_LIMIT = 100;
 
 /** The longest line, in characters. Names in it may be as long as a packet. */
 export const REPORT_TEXT_LIMIT = 1_024;
@@ -54,6 +61,11 @@ const PROVOKED_KINDS: ReadonlySet<string> = new Set([
   "datagram-failed",
   "answer-failed",
   "queue-pruned",
+  "message-outdated",
+  "query-filter-unreadable",
+  "members-refused",
+  "merge-vetoed",
+  "clusters-merged",
 ]);
 
 /**
@@ -62,10 +74,13 @@ const PROVOKED_KINDS: ReadonlySet<string> = new Set([
  */
 const SEPARATE_NAME_LIMIT = 64;
 
-/** Writes reports as log lines, with a separate limit for each of these kinds. */
+/** Writes reports as log lines, with a separate limit for each kind. */
 export class ReportLog {
   readonly #write: (level: LogLevel, component: LogComponent, text: string) => void;
   readonly #limits = new LineLimit(PROVOKED_LINE_LIMIT, PROVOKED_WINDOW_MS);
+  readonly #memberLimits = new LineLimit(MEMBER_LINE_LIMIT, PROVOKED_WINDOW_MS);
+  readonly #updateLimit = new LineLimit(UPDATE_LINE_LIMIT, PROVOKED_WINDOW_MS);
+  readonly #otherLimits = new LineLimit(LINE_LIMIT, PROVOKED_WINDOW_MS);
 
   constructor(write: (level: LogLevel, component: LogComponent, text: string) => void) {
     this.#write = write;
@@ -74,29 +89,43 @@ export class ReportLog {
   /** @param nowMs - monotonic milliseconds. */
   handle(report: SerfReport | SwimReport, nowMs: number): void {
     if (this.#limits.hides(report.kind, nowMs)) return;
+    for (const each of [this.#memberLimits, this.#updateLimit, this.#otherLimits]) {
+      each.reportHidden(nowMs);
+    }
     const isSwim = isSwimReport(report);
     // The agent logs its own stop, with the reason.
     if (report.kind === "shut-down") return;
     const level = LEVELS[isSwim ? swimReportLevel(report) : serfReportLevel(report)];
     const component = isSwim ? "memberlist" : "serf";
-    const isLimited = PROVOKED_KINDS.has(report.kind);
-    const name = report.kind === "name-conflict" ? report.name : "";
-    if (isLimited && !this.#mayShow(report.kind, level, component, nowMs, name)) return;
+    const [limit, kind] = this.#limitOf(report);
+    const key = report.kind === "name-conflict" ? this.#conflictKey(component, report.name) : kind;
+    const reportHidden = this.#hiddenLine(level, component, kind);
+    if (!limit.allows(key, nowMs, reportHidden)) return;
     const text = isSwim ? swimReportText(report) : serfReportText(report);
     this.#write(level, component, shortened(oneLine(text), REPORT_TEXT_LIMIT));
   }
 
-  #mayShow(
-    kind: string,
-    level: LogLevel,
-    component: LogComponent,
-    nowMs: number,
-    name: string,
-  ): boolean {
-    const key = kind === "name-conflict" ? this.#conflictKey(component, name) : kind;
-    return this.#limits.allows(key, nowMs, (count) => {
-      this.#write(level, component, `${count} more lines of this kind: ${kind}`);
-    });
+  /** For what the sockets report: refused streams and errors. */
+  handleTransport(report: TransportReport, nowMs: number): void {
+    const reportHidden = this.#hiddenLine("WARN", "memberlist", report.kind);
+    if (!this.#limits.allows(report.kind, nowMs, reportHidden)) return;
+    const text =
+      report.kind === "stream-refused"
+        ? `Refused a stream from=${joinHostPort(report.remote.address, report.remote.port)} (${report.reason})`
+        : report.message;
+    this.#write("WARN", "memberlist", text);
+  }
+
+  #limitOf(report: SerfReport | SwimReport): readonly [limit: LineLimit, kind: string] {
+    if (report.kind !== "member-changed") {
+      return [PROVOKED_KINDS.has(report.kind) ? this.#limits : this.#otherLimits, report.kind];
+    }
+    const limit = report.change === "update" ? this.#updateLimit : this.#memberLimits;
+    return [limit, `member-${report.change}`];
+  }
+
+  #hiddenLine(level: LogLevel, component: LogComponent, kind: string): (count: number) => void {
+    return (count) => this.#write(level, component, `${count} more lines of this kind: ${kind}`);
   }
 
   /** Both layers report name conflicts, each with its own text. */

@@ -20,8 +20,14 @@ export const DEFAULT_SOCKET_MODE = 0o600;
 const PREFIX = "unix:";
 
 /**
+ * The longest path in bytes. Node cuts a longer one, and so uses another file. Source: `sun_path`
+ * in unix(7) of Linux and unix(4) of the BSDs, without the final NUL.
+ */
+const PATH_BYTES_LIMIT = process.platform === "linux" ? 107 : 103;
+
+/**
  * @returns `undefined` if the text is not the address of a socket file.
- * @throws {AddressError} if the path is missing or the mode is invalid.
+ * @throws {AddressError} if the path is missing or too long, or the mode is invalid.
  *
  * @example
  * parseUnixAddress("unix:/run/serf.sock,mode=0660"); // => { path: "/run/serf.sock", mode: 432 }
@@ -31,6 +37,11 @@ export function parseUnixAddress(text: string): UnixAddress | undefined {
   const [, path = "", modeText] = /^(.*?)(?:,mode=(.*))?$/s.exec(text.slice(PREFIX.length)) ?? [];
   if (path === "")
     throw new AddressError(`address ${text}: missing path: write unix:/run/serf.sock`);
+  if (Buffer.byteLength(path) > PATH_BYTES_LIMIT) {
+    throw new AddressError(
+      `address ${text}: path too long: that of a socket may have ${PATH_BYTES_LIMIT} bytes`,
+    );
+  }
   if (modeText === undefined) return { path, mode: DEFAULT_SOCKET_MODE };
   if (!/^0?[0-7]{3}$/.test(modeText)) {
     throw new AddressError(`address ${text}: invalid mode: write three octal digits, as in 0660`);

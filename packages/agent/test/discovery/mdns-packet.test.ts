@@ -47,6 +47,18 @@ describe("a plausible mDNS packet", () => {
     ).toBe(true);
   });
 
+  it("is dropped if it comes from port 0, to which nothing can be sent", () => {
+    const socket = plausibleSocket("udp4");
+    const ports: number[] = [];
+    socket.on("message", (_bytes, { port }) => ports.push(port));
+
+    for (const port of [0, 5353])
+      socket.emit("message", header(0, 0, 12), { address: "127.0.0.1", port });
+    socket.close();
+
+    expect(ports).toEqual([5353]);
+  });
+
   it("is required for every packet that a socket accepts", async () => {
     const [socket, stranger] = [plausibleSocket("udp4"), createSocket("udp4")];
     try {

@@ -36,6 +36,19 @@ describe("answersTo (agent specification §10)", () => {
     ]);
   });
 
+  it.each(["x".repeat(200), "é".repeat(40), "web..1", "ip-10-0-1-185.eu-west-1.compute.internal"])(
+    "gives an answer that can be read for the member %s",
+    (memberName) => {
+      const answers = answersTo(
+        { name: "_serf_clus._tcp.local", type: "PTR" },
+        { ...me, memberName },
+      );
+      const packet = decode(encode({ type: "response", answers })) as ResponsePacket;
+
+      expect(announcedHost(packet, "clus")).toBe("10.9.9.9:21000");
+    },
+  );
+
   it("names the service to a browser, says AAAA for IPv6, and is silent about others", () => {
     const browse = answersTo({ name: "_services._dns-sd._udp.local", type: "PTR" }, me);
     const v6 = { ...me, advertised: { address: "fd00::1", port: 1 } };

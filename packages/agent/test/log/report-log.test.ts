@@ -1,5 +1,12 @@
 import { describe, expect, it } from "vitest";
-import { PROVOKED_LINE_LIMIT, PROVOKED_WINDOW_MS, ReportLog } from "../../src/log/report-log.ts";
+import {
+  PROVOKED_LINE_LIMIT,
+  PROVOKED_WINDOW_MS,
+  ReportLog,
+  UPDATE_LINE_LIMIT,
+} from "../../src/log/report-log.ts";
+import { LINE_LIMIT } from "../../src/log/line-limit.ts";
+import { member } from "../support/scripted-backend.ts";
 
 const source = { address: "10.0.0.1", port: 1 };
 const provoked = { kind: "ping-misaddressed", source, name: "x" } as const;
@@ -42,7 +49,47 @@ describe("ReportLog", () => {
     ]);
   });
 
-  it("counts each kind separately, and does not limit member events", () => {
+  it("limits refused streams", () => {
+    const { log, lines } = start();
+    const refused = {
+      kind: "stream-refused",
+      remote: source,
+      reason: "inbound-stream-limit",
+    } as const;
+
+    for (let count = 0; count < 1_000; count += 1) log.handleTransport(refused, 0);
+
+    expect(lines).toHaveLength(PROVOKED_LINE_LIMIT);
+    expect(lines[0]).toBe(
+      "[WARN] memberlist: Refused a stream from=10.0.0.1:1 (inbound-stream-limit)",
+    );
+  });
+
+  it("limits a member's updates, still logs failures, and says with the next line what is missing", () => {
+    const { log, lines } = start();
+    const changed = { kind: "member-changed", member: member("web-1"), isForced: false } as const;
+
+    for (let count = 0; count < 1_000; count += 1) log.handle({ ...changed, change: "update" }, 0);
+    log.handle({ ...changed, change: "failed" }, 1);
+    log.handle(provoked, PROVOKED_WINDOW_MS);
+
+    expect(lines.slice(UPDATE_LINE_LIMIT)).toEqual([
+      expect.stringContaining("EventMemberFailed: web-1"),
+      "[INFO] serf: 900 more lines of this kind: member-update",
+      expect.stringContaining("Got ping"),
+    ]);
+  });
+
+  it("has a limit for every other kind too", () => {
+    const { log, lines } = start();
+
+    for (let count = 0; count < 1_000; count += 1)
+      log.handle({ kind: "member-reaped", name: "x" }, 0);
+
+    expect(lines).toHaveLength(LINE_LIMIT);
+  });
+
+  it("counts each kind separately", () => {
     const { log, lines } = start();
 
     for (let count = 0; count < 50; count += 1) {

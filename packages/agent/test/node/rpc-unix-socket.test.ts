@@ -1,10 +1,11 @@
-import { linkSync, mkdtempSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { linkSync, mkdtempSync, readdirSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { connectRpc } from "../../src/rpc/client/index.ts";
 import { type RpcServer, startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
+import { listenFault } from "../../src/rpc/server/session/rpc-listener.ts";
 import { parseUnixAddress } from "../../src/rpc/unix-address.ts";
 import { member, ScriptedBackend } from "../support/scripted-backend.ts";
 
@@ -65,6 +66,28 @@ describe("RPC on a socket file", () => {
     writeFileSync(`${folder}/notes`, "keep me");
 
     await expect(start(`unix:${folder}/notes`)).rejects.toMatchObject({ code: "EADDRINUSE" });
+  });
+
+  it.each([
+    ["missing/serf.sock", "bind: no such file or directory (there is no folder "],
+    ["notes", "notes exists and is no socket"],
+    ["notes/serf.sock", "bind: not a directory"],
+    ["x".repeat(110), "path too long"],
+  ])("names the cause why it cannot listen at %s", async (path, cause) => {
+    writeFileSync(`${folder}/notes`, "keep me");
+    const address = `unix:${folder}/${path}`;
+
+    const fault = await start(address).catch((error: unknown) => listenFault(address, error));
+
+    expect(fault).toMatch(/^listen unix/);
+    expect(fault).toContain(cause);
+    expect(readdirSync(folder)).toEqual(["notes"]);
+  });
+
+  it("does not let a client connect to a path that the system would cut", async () => {
+    await expect(connectRpc({ address: `unix:${folder}/${"x".repeat(110)}` })).rejects.toThrow(
+      /^dial unix: .*path too long/,
+    );
   });
 
   it("says in the reference's words why a client cannot connect", async () => {

@@ -13,6 +13,7 @@ export { RunningSwim, type Cancellable, type Target, type Timed } from "./runnin
 
 // Driving a core.
 export { NodeDriver, type DriverListener } from "./node-driver.ts";
+export { isCoreFault } from "./core-fault.ts";
 export type { LoopDelay } from "./loop-delay.ts";
 export { EventBuffer, type Overflow, type SubscribeOptions } from "./event-buffer.ts";
 export { PendingCalls } from "./pending-calls.ts";

@@ -13,6 +13,7 @@ import { InvariantError } from "../errors.ts";
 import type { Endpoint, ProtocolCore } from "../core/protocol-core.ts";
 import { systemClock, type Clock } from "./clock.ts";
 import type { LongTimer } from "./long-timer.ts";
+import { coreFault } from "./core-fault.ts";
 import { LoopDelayMeter, type LoopDelay } from "./loop-delay.ts";
 import type { Transport, TransportHandler, TransportReport } from "./transport.ts";
 
@@ -137,7 +138,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   #inputs(): TransportHandler {
     const core = this.#core;
     const input = (timeMs: number, enter: (nowMs: number) => void): void => {
-      if (!this.#isClosed) this.#enter(timeMs, enter);
+      if (!this.#isClosed) this.#enterUnasked(timeMs, enter);
     };
     return {
       handleDatagram: (datagram, receivedAtMs) => {
@@ -154,6 +155,15 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
         if (!this.#isClosed) this.#notify({ kind: "transport", report });
       },
     };
+  }
+
+  /** For input and time, where no caller can catch an error. */
+  #enterUnasked(timeMs: number, enter: (nowMs: number) => void): void {
+    try {
+      this.#enter(timeMs, enter);
+    } catch (error) {
+      throw coreFault(error);
+    }
   }
 
   #enter<Result>(timeMs: number, enter: (nowMs: number) => Result): Result {
@@ -284,6 +294,6 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     }
     this.#disarm();
     if (this.#core.nextDeadlineMs() > nowMs) this.#arm();
-    else this.#enter(nowMs, (now) => this.#core.handleTimeout(now));
+    else this.#enterUnasked(nowMs, (now) => this.#core.handleTimeout(now));
   }
 }

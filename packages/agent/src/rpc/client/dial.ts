@@ -71,7 +71,8 @@ function parseTarget(address: string): DialTarget {
     return { host: host === "" ? "127.0.0.1" : host, port: parsePort(port) };
   } catch (error) {
     if (!(error instanceof AddressError)) throw error;
-    throw new RpcError("dial-failed", `dial tcp: ${error.message}`, { cause: error });
+    const network = address.startsWith("unix:") ? "unix" : "tcp";
+    throw new RpcError("dial-failed", `dial ${network}: ${error.message}`, { cause: error });
   }
 }
 
@@ -84,6 +85,7 @@ const CONNECT_FAULTS: ReadonlyMap<string, string> = new Map([
   ["EHOSTUNREACH", "no route to host"],
   ["EINVAL", "invalid argument"],
   ["ENOENT", "no such file or directory"],
+  ["ENOTDIR", "not a directory"],
   ["ENETUNREACH", "network is unreachable"],
   ["ETIMEDOUT", "connection timed out"],
 ]);

@@ -32,6 +32,8 @@ const RECORDS_A_WRITE = 64;
  * 1.3 times the processor time at two thirds of the rate; above 32 the differences are only noise.
  */
 const COMMANDS_A_WRITE = 32;
+/** After commands have taken this long, pings and other clients come first. */
+const TURN_MS = 50;
 
 export interface ClientLinkOptions {
   readonly socket: Socket;
@@ -62,7 +64,11 @@ export class ClientLink {
   #lastProgressMs: number;
   #isSettling = false;
   #isSettleDue = false;
+  /** The turn is over, and the next one begins when the event loop has served the sockets. */
+  #isResting = false;
   #publishedCount = 0;
+  /** The client has closed its side, but commands from before may still wait to be read. */
+  #isEndDue = false;
   #isEnding = false;
   #isClosed = false;
 
@@ -90,14 +96,17 @@ export class ClientLink {
       this.#settle();
     });
     socket.on("end", () => {
-      this.#connection.handleEnd();
+      this.#isEndDue = true;
       this.#settle();
     });
     // After a reset, a socket does not know its local address any more.
     const local = joinHostPort(socket.localAddress ?? "", socket.localPort ?? 0);
     socket.on("error", (error: NodeJS.ErrnoException) => {
       const { syscall = "read" } = error;
-      const path = `${syscall} tcp ${local}->${options.client}`;
+      const path =
+        options.client === "unix"
+          ? `${syscall} unix`
+          : `${syscall} tcp ${local}->${options.client}`;
       this.#connection.handleFailure(`${path}: ${syscall}: ${errnoText(error)}`);
       this.#settle();
     });
@@ -183,16 +192,20 @@ export class ClientLink {
     if (this.#isSettling || this.#isClosed) return;
     this.#isSettling = true;
     this.#publishedCount = 0;
+    const turnEndMs = this.#now() + TURN_MS;
     for (let isBusy = true; isBusy;) {
       const nowMs = this.#now();
-      this.#performSome(nowMs);
+      this.#performSome(nowMs, turnEndMs);
       // The time limit for a slow reader begins when bytes begin to wait.
       if (this.#socket.writableLength === 0 && !this.#socket.writableEnded)
         this.#lastProgressMs = nowMs;
       // Many answers share one write, since a write costs more than most commands.
       const hasSent = this.#writer.pump(nowMs);
       this.#connection.advance(nowMs);
-      isBusy = hasSent || this.#connection.hasDirectives;
+      if (this.#isEndDue && this.#connection.wantsInput && !this.#connection.hasDirectives) {
+        this.#connection.handleEnd();
+      }
+      isBusy = hasSent || (this.#connection.hasDirectives && !this.#isResting);
     }
     this.#isSettling = false;
     if (this.#isEnding && !this.#connection.hasUnsentReplies) this.#endSocket();
@@ -202,13 +215,22 @@ export class ClientLink {
   }
 
   /** Reads and answers commands until a limit is reached or the answers should be written. */
-  #performSome(nowMs: number): void {
-    for (let count = 0; count < COMMANDS_A_WRITE; count += 1) {
+  #performSome(nowMs: number, turnEndMs: number): void {
+    for (let count = 0; count < COMMANDS_A_WRITE && !this.#isResting; count += 1) {
       const directives = this.#connection.takeDirectives();
       if (directives.length === 0) return;
       for (const directive of directives) this.#perform(directive);
       this.#connection.advance(nowMs);
+      if (this.#now() >= turnEndMs) this.#rest();
     }
+  }
+
+  #rest(): void {
+    this.#isResting = true;
+    setImmediate(() => {
+      this.#isResting = false;
+      this.#settle();
+    });
   }
 
   #perform(directive: ConnectionDirective): void {
@@ -302,7 +324,7 @@ export class ClientLink {
 
   #steerInput(): void {
     if (this.#isEnding || this.#isClosed) return;
-    if (!this.#connection.wantsInput) this.#socket.pause();
+    if (!this.#connection.wantsInput || this.#isResting) this.#socket.pause();
     else if (this.#socket.isPaused()) this.#socket.resume();
   }
 

@@ -1,7 +1,10 @@
 /** Opens the RPC server's TCP port or socket file. */
-import { chmodSync, lstatSync, unlinkSync } from "node:fs";
+import { chmodSync, lstatSync, statSync, unlinkSync } from "node:fs";
 import { connect, isIP, type Server } from "node:net";
+import { dirname } from "node:path";
+import { errnoText } from "@x/serf/node";
 import { lookupHost } from "@x/swim/node";
+import { splitHostPort } from "../../../go-text/host-port.ts";
 import type { UnixAddress } from "../../unix-address.ts";
 
 /** @param host - IP address or host name; empty = all interfaces. @throws the system's error. */
@@ -24,12 +27,35 @@ export async function listenOnFile(listener: Server, address: UnixAddress): Prom
   try {
     await open();
   } catch (error) {
-    const isTaken = (error as NodeJS.ErrnoException).code === "EADDRINUSE";
-    if (!isTaken || !lstatSync(path).isSocket() || (await isAnswered(path))) throw error;
+    const { code } = error as NodeJS.ErrnoException;
+    // Node says EACCES for a missing folder too.
+    if (code === "EACCES" && statSync(dirname(path), { throwIfNoEntry: false }) === undefined) {
+      throw Object.assign(new Error(`there is no folder ${dirname(path)}`), { code: "ENOENT" });
+    }
+    if (code !== "EADDRINUSE") throw error;
+    if (!lstatSync(path).isSocket()) {
+      throw Object.assign(new Error(`${path} exists and is no socket`), { code });
+    }
+    if (await isAnswered(path)) throw error;
     unlinkSync(path);
     await open();
   }
   chmodSync(path, mode);
+}
+
+/** `listen tcp 127.0.0.1:7373: bind: address already in use`. @param address - as configured. */
+export function listenFault(address: string, error: unknown): string {
+  const { code, message, syscall } = error as NodeJS.ErrnoException;
+  if (address.startsWith("unix:")) {
+    if (code === undefined) return `listen unix: ${message}`;
+    const detail = syscall === undefined ? ` (${message})` : "";
+    return `listen unix ${address.slice("unix:".length)}: bind: ${errnoText(error)}${detail}`;
+  }
+  if (code === undefined) return `listen tcp: ${message}`;
+  if (code === "ENOTFOUND" || code === "EAI_AGAIN") {
+    return `listen tcp: lookup ${splitHostPort(address).host}: no such host`;
+  }
+  return `listen tcp ${address}: bind: ${errnoText(error)}`;
 }
 
 /**

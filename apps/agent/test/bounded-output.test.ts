@@ -1,0 +1,33 @@
+import { once } from "node:events";
+import { PassThrough } from "node:stream";
+import { describe, expect, it } from "vitest";
+import { BoundedOutput, OUTPUT_BYTES_LIMIT } from "../src/bounded-output.ts";
+
+const line = `${"x".repeat(1_023)}\n`;
+
+describe("BoundedOutput", () => {
+  it("drops lines while its reader hangs, and then says how many", async () => {
+    const stream = new PassThrough();
+    const losses: number[] = [];
+    const output = new BoundedOutput(stream, (count) => losses.push(count));
+
+    for (let count = 0; count < 5_000; count += 1) output.write(line + line);
+    expect(stream.writableLength).toBeLessThanOrEqual(OUTPUT_BYTES_LIMIT + 2 * line.length);
+    let readBytes = 0;
+    stream.on("data", (bytes: Buffer) => (readBytes += bytes.length));
+    await once(stream, "drain");
+    await once(stream.end(), "end");
+
+    expect(losses).toEqual([10_000 - readBytes / line.length]);
+  });
+
+  it("does not wait for ever for a reader that hangs", async () => {
+    const stream = new PassThrough();
+    const output = new BoundedOutput(stream, () => {});
+    output.write(line.repeat(1_000));
+
+    await output.written(1);
+
+    expect(stream.writableLength).toBeGreaterThan(0);
+  });
+});

@@ -1,0 +1,126 @@
+/** What goes wrong around an agent, and must not end its membership. Needs Linux and root. */
+import { execFileSync } from "node:child_process";
+import { chmodSync, copyFileSync, cpSync, mkdtempSync, readFileSync } from "node:fs";
+import { rmSync, writeFileSync } from "node:fs";
+import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
+import { AgentGroup, until } from "../src/agent-process.ts";
+import { ourProgram, type Program } from "../src/programs.ts";
+import { RunningProgram } from "../src/running-program.ts";
+
+const cliFolder = fileURLToPath(new URL("../../../apps/cli", import.meta.url));
+const KEY = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
+const ours = ourProgram();
+const agents = new AgentGroup();
+let folder = "";
+
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "serf-side-faults-"));
+});
+afterEach(async () => {
+  await agents.close();
+  rmSync(folder, { recursive: true });
+});
+
+/** A copy of the built program, as an installation has it. @returns its script. */
+function install(): string {
+  for (const part of ["bin", "dist/bundle"]) {
+    cpSync(join(cliFolder, part), join(folder, "serf", part), { recursive: true });
+  }
+  return join(folder, "serf", "bin", "serf.js");
+}
+
+/** The members that acknowledge a query whose filter needs the engine for expressions. */
+async function filteredAcks(client: RpcClient): Promise<readonly string[]> {
+  const names: string[] = [];
+  const query = { name: "_serf_ping", ack: true, filterTags: { role: "^w.b$" } };
+  for await (const { from } of client.query(query)) names.push(from);
+  return names;
+}
+
+describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an agent", () => {
+  it("lives through a time without file descriptors, with all its side jobs", async () => {
+    const path = join(folder, "rpc");
+    // In a network of its own, since mDNS has a fixed port.
+    const script = 'ip link set lo up && ulimit -n 64 && exec "$@"';
+    const serf = ["-n", "sh", "-c", script, "sh", ours.executable, ...ours.words];
+    const member = ["-node=a", "-bind=127.0.0.1", `-rpc-addr=unix:${path}`, "-tag=role=web"];
+    const jobs = ["-discover=x", "-event-handler=user=true", `-snapshot=${folder}/snapshot`];
+    const agent = new RunningProgram("unshare", [
+      ...serf,
+      "agent",
+      "-log-level=debug",
+      ...member,
+      ...jobs,
+    ]);
+    onTestFinished(async () => void (await agent.kill()));
+    await agent.sees("Log data will now stream in");
+    await using client = await connectRpc({ address: `unix:${path}` });
+
+    const crowd = Array.from({ length: 80 }, () => connect(path).on("error", () => {}));
+    await agent.sees("Failed to measure the process: too many open files");
+    await agent.sees(/mDNS over ipv4: .*uv_interface_addresses/);
+    agent.signal("SIGUSR1");
+    await client.userEvent("deploy", "", { coalesce: false });
+    await agent.sees("Error invoking script 'true'");
+    expect(await filteredAcks(client)).toEqual(["a"]);
+    for (const socket of crowd) socket.destroy();
+
+    await until("a new client is served", () =>
+      connectRpc({ address: `unix:${path}` }).then(
+        (late) => late.close().then(() => true),
+        () => false,
+      ),
+    );
+    expect(agent.output).not.toContain("A side job has failed");
+  });
+
+  it("logs an error that a side job throws or rejects with, and goes on", async () => {
+    const job = join(folder, "job.cjs");
+    writeFileSync(
+      job,
+      `process.on("SIGUSR2", () => { Promise.reject(new Error("rejected")); throw new Error("thrown"); });`,
+    );
+    const program: Program = {
+      name: "ours",
+      executable: process.execPath,
+      words: ["-r", job, install()],
+    };
+    const agent = await agents.start(program, { node: "a" });
+
+    agent.signal("SIGUSR2");
+
+    await agent.sees(/\[ERR\] agent: A side job has failed.*Error: thrown/);
+    await agent.sees(/\[ERR\] agent: A side job has failed.*Error: rejected/);
+    expect(await agent.members()).toEqual(new Map([["a", "alive"]]));
+  });
+
+  it("applies its first filter after an upgrade has removed its files", async () => {
+    const program: Program = { name: "ours", executable: process.execPath, words: [install()] };
+    const agent = await agents.start(program, { node: "a", flags: ["-tag=role=web"] });
+    await using client = await connectRpc({ address: agent.rpc });
+
+    rmSync(join(folder, "serf"), { recursive: true });
+
+    expect(await filteredAcks(client)).toEqual(["a"]);
+  });
+
+  it("hides its key when an ordinary user runs it with file capabilities", async () => {
+    const node = join(folder, "node");
+    copyFileSync(process.execPath, node);
+    chmodSync(folder, 0o755);
+    execFileSync("setcap", ["cap_net_bind_service=+ep", node]);
+    const words = ["--reuid=65534", "--regid=65534", "--clear-groups", node, install()];
+
+    const agent = await agents.start(
+      { name: "ours", executable: "setpriv", words },
+      { node: "a", flags: [`-encrypt=${KEY}`] },
+    );
+
+    expect(readFileSync(`/proc/${agent.pid}/cmdline`, "utf8")).toContain("-encrypt=***");
+  });
+});
