@@ -6,7 +6,13 @@
  *
  * @packageDocumentation
  */
-export type { AgentLink, ClusterMember, GatewayAgent } from "./agent/gateway-agent.ts";
+export type {
+  AgentLink,
+  ClusterMember,
+  GatewayAgent,
+  MissingMember,
+  TrustedList,
+} from "./agent/gateway-agent.ts";
 export { LocalAgent } from "./agent/local-agent.ts";
 export type { LocalAgentParts } from "./agent/local-agent.ts";
 export { RemoteAgent } from "./agent/remote-agent.ts";
@@ -20,7 +26,9 @@ export { checkHttpAccess, startHttpServer } from "./http/http-server.ts";
 export type { HttpServer, HttpServerOptions, ReloadableHttpServer } from "./http/http-server.ts";
 export { parseListenAddress } from "./listen-address.ts";
 export type { ListenAddress } from "./listen-address.ts";
-export { parseTemplateSpec, TemplateJob } from "./templates/template-job.ts";
-export type { JobOutcome, TemplateJobOptions, TemplateSpec } from "./templates/template-job.ts";
+export { TemplateJob } from "./templates/template-job.ts";
+export type { JobOutcome, TemplateJobOptions } from "./templates/template-job.ts";
+export { parseTemplateSpec } from "./templates/template-spec.ts";
+export type { TemplateSpec } from "./templates/template-spec.ts";
 export { TemplateRunner } from "./templates/template-runner.ts";
 export type { ChangeWait, TemplateRunnerOptions } from "./templates/template-runner.ts";

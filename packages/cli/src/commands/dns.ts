@@ -37,7 +37,7 @@ export const dnsCommand: Command = {
         onWarning: (text) => onFault(`Warning: ${text}`),
       });
       terminal.writeOut(`DNS for ${server.domain} at ${server.address}\n`);
-      await untilInterrupt(terminal.interrupt);
+      await untilInterrupt(terminal.stop ?? terminal.interrupt);
       await server.close();
       return 0;
     }),

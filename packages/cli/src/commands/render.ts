@@ -1,9 +1,11 @@
 /** Writes configuration files from templates, and updates them when members change. */
+import { resolve } from "node:path";
 import { DurationError, parseDuration, valueFlag } from "@x/agent/flags";
-import type { RemoteAgent, TemplateJob } from "@x/gateway";
+import type { GatewayAgent, RemoteAgent, TemplateJob, TemplateRunnerOptions } from "@x/gateway";
 import { connectionFlags, errorText, fail } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, textFlag } from "../command.ts";
 import { untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
+import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
 
 const DEFAULT_WAIT = "500ms:5s";
@@ -13,8 +15,9 @@ export const renderCommand: Command = {
   name: "render",
   usageWords: "[options] -template=IN:OUT[:COMMAND] ...",
   description:
-    "Writes files from Liquid templates with the members of a cluster, and updates them when members " +
-    "change. If the text of a file has changed, the file is replaced and its command runs.",
+    "Writes files from Liquid templates with the members and services of a cluster, and updates them " +
+    "when these change. If the text of a file has changed, the file is replaced and its command runs. " +
+    "A command that fails runs again. SIGHUP reads the templates again.",
   flags: [
     valueFlag(
       "list",
@@ -45,6 +48,9 @@ export const renderCommand: Command = {
     if (texts.length === 0) {
       return fail(terminal, `At least one -template must be specified.\n\n${usage(renderCommand)}`);
     }
+    const isFollowing = !booleanFlag(flags, "once") && !booleanFlag(flags, "dry");
+    // Connecting may take seconds, and SIGHUP must not end the command meanwhile.
+    const hangUps = isFollowing ? new HangUps(terminal) : undefined;
     let wait: Wait;
     let jobs: readonly TemplateJob[];
     try {
@@ -53,7 +59,11 @@ export const renderCommand: Command = {
     } catch (error) {
       return fail(terminal, `Error: ${errorText(error)}`);
     }
-    return withGatewayAgent(invocation, ({ agent }) => render(invocation, agent, jobs, wait));
+    return withGatewayAgent(invocation, ({ agent }) =>
+      booleanFlag(flags, "dry")
+        ? printAll(terminal, agent, jobs)
+        : writeAll(terminal, { agent, jobs, wait }, hangUps),
+    );
   },
 };
 
@@ -84,35 +94,63 @@ async function openJobs(
   const report = (text: string): void => terminal.writeErr(`${text}\n`);
   const check = textFlag(flags, "check");
   const specs = texts.map(parseTemplateSpec);
+  const targets = specs.map(({ target }) => resolve(target));
+  const twice = targets.find((target, index) => targets.indexOf(target) !== index);
+  if (twice !== undefined)
+    throw new RangeError(`two templates write ${twice}: give each its own OUT`);
   return Promise.all(specs.map((spec) => TemplateJob.open(spec, { check, report })));
 }
 
-async function render(
-  { terminal, flags }: Invocation,
+async function printAll(
+  terminal: Terminal,
   agent: RemoteAgent,
   jobs: readonly TemplateJob[],
-  wait: Wait,
 ): Promise<number> {
-  const isDry = booleanFlag(flags, "dry");
-  if ((isDry || booleanFlag(flags, "once")) && !agent.link.isReady) {
-    return fail(terminal, `Error: files stay as they are: ${agent.link.fault}`);
-  }
-  if (isDry) {
-    const members = await agent.members();
-    for (const job of jobs) terminal.writeOut(`> ${job.spec.target}\n${job.render(members)}\n`);
-    return 0;
-  }
-  const { TemplateRunner } = await import("@x/gateway");
-  const runner = new TemplateRunner({ agent, jobs, wait });
-  const isWell = await runner.updateAll();
-  if (booleanFlag(flags, "once")) {
-    runner.close();
-    return isWell ? 0 : 1;
-  }
-  const following = runner.follow();
-  terminal.writeErr("Following the members; Ctrl-C ends\n");
-  await untilInterrupt(terminal.interrupt);
-  runner.close();
-  await following;
+  if (!agent.link.isReady) return refuse(terminal, agent);
+  const list = await agent.trusted();
+  for (const job of jobs) terminal.writeOut(`> ${job.spec.target}\n${job.render(list)}\n`);
   return 0;
+}
+
+/** @param hangUps - `undefined` = write the files once, and do not follow the members. */
+async function writeAll(
+  terminal: Terminal,
+  options: TemplateRunnerOptions,
+  hangUps: HangUps | undefined,
+): Promise<number> {
+  const { TemplateRunner } = await import("@x/gateway");
+  const report = (text: string): void => terminal.writeErr(`${text}\n`);
+  const runner = new TemplateRunner({ ...options, report });
+  void untilInterrupt(terminal.stop ?? terminal.interrupt).then(() => runner.close());
+  const isWell = await runner.updateAll();
+  if (hangUps === undefined) {
+    if (isWell) return 0;
+    return options.agent.link.isReady ? 1 : refuse(terminal, options.agent);
+  }
+  hangUps.listen(() => runner.reload());
+  report("Following the members; Ctrl-C ends");
+  await runner.follow();
+  return 0;
+}
+
+function refuse(terminal: Terminal, { link }: GatewayAgent): number {
+  return fail(terminal, `Error: files stay as they are: ${link.fault}`);
+}
+
+/** Keeps a SIGHUP until somebody listens. */
+class HangUps {
+  #hasCome = false;
+  #listener: (() => void) | undefined;
+
+  constructor(terminal: Terminal) {
+    terminal.onHangUp?.(() => {
+      this.#hasCome = true;
+      this.#listener?.();
+    });
+  }
+
+  listen(listener: () => void): void {
+    this.#listener = listener;
+    if (this.#hasCome) listener();
+  }
 }

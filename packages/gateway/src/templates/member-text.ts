@@ -13,6 +13,9 @@ export interface TextOrigin {
   readonly text: string;
 }
 
+/** Where a text comes from. `undefined` stands for a filter that has decoded some member's text. */
+export type Origins = readonly (TextOrigin | undefined)[];
+
 /**
  * Characters that do not occur in a single word of a usual configuration file: white space, control
  * characters, marks for the writing direction, quotes, brackets and signs with a meaning. Joiners
@@ -25,30 +28,37 @@ export function couldEndWord(text: string): boolean {
   return WORD_END.test(text);
 }
 
-/** A marked text. It behaves like its text, and remembers its origin. */
+/**
+ * A marked text. It behaves like its text, and remembers its origin. It has no property of its own,
+ * because a template could read that.
+ */
 export class MemberText {
-  readonly text: string;
-  readonly origins: readonly TextOrigin[];
+  readonly #text: string;
+  readonly #origins: Origins;
 
-  constructor(text: string, origins: readonly TextOrigin[]) {
-    this.text = text;
-    this.origins = origins;
+  constructor(text: string, origins: Origins) {
+    this.#text = text;
+    this.#origins = origins;
+  }
+
+  get origins(): Origins {
+    return this.#origins;
   }
 
   get size(): number {
-    return this.text.length;
+    return this.#text.length;
   }
 
   toString(): string {
-    return this.text;
+    return this.#text;
   }
 
   valueOf(): string {
-    return this.text;
+    return this.#text;
   }
 
   toJSON(): string {
-    return this.text;
+    return this.#text;
   }
 
   /** In Liquid, a loop over a text runs once. */
@@ -58,42 +68,42 @@ export class MemberText {
 
   /** Used by the operator `contains`. */
   indexOf(part: unknown): number {
-    return this.text.indexOf(String(part));
+    return this.#text.indexOf(String(part));
   }
 
   equals(other: unknown): boolean {
-    return this.text === plain(other);
+    return this.#text === plain(other);
   }
 
   gt(other: unknown): boolean {
-    return this.text > String(other);
+    return this.#text > String(other);
   }
 
   geq(other: unknown): boolean {
-    return this.text >= String(other);
+    return this.#text >= String(other);
   }
 
   lt(other: unknown): boolean {
-    return this.text < String(other);
+    return this.#text < String(other);
   }
 
   leq(other: unknown): boolean {
-    return this.text <= String(other);
+    return this.#text <= String(other);
   }
 }
 
 /** Returns the text of a marked text, and any other value unchanged. */
 export function plain(value: unknown): unknown {
-  return value instanceof MemberText ? value.text : value;
+  return value instanceof MemberText ? value.valueOf() : value;
 }
 
 /** Marks a text if it may be more than a word. */
-export function guarded(text: string, origins: readonly TextOrigin[]): string | MemberText {
+export function guarded(text: string, origins: Origins): string | MemberText {
   return couldEndWord(text) ? new MemberText(text, origins) : text;
 }
 
 /** The origins of all marked texts in a value, including nested lists. */
-export function originsIn(value: unknown): readonly TextOrigin[] {
+export function originsIn(value: unknown): Origins {
   if (value instanceof MemberText) return value.origins;
   return Array.isArray(value) ? value.flatMap(originsIn) : [];
 }

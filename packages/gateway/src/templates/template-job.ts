@@ -1,146 +1,192 @@
 /** One template with its output file, and the command that runs after a change. */
-import { randomUUID } from "node:crypto";
 import { readFile, rm, writeFile } from "node:fs/promises";
-import { dirname, join } from "node:path";
-import { errnoText, replaceFile } from "@x/serf/node";
-import { decodeText } from "@x/swim/node";
-import type { ClusterMember } from "../agent/gateway-agent.ts";
+import { goQuote, harmless } from "@x/agent/flags";
+import { shellWord } from "@x/agent/shell";
+import { replaceFile } from "@x/serf/node";
+import type { ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
+import { plainList } from "../agent/trusted-list.ts";
 import type { TextOrigin } from "./member-text.ts";
-import { runCommand, shellWord } from "./shell-command.ts";
-import { Template } from "./template.ts";
+import { type CommandOutcome, runCommand } from "./shell-command.ts";
+import { dueMarkOf, readSource, statsOf, withCandidate } from "./template-files.ts";
+import type { TemplateSpec } from "./template-spec.ts";
+import { type MemberFailure, Template } from "./template.ts";
 
 /** The mode of a new file. */
 const NEW_FILE_MODE = 0o644;
-
-/** The operator's settings for one template. */
-export interface TemplateSpec {
-  readonly source: string;
-  readonly target: string;
-  /** Runs after a change; empty = no command. */
-  readonly command: string;
-}
-
-/**
- * Parses `IN:OUT` or `IN:OUT:COMMAND`. The command may contain colons.
- *
- * @throws {RangeError} with the text, if it is invalid.
- */
-export function parseTemplateSpec(text: string): TemplateSpec {
-  const [, source = "", target = "", command = ""] =
-    /^([^:]+):([^:]+)(?::(.*))?$/s.exec(text) ?? [];
-  if (source === "")
-    throw new RangeError(`${JSON.stringify(text)}: write IN:OUT or IN:OUT:COMMAND`);
-  return { source, target, command };
-}
+/** The name of an HTML or XML file, or of a template for one. */
+const MARKUP_NAME = /\.(?:x?html?|xml|svg)(?:\.liquid)?$/i;
 
 export interface TemplateJobOptions {
   /**
    * A command that checks a new file before it is used; `{}` stands for its path. Empty = no check.
    */
   readonly check: string;
-  /** Called with texts for the operator. */
+  /** Called with texts for the operator. Control characters in them are escaped. */
   readonly report: (text: string) => void;
 }
 
 /** The result of an update. */
 export type JobOutcome = "unchanged" | "changed" | "failed";
 
+/** @internal */
+export interface WriteOptions {
+  /** Why a file that exists must stay as it is. */
+  readonly doubt?: string | undefined;
+  /** Ends a running check. */
+  readonly signal?: AbortSignal | undefined;
+}
+
 export class TemplateJob {
   readonly spec: TemplateSpec;
-  readonly #template: Template;
-  readonly #options: TemplateJobOptions;
+  readonly #check: string;
+  readonly #report: (text: string) => void;
+  #template: Template;
   #reported = new Set<string>();
+  /** What was last written to a target that cannot be read again, such as the null device. */
+  #written: Buffer | undefined;
+  #isCommandDue = false;
 
   private constructor(spec: TemplateSpec, template: Template, options: TemplateJobOptions) {
     this.spec = spec;
     this.#template = template;
-    this.#options = options;
+    this.#check = options.check;
+    this.#report = (text) => options.report(harmless(text));
+    this.#reportDoubts();
   }
 
   /** @throws an error with the position in the template, or the reason why it cannot be read. */
   static async open(spec: TemplateSpec, options: TemplateJobOptions): Promise<TemplateJob> {
-    const { text, invalidLine } = decodeText(await readTemplate(spec.source));
-    if (invalidLine !== undefined) {
-      throw new RangeError(`${spec.source}, line ${invalidLine}: this is not UTF-8: save it so`);
-    }
-    const template = new Template(text, spec.source);
-    for (const doubt of template.doubts()) options.report(`${spec.source}: ${doubt}`);
-    return new TemplateJob(spec, template, options);
+    const job = new TemplateJob(spec, await readTemplate(spec), options);
+    job.#isCommandDue =
+      spec.command !== "" && (await statsOf(dueMarkOf(spec.target))) !== undefined;
+    return job;
   }
 
-  /** Renders the template. Each text because of which a member is left out is reported once. */
-  render(members: readonly ClusterMember[]): string {
-    const { text, refused } = this.#template.render(members);
-    const warnings = new Set(refused.map(refusalText));
+  /** Reads the template again. If it has an error now, that is reported, and the old one stays. */
+  async reload(): Promise<void> {
+    try {
+      this.#template = await readTemplate(this.spec);
+    } catch (error) {
+      this.#report(`${this.spec.target} keeps its old template: ${(error as Error).message}`);
+      return;
+    }
+    this.#report(`${this.spec.source} was read again`);
+    this.#reportDoubts();
+  }
+
+  /** Renders the template. Each reason for which a member is left out is reported once. */
+  render(members: readonly ClusterMember[] | TrustedList): string {
+    const { text, refused, failures } = this.#template.render(listOf(members));
+    const warnings = new Set([...refused.map(refusalText), ...failures.map(failureText)]);
     for (const warning of warnings) {
-      if (!this.#reported.has(warning)) this.#options.report(`${this.spec.target}: ${warning}`);
+      if (!this.#reported.has(warning)) this.#report(`${this.spec.target}: ${warning}`);
     }
     this.#reported = warnings;
     return text;
   }
 
-  /** If the text has changed and passes the check, replaces the file and runs the command. */
-  async update(members: readonly ClusterMember[]): Promise<JobOutcome> {
+  /**
+   * If the text has changed and passes the check, replaces the file and runs the command. A command
+   * that failed the last time runs in any case.
+   */
+  async update(members: readonly ClusterMember[] | TrustedList): Promise<JobOutcome> {
+    const outcome = await this.write(listOf(members), {});
+    return (await TemplateJob.runDueCommands([this], undefined)) ? outcome : "failed";
+  }
+
+  /** Like `update`, but it leaves the command to `runDueCommands`. @internal */
+  async write(list: TrustedList, { doubt, signal }: WriteOptions): Promise<JobOutcome> {
     const { target, command } = this.spec;
     try {
-      const text = this.render(members);
-      if (text === (await readText(target))) return "unchanged";
-      const fault = await this.#check(text);
-      if (fault !== undefined) {
-        this.#options.report(`${target} stays as it was: the check failed: ${fault}`);
-        return "failed";
-      }
+      const text = this.render(list);
+      // Bytes are compared, because a text that is no valid Unicode is changed when it is written.
+      const bytes = Buffer.from(text);
+      const stats = await statsOf(target);
+      const old = stats?.isFile() === false ? this.#written : stats && (await readFile(target));
+      if (old?.equals(bytes) === true) return "unchanged";
+      const obstacle = (stats && doubt) ?? (await this.#checkFault(text, signal));
+      if (obstacle !== undefined) throw new Error(obstacle);
       await replaceFile(target, text, NEW_FILE_MODE);
+      this.#written = stats?.isFile() === false ? bytes : undefined;
     } catch (error) {
-      this.#options.report(`${target} stays as it was: ${(error as Error).message}`);
+      this.#report(`${target} stays as it was: ${(error as Error).message}`);
       return "failed";
     }
-    this.#options.report(`${target} was written`);
-    if (command === "") return "changed";
-    const { fault, output } = await runCommand(command);
-    if (fault !== undefined) {
-      this.#options.report(`${target} was written, but its command failed: ${fault}`);
-    }
-    if (output !== "") this.#options.report(output);
-    return fault === undefined ? "changed" : "failed";
+    this.#report(`${target} was written`);
+    this.#isCommandDue = command !== "";
+    return "changed";
   }
 
-  /** The new file is written beside the target, so that relative includes work in the check. */
-  async #check(text: string): Promise<string | undefined> {
-    const { check } = this.#options;
-    if (check === "") return undefined;
-    const candidate = join(dirname(this.spec.target), `.${randomUUID()}.tmp`);
-    try {
-      await writeFile(candidate, text, { flag: "wx", mode: 0o600 });
-      const { fault, output } = await runCommand(
-        check.replaceAll("{}", () => shellWord(candidate)),
-      );
-      return fault !== undefined && output !== "" ? `${fault}: ${output}` : fault;
-    } finally {
-      await rm(candidate, { force: true });
+  /**
+   * Runs the commands of the files that have changed since their command last succeeded: one after
+   * the other, and each only once if several files have the same.
+   *
+   * @returns whether all succeeded.
+   * @internal
+   */
+  static async runDueCommands(
+    jobs: readonly TemplateJob[],
+    signal: AbortSignal | undefined,
+  ): Promise<boolean> {
+    const due = jobs.filter((job) => job.#isCommandDue);
+    for (const command of new Set(due.map(({ spec }) => spec.command.trim()))) {
+      const [first, ...others] = due.filter(({ spec }) => spec.command.trim() === command);
+      if (first === undefined) continue;
+      const { fault, output } = await first.#run(command, signal);
+      for (const job of [first, ...others]) await job.#noteCommand(fault);
+      if (output !== "") first.#report(output);
     }
+    return due.every((job) => !job.#isCommandDue);
+  }
+
+  async #noteCommand(fault: string | undefined): Promise<void> {
+    const { target } = this.spec;
+    const mark = dueMarkOf(target);
+    this.#isCommandDue = fault !== undefined;
+    const marked =
+      fault === undefined ? rm(mark, { force: true }) : writeFile(mark, "", { flag: "wx" });
+    // The mark may be there already. In a read-only folder, only this process remembers.
+    await marked.catch(() => {});
+    if (fault !== undefined)
+      this.#report(`${target} was written, but its command failed: ${fault}`);
+  }
+
+  async #checkFault(text: string, signal: AbortSignal | undefined): Promise<string | undefined> {
+    if (this.#check === "") return undefined;
+    const { fault, output } = await withCandidate({ target: this.spec.target, text }, (path) =>
+      this.#run(
+        this.#check.replaceAll("{}", () => shellWord(path)),
+        signal,
+      ),
+    );
+    return fault && `the check failed: ${fault}${output && `: ${output}`}`;
+  }
+
+  #run(command: string, signal: AbortSignal | undefined): Promise<CommandOutcome> {
+    return runCommand(command, { signal, onLaterOutput: this.#report });
+  }
+
+  #reportDoubts(): void {
+    for (const doubt of this.#template.doubts()) this.#report(`${this.spec.source}: ${doubt}`);
   }
 }
 
-async function readTemplate(path: string): Promise<Uint8Array> {
-  try {
-    return await readFile(path);
-  } catch (error) {
-    throw new Error(`cannot read the template ${path}: ${errnoText(error)}`, { cause: error });
-  }
+async function readTemplate(spec: TemplateSpec): Promise<Template> {
+  const isMarkup = MARKUP_NAME.test(spec.source) || MARKUP_NAME.test(spec.target);
+  return new Template(await readSource(spec), spec.source, { isMarkup });
 }
 
-/** @returns `undefined` if the file does not exist. */
-async function readText(path: string): Promise<string | undefined> {
-  try {
-    return await readFile(path, "utf8");
-  } catch (error) {
-    if ((error as NodeJS.ErrnoException).code === "ENOENT") return undefined;
-    throw error;
-  }
+function listOf(members: readonly ClusterMember[] | TrustedList): TrustedList {
+  return "members" in members ? members : plainList(members);
 }
 
 function refusalText({ member, place, text }: TextOrigin): string {
-  const [who, what] = [member, text].map((each) => JSON.stringify(each));
-  return `member ${who} is left out: its ${place} is ${what}, which could be more than one word here. Quote it in the template (| json, | shell)`;
+  return (
+    `member ${goQuote(member)} is left out: its ${goQuote(place).slice(1, -1)} is ${goQuote(text)}, ` +
+    "which could be more than one word here. Quote it in the template (| json, | shell, | word)"
+  );
+}
+
+function failureText({ member, message }: MemberFailure): string {
+  return `member ${goQuote(member)} is left out: with its values, ${goQuote(message).slice(1, -1)}`;
 }

@@ -1,10 +1,15 @@
-/** Updates the files of templates when members change. */
+/**
+ * Updates the files of templates when members change.
+ *
+ * It reads the list again and again, and does not wait for events: an agent holds those back for up
+ * to three seconds, and has none for becoming ready.
+ */
+import { setTimeout as delay } from "node:timers/promises";
 import { RpcError } from "@x/agent/rpc-client";
-import { namedKinds } from "@x/agent/flags";
-import type { ClusterMember, GatewayAgent } from "../agent/gateway-agent.ts";
+import type { GatewayAgent, TrustedList } from "../agent/gateway-agent.ts";
 import { silentMembers } from "../agent/silent-members.ts";
-import type { FeedReader } from "../records/record-feed.ts";
-import type { TemplateJob } from "./template-job.ts";
+import { trustedList } from "../agent/trusted-list.ts";
+import { TemplateJob } from "./template-job.ts";
 
 /** How long to wait for further changes, so that they cause only one update. */
 export interface ChangeWait {
@@ -17,93 +22,162 @@ export interface ChangeWait {
   readonly maxMs: number;
 }
 
-/** Files are checked again after this time without an event, in milliseconds. */
+/** How often the list is read, in milliseconds. */
+const LOOK_MS = 250;
+/** A long list is read less often: it may be this old for each member, in milliseconds. */
+const AGE_PER_MEMBER_MS = 5;
+/** The pause after an update that failed, in milliseconds. Each following one is twice as long. */
+const FIRST_RETRY_MS = 1_000;
+/** Files are checked again after this time in any case, in milliseconds. */
 const RECHECK_MS = 60_000;
-
 /** How long to wait, after a failure, for silent members to fail too, in milliseconds. */
 const SILENCE_MS = 60_000;
-
-/** Whether a record is about members, or says that records are missing. */
-function isMemberChange({ event }: { readonly event: string }): boolean {
-  return event.startsWith("member-") && !namedKinds.has(event);
-}
 
 export interface TemplateRunnerOptions {
   readonly agent: GatewayAgent;
   readonly jobs: readonly TemplateJob[];
   readonly wait: ChangeWait;
+  /** Called with texts for the operator that are about no single file. */
+  readonly report?: (text: string) => void;
+}
+
+/** Everything that decides what is in the files. */
+interface Basis {
+  readonly list: TrustedList;
+  readonly doubt: string | undefined;
 }
 
 /** Updates the files until it is closed. */
 export class TemplateRunner {
   readonly #options: TemplateRunnerOptions;
-  readonly #changes: FeedReader;
+  readonly #closing = new AbortController();
+  /** That of the last update; `undefined` if the agent was not ready. */
+  #basis: Basis | undefined;
+  /** How many updates in a row have failed. */
+  #failureCount = 0;
+  #updatedMs = Number.NEGATIVE_INFINITY;
+  #isReloadWanted = false;
 
   constructor(options: TemplateRunnerOptions) {
     this.#options = options;
-    this.#changes = options.agent.events.read(isMemberChange, "new");
   }
 
   /**
-   * Updates every file once.
+   * Updates every file once, and then runs the commands.
    *
-   * @returns whether all updates succeeded. If no agent can be reached, the files do not change.
+   * @returns whether all succeeded. While the agent is not ready, the files do not change.
    */
   async updateAll(): Promise<boolean> {
-    const { agent, jobs } = this.#options;
-    if (!agent.link.isReady) return false;
-    const members = await agent.members();
+    const { jobs } = this.#options;
+    const { signal } = this.#closing;
+    const basis = await this.#look(0);
     let isWell = true;
-    // One file after the other, because two commands may reload the same server.
-    for (const job of jobs) isWell = (await job.update(members)) !== "failed" && isWell;
-    return isWell;
-  }
-
-  /** Updates the files after each change. Resolves when the runner is closed. */
-  async follow(): Promise<void> {
-    while (await this.#nextChange()) await this.updateAll();
-  }
-
-  close(): void {
-    this.#changes.close();
+    for (const job of jobs) {
+      if (basis === undefined || signal.aborted) break;
+      isWell = (await job.write(basis.list, { doubt: basis.doubt, signal })) !== "failed" && isWell;
+    }
+    isWell = (await TemplateJob.runDueCommands(jobs, signal)) && isWell;
+    this.#basis = basis;
+    this.#failureCount = isWell ? 0 : this.#failureCount + 1;
+    this.#updatedMs = performance.now();
+    return isWell && basis !== undefined && !signal.aborted;
   }
 
   /**
-   * Waits until no more changes follow. An agent reports members at most every three seconds, so
-   * this also checks whether the member list still changes.
-   *
-   * @returns `false` if the runner was closed.
+   * Updates the files after each change, and again after a failure. Resolves when the runner is
+   * closed and no command runs any more.
    */
-  async #nextChange(): Promise<boolean> {
-    const { agent, wait } = this.#options;
-    let records = await this.#changes.next(RECHECK_MS);
-    const startMs = performance.now();
-    let isOver = records?.length === 0;
-    let hasFailure = false;
-    let members = await lastMembers(agent);
-    while (records !== undefined && !isOver) {
-      hasFailure ||= records.some(({ event }) => event === "member-failed");
-      records = await this.#changes.next(wait.minMs);
-      const now = await lastMembers(agent);
-      const passedMs = performance.now() - startMs;
-      isOver = (records?.length === 0 && now === members) || passedMs >= wait.maxMs;
-      // Members that do not answer now will fail next. Wait for them, so that one reload is enough.
-      const mayFollow = isOver && hasFailure && passedMs < SILENCE_MS;
-      if (mayFollow) isOver = (await silentMembers(agent)).length === 0;
-      members = now;
+  async follow(): Promise<void> {
+    while (await this.#nextReason()) {
+      if (this.#isReloadWanted) {
+        this.#isReloadWanted = false;
+        for (const job of this.#options.jobs) await job.reload();
+      }
+      await this.updateAll();
     }
-    return records !== undefined;
+  }
+
+  /** Makes `follow` read the templates again, and update the files. */
+  reload(): void {
+    this.#isReloadWanted = true;
+  }
+
+  /** Also ends a command that is running. */
+  close(): void {
+    this.#closing.abort();
+  }
+
+  /** Waits until an update is due. @returns `false` if the runner was closed. */
+  async #nextReason(): Promise<boolean> {
+    const { signal } = this.#closing;
+    let pauseMs = RECHECK_MS;
+    if (this.#failureCount > 0 && !signal.aborted) {
+      pauseMs = Math.min(FIRST_RETRY_MS * 2 ** (this.#failureCount - 1), RECHECK_MS);
+      this.#options.report?.(`Trying again in ${pauseMs / 1_000} s`);
+    }
+    while (await this.#pause(LOOK_MS)) {
+      const basis = await this.#look(AGE_PER_MEMBER_MS * (this.#basis?.list.members.length ?? 0));
+      if (basis !== undefined && !isSame(basis, this.#basis)) {
+        await this.#waitForCalm(basis);
+        break;
+      }
+      if (this.#isReloadWanted || performance.now() - this.#updatedMs >= pauseMs) break;
+    }
+    return !signal.aborted;
+  }
+
+  /** Waits until no more changes follow. */
+  async #waitForCalm(first: Basis): Promise<void> {
+    const { agent, wait } = this.#options;
+    const startMs = performance.now();
+    let last = first;
+    let changedMs = startMs;
+    while (!this.#isReloadWanted) {
+      const leftMs = Math.min(changedMs + wait.minMs, startMs + wait.maxMs) - performance.now();
+      if (!(await this.#pause(Math.min(Math.max(leftMs, 0), LOOK_MS)))) return;
+      const now = await this.#look(0);
+      if (now === undefined) return;
+      const nowMs = performance.now();
+      if (!isSame(now, last)) changedMs = nowMs;
+      last = now;
+      if (nowMs - changedMs < wait.minMs && nowMs - startMs < wait.maxMs) continue;
+      // Members that do not answer now will fail next. Wait for them, so that one reload is enough.
+      const mayFollow = nowMs - startMs < SILENCE_MS && hasNewFailure(now, this.#basis);
+      if (!mayFollow || (await silentMembers(agent)).length === 0) return;
+    }
+  }
+
+  /** @returns `undefined` while the agent is not ready. */
+  async #look(maxAgeMs: number): Promise<Basis | undefined> {
+    const { agent } = this.#options;
+    try {
+      const list = await trustedList(agent, maxAgeMs);
+      const { isReady, doubt } = agent.link;
+      return isReady ? { list, doubt } : undefined;
+    } catch (error) {
+      if (error instanceof RpcError) return undefined;
+      throw error;
+    }
+  }
+
+  /** @returns `false` if the runner was closed. */
+  #pause(pauseMs: number): Promise<boolean> {
+    return delay(pauseMs, true, { signal: this.#closing.signal }).catch(() => false);
   }
 }
 
-/** Returns the same array as before if nothing has changed. */
-async function lastMembers(agent: GatewayAgent): Promise<readonly ClusterMember[]> {
-  try {
-    return await agent.members();
-  } catch (error) {
-    if (error instanceof RpcError) return NOBODY;
-    throw error;
-  }
+/** Suspicions do not count. Most are wrong, and each change of a file reloads a server. */
+function isSame(now: Basis, before: Basis | undefined): boolean {
+  return (
+    now.list.members === before?.list.members &&
+    now.list.lastResort.length === before.list.lastResort.length &&
+    (now.doubt === undefined) === (before.doubt === undefined)
+  );
 }
 
-const NOBODY: readonly ClusterMember[] = [];
+function hasNewFailure(now: Basis, before: Basis | undefined): boolean {
+  const alive = new Set(
+    before?.list.members.filter(({ status }) => status === "alive").map(({ name }) => name),
+  );
+  return now.list.members.some(({ name, status }) => status === "failed" && alive.has(name));
+}

@@ -2,37 +2,49 @@
  * Renders Liquid templates with the members of a cluster. Liquid templates cannot run code or read
  * files.
  *
- * Texts of members stay marked through all filters, except those that quote them
- * (`member-text.ts`). If a marked text would reach the file, its member is left out.
+ * No member can break the file or stop its updates. It is left out if its text would reach the file
+ * unquoted (`member-text.ts`), or if the template fails for it alone.
  */
-import { type FilterImplOptions, Liquid, type Template as ParsedTemplate } from "liquidjs";
-import { didYouMean } from "@x/agent/flags";
-import type { ClusterMember } from "../agent/gateway-agent.ts";
-import { guarded, MemberText, originsIn, plain, type TextOrigin } from "./member-text.ts";
-import { MEMBER_FIELDS, templateMember } from "./template-member.ts";
+import { Liquid, type Template as ParsedTemplate } from "liquidjs";
+import type { ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
+import { isWhollyUsable } from "../agent/service-lists.ts";
+import { registerGuardedFilters } from "./guarded-filters.ts";
+import { originsIn, type TextOrigin } from "./member-text.ts";
+import { limitedContext, templateLimits } from "./render-limits.ts";
+import { checkLanguage, checkNames, doubtsAbout, type TemplateNames } from "./template-mistakes.ts";
+import { templateMember, templateServices } from "./template-scope.ts";
 
-/** Filters whose result is always a single word or a quoted text. */
-const QUOTING_FILTERS = new Set([
-  "json",
-  "jsonify",
-  "inspect",
-  "shell",
-  "escape",
-  "escape_once",
-  "xml_escape",
-]);
+/** The search for members that make a template fail may take as long as this many renderings. */
+const SEARCH_RENDERINGS = 3;
+const DECODED_TEXT = "a decoded text could be more than one word: quote it (| json, | shell)";
 
-/** The text for the file, and the texts because of which members were left out. */
+export interface TemplateOptions {
+  /** Whether the result is HTML or XML, for which `escape` quotes a text. Default: no. */
+  readonly isMarkup?: boolean;
+  /** The time of one rendering, in milliseconds. Default: `templateLimits.renderMs`. */
+  readonly renderMs?: number;
+}
+
+/** A member for which the template fails. */
+export interface MemberFailure {
+  readonly member: string;
+  readonly message: string;
+}
+
+/** The text for the file, and why members were left out. */
 export interface RenderedTemplate {
   readonly text: string;
   /** These texts would have reached the file without quoting. */
   readonly refused: readonly TextOrigin[];
+  readonly failures: readonly MemberFailure[];
 }
 
 /** A parsed template. */
 export class Template {
   readonly #engine: Liquid;
-  readonly #parsed: readonly ParsedTemplate[];
+  readonly #parsed: ParsedTemplate[];
+  readonly #names: TemplateNames;
+  readonly #renderMs: number;
   /** The marked texts that reached the output of the current rendering. */
   #refused: TextOrigin[] = [];
 
@@ -40,109 +52,127 @@ export class Template {
    * @param name - the template's file name, for messages.
    * @throws an error with its position and reason.
    */
-  constructor(source: string, name: string) {
-    this.#engine = new Liquid({
+  constructor(source: string, name: string, options: TemplateOptions = {}) {
+    const { isMarkup = false, renderMs = templateLimits.renderMs } = options;
+    checkLanguage(source, name);
+    const engine = new Liquid({
       strictFilters: true,
       ownPropertyOnly: true,
-      // With this option, partials are never read from a folder.
-      templates: {},
-      outputEscape: (value: unknown) => {
-        this.#refused.push(...originsIn(value));
-        // Lists are returned unchanged. The engine writes their items one after the other.
-        return value as string;
-      },
+      outputEscape: (value: unknown) => this.#checkOutput(value),
     });
-    this.#engine.registerFilter("shell", shellQuoted);
-    this.#engine.registerFilter("raw", (value: unknown) => value);
-    for (const [filter, implementation] of Object.entries(this.#engine.filters)) {
-      this.#engine.registerFilter(filter, guardFilter(filter, implementation));
-    }
-    this.#parsed = this.#engine.parse(source.replace(/^\ufeff/, ""), name);
+    for (const readsFiles of ["include", "render", "layout"]) delete engine.tags[readsFiles];
+    registerGuardedFilters(engine, { source, isMarkup });
+    this.#engine = engine;
+    this.#renderMs = renderMs;
+    this.#parsed = engine.parse(source.replace(/^\ufeff/, ""), name);
+    this.#names = {
+      globals: engine.globalVariablesSync(this.#parsed),
+      fields: engine
+        .variableSegmentsSync(this.#parsed)
+        .flatMap(([variable, field]) =>
+          typeof field === "string" ? [[String(variable), field] as const] : [],
+        ),
+    };
+    checkNames(this.#names, name);
   }
 
-  /**
-   * Names in the template that are probably mistakes. They are no errors for Liquid: it writes
-   * nothing for them, or skips a loop.
-   */
+  /** Names in the template that are probably mistakes. */
   doubts(): readonly string[] {
-    const unknown = this.#engine
-      .globalVariablesSync([...this.#parsed])
-      .filter((name) => name !== "members")
-      .map((name) => `there is no "${name}"; templates have "members"`);
-    const misspelt = this.#engine
-      .variableSegmentsSync([...this.#parsed])
-      .map(([, field]) => field)
-      .filter((field) => typeof field === "string" && !MEMBER_FIELDS.includes(field))
-      .map((field) => ({ field, meant: didYouMean(String(field), MEMBER_FIELDS) }))
-      .filter(({ meant }) => meant !== "")
-      .map(({ field, meant }) => `a member has no "${String(field)}".${meant}`);
-    return [...new Set([...unknown, ...misspelt])];
+    return doubtsAbout(this.#names);
+  }
+
+  /** @throws the template's error, unless it is enough to leave out some members. */
+  render(list: TrustedList): RenderedTemplate {
+    try {
+      return { ...this.#renderGuarded(list), failures: [] };
+    } catch (error) {
+      const nobody = this.#renderGuarded(only(list, () => false));
+      const failures = this.#findFailures(list);
+      if (failures.length === 0) throw error;
+      const names = new Set(failures.map(({ member }) => member));
+      const rest = this.#renderGuarded(only(list, (name) => !names.has(name)));
+      // If it reaches a limit for every member that it lists, the mistake may be in the template.
+      const isByText = failures.every(({ message }) => message.startsWith(DECODED_TEXT));
+      if (!isByText && rest.text === nobody.text) throw error;
+      return { ...rest, failures };
+    }
+  }
+
+  /** Renders each member alone. @returns nothing if that takes too long. */
+  #findFailures({ members, lastResort, suspects }: TrustedList): readonly MemberFailure[] {
+    const endMs = performance.now() + SEARCH_RENDERINGS * this.#renderMs;
+    const failures: MemberFailure[] = [];
+    for (const member of members) {
+      if (performance.now() > endMs) return [];
+      const alone = lastResort.find(({ name }) => name === member.name) ?? member;
+      try {
+        this.#renderGuarded({ members: [alone], lastResort: [], suspects });
+      } catch (error) {
+        failures.push({ member: member.name, message: (error as Error).message });
+      }
+    }
+    return failures;
   }
 
   /** Renders the template, without the members whose texts would reach the file unquoted. */
-  render(members: readonly ClusterMember[]): RenderedTemplate {
+  #renderGuarded(list: TrustedList): Omit<RenderedTemplate, "failures"> {
     const refused: TextOrigin[] = [];
-    let left = members;
-    for (;;) {
-      this.#refused = [];
-      const text = String(
-        this.#engine.renderSync([...this.#parsed], { members: left.map(templateMember) }),
-      );
+    for (let left = list; ;) {
+      const text = this.#renderList(left);
       if (this.#refused.length === 0) return { text, refused };
-      refused.push(...this.#refused);
       const names = new Set(this.#refused.map(({ member }) => member));
-      left = left.filter(({ name }) => !names.has(name));
+      for (const origin of this.#refused) refused.push(origin);
+      left = only(left, (name) => !names.has(name));
     }
   }
-}
 
-/**
- * Quotes a text as one word for a POSIX shell. A zero byte would end the text there, even in
- * quotes.
- */
-function shellQuoted(value: unknown): string {
-  return `'${String(value ?? "")
-    .replaceAll("\0", "")
-    .replaceAll("'", `'\\''`)}'`;
-}
-
-type Handler = (this: unknown, ...values: unknown[]) => unknown;
-
-/** The filter gets plain texts. Its result is marked again if it may be more than a word. */
-function guardFilter(name: string, implementation: FilterImplOptions): Handler {
-  const handler = (
-    typeof implementation === "function" ? implementation : implementation.handler
-  ) as Handler;
-  if (name === "uniq") return (list) => uniqueTexts(list);
-  return function* (this: unknown, ...values: unknown[]) {
-    const origins = QUOTING_FILTERS.has(name) ? [] : values.flatMap(originsIn);
-    const result: unknown = yield handler.apply(this, values.map(plainArgument));
-    return origins.length === 0 ? result : marked(result, origins);
-  };
-}
-
-/** A named argument is a pair of name and value. */
-function plainArgument(value: unknown): unknown {
-  const isPair = Array.isArray(value) && value.length === 2 && value[1] instanceof MemberText;
-  return isPair ? [value[0], plain(value[1])] : plain(value);
-}
-
-function marked(result: unknown, origins: readonly TextOrigin[]): unknown {
-  if (typeof result === "string") return guarded(result, origins);
-  return Array.isArray(result) ? result.map((item) => marked(item, origins)) : result;
-}
-
-/** If two members have chosen the same text, it is kept once, with both as its origin. */
-function uniqueTexts(list: unknown): unknown {
-  if (!Array.isArray(list)) return list;
-  const found = new Map<unknown, unknown>();
-  for (const item of list as readonly unknown[]) {
-    const known = found.get(plain(item));
-    const both = known instanceof MemberText && item instanceof MemberText;
-    found.set(
-      plain(item),
-      both ? new MemberText(item.text, [...known.origins, ...item.origins]) : (known ?? item),
+  /**
+   * Only the template knows which of `members` it lists. It lists no alive one, and shows no status,
+   * if its text is the same after all have left. Only then does it get the last resort.
+   */
+  #renderList(list: TrustedList): string {
+    const { members, lastResort } = list;
+    if (lastResort.length === 0) return this.#renderOnce(list, members);
+    const gone = members.map((member) => ({ ...member, status: "left" }));
+    const withoutAnybody = this.#renderOnce(list, gone);
+    const text = this.#renderOnce(list, members);
+    if (text !== withoutAnybody) return text;
+    const revived = new Map(lastResort.filter(isWhollyUsable).map((each) => [each.name, each]));
+    return this.#renderOnce(
+      list,
+      members.map((member) => revived.get(member.name) ?? member),
     );
   }
-  return [...found.values()];
+
+  #renderOnce(list: TrustedList, members: readonly ClusterMember[]): string {
+    const spellings = this.#names.fields.flatMap(([variable, field]) =>
+      variable === "services" ? [field] : [],
+    );
+    const scope = {
+      members: members.map(templateMember),
+      services: templateServices(list, [...new Set(spellings)]),
+    };
+    this.#refused = [];
+    const context = limitedContext(this.#engine, scope, this.#renderMs);
+    const text = String(this.#engine.renderSync(this.#parsed, context));
+    if (text.length <= templateLimits.resultLength) return text;
+    throw new RangeError(`the result has more than ${templateLimits.resultLength} characters`);
+  }
+
+  /** Lists are returned unchanged. The engine writes their items one after the other. */
+  #checkOutput(value: unknown): string {
+    for (const origin of originsIn(value)) {
+      if (origin === undefined) throw new RangeError(DECODED_TEXT);
+      this.#refused.push(origin);
+    }
+    return value as string;
+  }
+}
+
+function only(list: TrustedList, isKept: (name: string) => boolean): TrustedList {
+  return {
+    ...list,
+    members: list.members.filter(({ name }) => isKept(name)),
+    lastResort: list.lastResort.filter(({ name }) => isKept(name)),
+  };
 }

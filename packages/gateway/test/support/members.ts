@@ -1,4 +1,4 @@
-import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
+import type { ClusterMember, TrustedList } from "../../src/agent/gateway-agent.ts";
 
 /** A member with an address of its own. */
 export function member(
@@ -39,3 +39,15 @@ export const hostileTexts: readonly string[] = [
   "🦀".repeat(128),
   'a"b\\c\n# HELP x',
 ];
+
+/** The list of an agent that is cut off: the failed members are its last resort. */
+export function cutOffList(members: readonly ClusterMember[]): TrustedList {
+  const failed = members.filter(({ status }) => status === "failed");
+  const lastResort = failed.map((each) => ({ ...each, status: "alive" }));
+  return { members, suspects: new Set(), lastResort };
+}
+
+/** The bytes of `fd00::LAST`. */
+export function ip6(last: number): readonly number[] {
+  return [0xfd, ...Array.from({ length: 14 }, () => 0), last];
+}

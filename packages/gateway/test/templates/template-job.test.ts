@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -15,14 +15,14 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
 
   async function update(
     name: string,
-    { command = "", check = "" },
+    { command = "", check = "", members = [member("a")], source = "in" },
   ): Promise<{ outcome: string; reports: readonly string[] }> {
     const reports: string[] = [];
     const job = await TemplateJob.open(
-      { source: join(folder, "in"), target: join(folder, name), command },
+      { source: join(folder, source), target: join(folder, name), command },
       { check, report: (text) => void reports.push(text.replaceAll(`${folder}/`, "")) },
     );
-    return { outcome: await job.update([member("a")]), reports };
+    return { outcome: await job.update(members), reports };
   }
 
   it("show what they print, also when they leave a server running", async () => {
@@ -46,5 +46,59 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
       outcome: "failed",
       reports: ["none stays as it was: the check failed: exit code 1: line 1 is bad"],
     });
+  });
+
+  it("may leave a server that prints later", async () => {
+    const go = join(folder, "go");
+    const server = `(until test -e ${go}; do sleep 0.02; done; echo a log line; echo alive >&2) &`;
+
+    const { reports } = await update("served", { command: server });
+    writeFileSync(go, "");
+
+    await expect.poll(() => reports.join("\n"), { timeout: 30_000 }).toMatch(/a log line\nalive$/);
+  });
+
+  it("run in the next process if they have failed, although the file is the same", async () => {
+    const command = `test -e ${join(folder, "up")} && echo loaded`;
+    await update("again", { command });
+    writeFileSync(join(folder, "up"), "");
+
+    expect(await update("again", { command })).toEqual({
+      outcome: "unchanged",
+      reports: ["loaded"],
+    });
+    expect(await update("again", { command })).toEqual({ outcome: "unchanged", reports: [] });
+    expect(readdirSync(folder).filter((name) => name.includes("again"))).toEqual(["again"]);
+  });
+
+  it("do not run again for a name that is no valid Unicode", async () => {
+    writeFileSync(join(folder, "quoted"), "{{ members[0].name | shell }}");
+    const options = { source: "quoted", members: [member("a\udcff")] };
+    await update("bytes", options);
+
+    expect((await update("bytes", options)).outcome).toBe("unchanged");
+  });
+
+  it("print no control character of a member", async () => {
+    writeFileSync(join(folder, "tags"), "{% for t in members[0].tags %}{{ t[1] }}{% endfor %}");
+    const members = [member("a\u009b", { "k\u001b[2J\n": "\u001b]0;x\u0007\u202e" })];
+
+    const { reports } = await update("escapes", {
+      source: "tags",
+      members,
+      command: "printf '\\033c'",
+    });
+
+    expect(reports).toEqual([
+      expect.stringContaining(
+        String.raw`"a\u009b" is left out: its tag k\x1b[2J\n is "\x1b]0;x\a\u202e"`,
+      ),
+      "escapes was written",
+      String.raw`\x1bc`,
+    ]);
+  });
+
+  it("never replace the template itself", async () => {
+    await expect(update("in", {})).rejects.toThrow("would be replaced by its own result");
   });
 });

@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
@@ -21,11 +21,7 @@ beforeEach(async () => {
   agent = new ScriptedAgent();
   agent.list = [member("a"), member("b"), member("c")];
   reports = [];
-  const job = await TemplateJob.open(
-    { source: join(folder, "in"), target: join(folder, "out"), command: "" },
-    { check: "", report: (text) => void reports.push(text) },
-  );
-  runner = new TemplateRunner({ agent, jobs: [job], wait: { minMs: 5, maxMs: 60_000 } });
+  await start({ out: "" });
   await runner.updateAll();
 });
 afterEach(() => {
@@ -33,12 +29,25 @@ afterEach(() => {
   rmSync(folder, { recursive: true, force: true });
 });
 
-const file = (): string => readFileSync(join(folder, "out"), "utf8");
+/** @param commands - by the name of the file. */
+async function start(commands: Readonly<Record<string, string>>): Promise<void> {
+  const report = (text: string): void => void reports.push(text.replaceAll(`${folder}/`, ""));
+  const jobs = await Promise.all(
+    Object.entries(commands).map(([name, command]) => {
+      const spec = { source: join(folder, "in"), target: join(folder, name), command };
+      return TemplateJob.open(spec, { check: "", report });
+    }),
+  );
+  runner = new TemplateRunner({ agent, jobs, wait: { minMs: 5, maxMs: 60_000 }, report });
+}
+
+const patience = { timeout: 30_000 };
+const file = (name = "out"): string =>
+  existsSync(join(folder, name)) ? readFileSync(join(folder, name), "utf8") : "";
 const fail = (...names: readonly string[]): void => {
   agent.list = agent.list.map((each) =>
     names.includes(each.name) ? { ...each, status: "failed" } : each,
   );
-  agent.events.push({ event: "member-failed", name: "", fields: {} });
 };
 
 describe("TemplateRunner", () => {
@@ -48,11 +57,11 @@ describe("TemplateRunner", () => {
 
     fail("b");
     // It asks who else is silent: `c` is, and so it goes on asking.
-    await expect.poll(() => agent.calls.length, { timeout: 30_000 }).toBeGreaterThan(2);
+    await expect.poll(() => agent.calls.length, patience).toBeGreaterThan(2);
     expect(file()).toBe("a b c ");
     fail("c");
 
-    await expect.poll(file, { timeout: 30_000 }).toBe("a ");
+    await expect.poll(file, patience).toBe("a ");
     runner.close();
     await following;
     expect(reports).toHaveLength(2);
@@ -64,5 +73,78 @@ describe("TemplateRunner", () => {
 
     expect(await runner.updateAll()).toBe(false);
     expect(file()).toBe("a b c ");
+  });
+
+  it("writes as soon as the agent is ready, which no event says", async () => {
+    agent.link = { isReady: false, fault: "it has met nobody" };
+    await runner.updateAll();
+    const following = runner.follow();
+
+    agent.list = [member("d")];
+    agent.link = { isReady: true, fault: "" };
+
+    await expect.poll(file, patience).toBe("d ");
+    runner.close();
+    await following;
+  });
+
+  it("creates a file, but replaces none, while the agent is in doubt", async () => {
+    agent.link = { isReady: true, fault: "", doubt: "10.0.0.9 does not answer" };
+    agent.list = [member("a")];
+    await start({ out: "", fresh: "" });
+
+    expect(await runner.updateAll()).toBe(false);
+    expect([file(), file("fresh")]).toEqual(["a b c ", "a "]);
+    expect(reports).toContain("out stays as it was: 10.0.0.9 does not answer");
+  });
+
+  it("reads the template again when told to, and keeps the old one after an error", async () => {
+    const following = runner.follow();
+
+    writeFileSync(join(folder, "in"), "{% if %}");
+    runner.reload();
+    await expect.poll(() => reports.join(), patience).toContain("out keeps its old template");
+    writeFileSync(join(folder, "in"), "{{ members.size }}");
+    runner.reload();
+
+    await expect.poll(file, patience).toBe("3");
+    runner.close();
+    await following;
+  });
+});
+
+describe.skipIf(process.platform === "win32")("the commands of a TemplateRunner", () => {
+  it("run once for several files, after all are written", async () => {
+    const command = `cd ${folder}; cat one two >>loaded`;
+    await start({ one: command, two: command });
+
+    expect(await runner.updateAll()).toBe(true);
+    expect(file("loaded")).toBe("a b c a b c ");
+  });
+
+  it("run again after a failure, without a change of members", async () => {
+    await start({ one: `cd ${folder}; test -e up && cp one loaded` });
+    expect(await runner.updateAll()).toBe(false);
+
+    const following = runner.follow();
+    writeFileSync(join(folder, "up"), "");
+
+    await expect.poll(() => file("loaded"), patience).toBe("a b c ");
+    runner.close();
+    await following;
+    expect(reports).toContain("Trying again in 1 s");
+  });
+
+  it("end with the runner", async () => {
+    await start({
+      one: `cd ${folder}; trap 'echo >ended; exit' TERM; sleep 60 & echo >started; wait`,
+    });
+    const updated = runner.updateAll();
+    await expect.poll(() => file("started"), patience).toBe("\n");
+
+    runner.close();
+
+    expect([await updated, file("ended")]).toEqual([false, "\n"]);
+    expect(reports).toContain("one was written, but its command failed: it was stopped");
   });
 });

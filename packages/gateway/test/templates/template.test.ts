@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { plainList } from "../../src/agent/trusted-list.ts";
 import { Template } from "../../src/templates/template.ts";
 import { hostileTexts, member } from "../support/members.ts";
 
@@ -9,7 +10,7 @@ const members = [
 ];
 
 function render(source: string, list = members): string {
-  return new Template(source, "test.liquid").render(list).text;
+  return new Template(source, "test.liquid").render(plainList(list)).text;
 }
 
 describe("Template", () => {
@@ -26,6 +27,16 @@ describe("Template", () => {
       status: "alive",
       protocol: { max: 5, min: 2, version: 5 },
       ip: "10.0.0.1",
+      services: [
+        {
+          name: "web",
+          ip: "10.0.0.1",
+          port: 80,
+          address: "10.0.0.1:80",
+          state: "passing",
+          tags: { port: "80", role: "web" },
+        },
+      ],
     });
   });
 
@@ -41,20 +52,37 @@ describe("Template", () => {
       {{ m.nmae }} {{ m.tags.nam }} {{ m["addr"] }} {{ forloop.last }} {{ web.size }}{% endfor %}`;
 
     expect(new Template(source, "t").doubts()).toEqual([
-      'there is no "memebrs"; templates have "members"',
+      'there is no "memebrs"; templates have "members" and "services"',
       'a member has no "nmae". Did you mean "name"?',
     ]);
   });
 
+  it.each([
+    ["", "the template t is empty"],
+    ["\ufeff \r\n", "the template t is empty"],
+    ['a\n{{range service "web"}}server {{.Address}};{{end}}', "t, line 2: this is a Go template"],
+    ['port {{ key "web/port" }}', "this is a Go template"],
+    ["{{- range $i, $s := nodes -}}{{ $s.Node }}{{ end }}", "this is a Go template"],
+    ["{% for m in memebrs %}{{ m.name }}{% endfor %}", 't: there is no "memebrs"'],
+  ])("refuses %j, which would make a useless file", (source, message) => {
+    expect(() => new Template(source, "t")).toThrow(message);
+  });
+
+  it("writes a Go template that is quoted, as in alert rules", () => {
+    expect(render("{% raw %}{{ $labels.job }} {{ .Value }}{% endraw %} {{ members.size }}")).toBe(
+      "{{ $labels.job }} {{ .Value }} 3",
+    );
+  });
+
   it("reads no files", () => {
-    expect(() => render('{% include "/etc/passwd" %}')).toThrow(/Failed to lookup/);
+    expect(() => render('{% include "/etc/passwd" %}')).toThrow(/tag "include" not found/);
   });
 
   it.each(hostileTexts)("leaves out a member whose name could end a word: %j", (name) => {
     const template = new Template("{% for m in members %}[{{ m.name }}]{% endfor %}", "t");
     const isWord = name.startsWith("🦀") || name.startsWith("..");
 
-    const { text, refused } = template.render([...members, member(name)]);
+    const { text, refused } = template.render(plainList([...members, member(name)]));
 
     expect(text).toBe(isWord ? `[a][b][c][${name}]` : "[a][b][c]");
     expect(refused).toEqual(isWord ? [] : [{ member: name, place: "name", text: name }]);
@@ -76,7 +104,7 @@ describe("Template", () => {
       "80 web db ",
     ],
   ])("follows a text on its way through %s", (source, text) => {
-    const { text: rendered, refused } = new Template(source, "t").render(members);
+    const { text: rendered, refused } = new Template(source, "t").render(plainList(members));
 
     expect(rendered).toBe(text);
     expect(refused[0]).toEqual({ member: "a", place: "tag motto", text: "hello world" });
@@ -85,7 +113,7 @@ describe("Template", () => {
   it.each([
     ["{{ members[0].tags.motto | json }}", '"hello world"'],
     ["{{ members[0].tags.motto | shell }}", "'hello world'"],
-    ["{{ members[0].tags.motto | escape }}", "hello world"],
+    ["{{ members[0].tags.motto | word }}", "hello__20world"],
     ["{{ members[0].tags.motto | replace: ' ', '-' }}", "hello-world"],
     ["{{ members[0].tags.motto | split: ' ' | last }}", "world"],
     ["{{ members[0].tags.motto | size }} {{ members[0].tags.motto.size }}", "11 11"],
@@ -94,7 +122,11 @@ describe("Template", () => {
     ['{% case members[0].tags.motto %}{% when "hello world" %}yes{% endcase %}', "yes"],
     ["{{ members | where: 'tags.motto', 'hello world' | map: 'name' }}", "a"],
   ])("keeps the member when the template makes one word of it: %s", (source, text) => {
-    expect(new Template(source, "t").render(members)).toEqual({ text, refused: [] });
+    expect(new Template(source, "t").render(plainList(members))).toEqual({
+      text,
+      refused: [],
+      failures: [],
+    });
   });
 
   it("quotes for a shell whatever a text holds", () => {
@@ -108,7 +140,8 @@ describe("Template", () => {
 
     expect(render("{{ members | map: 'tags' | map: 'm' | uniq | size }}", twins)).toBe("1");
     expect(
-      new Template("{{ members | map: 'tags' | map: 'm' | uniq }}", "t").render(twins).refused,
+      new Template("{{ members | map: 'tags' | map: 'm' | uniq }}", "t").render(plainList(twins))
+        .refused,
     ).toHaveLength(2);
   });
 });

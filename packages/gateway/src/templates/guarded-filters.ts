@@ -1,0 +1,121 @@
+/**
+ * The filters of templates. Texts of members stay marked through all of them, except those that
+ * quote (`member-text.ts`).
+ */
+import { joinHostPort } from "@x/agent/flags";
+import { encodeName } from "@x/swim/wire";
+import type { FilterImplOptions, Liquid } from "liquidjs";
+import { guarded, MemberText, type Origins, originsIn, plain } from "./member-text.ts";
+import { OwnServices } from "./template-scope.ts";
+
+/** Filters whose result is always a single word or a quoted text. */
+const QUOTING_FILTERS = new Set(["json", "jsonify", "inspect", "shell", "word"]);
+/** They quote only for HTML and XML: line breaks, blanks and braces stay, and `&#39;` adds a `;`. */
+const MARKUP_FILTERS = new Set(["escape", "escape_once", "xml_escape"]);
+/** Filters that can make any character from a harmless word, and the position of that word. */
+const DECODING_FILTERS = new Map([
+  ["url_decode", 0],
+  ["base64_decode", 0],
+  ["date", 1],
+]);
+
+export interface FilterSetting {
+  /** The text of the template. What it decodes from its own words is not marked. */
+  readonly source: string;
+  /** Whether the result is HTML or XML. */
+  readonly isMarkup: boolean;
+}
+
+type Handler = (this: unknown, ...values: unknown[]) => unknown;
+
+/** Adds our filters to an engine, and guards all. */
+export function registerGuardedFilters(engine: Liquid, setting: FilterSetting): void {
+  engine.registerFilter("shell", shellQuoted);
+  engine.registerFilter("word", uniqueWord);
+  engine.registerFilter("host_port", (host, port) => joinHostPort(String(host), Number(port)));
+  // The engine's own `raw` would skip the check of the output.
+  engine.registerFilter("raw", (value: unknown) => value);
+  for (const [name, implementation] of Object.entries(engine.filters)) {
+    engine.registerFilter(name, guardFilter(name, implementation, setting));
+  }
+}
+
+/**
+ * Quotes a text as one word for a POSIX shell. A zero byte would end the text there, even in
+ * quotes.
+ */
+function shellQuoted(value: unknown): string {
+  return `'${String(value ?? "")
+    .replaceAll("\0", "")
+    .replaceAll("'", `'\\''`)}'`;
+}
+
+/**
+ * Makes a word of letters, digits, `.`, `-` and `_`. Every other byte becomes `__` and two
+ * hexadecimal digits. So does a `.` or `-` at the start, and a `_` that another one would follow,
+ * so that no two texts give the same word.
+ *
+ * @example
+ * uniqueWord("web/2"); // => "web__2f2"
+ */
+export function uniqueWord(value: unknown): string {
+  const bytes = Buffer.from(encodeName(String(value ?? ""))).toString("latin1");
+  const escaped = (byte: string): string => `__${byte.charCodeAt(0).toString(16).padStart(2, "0")}`;
+  return bytes.replaceAll(/^[.-]|[^\w.-]|_(?=[^a-zA-Z\d.-])/g, escaped) || "__";
+}
+
+/** The filter gets plain texts. Its result is marked again if it may be more than a word. */
+function guardFilter(
+  name: string,
+  implementation: FilterImplOptions,
+  { source, isMarkup }: FilterSetting,
+): Handler {
+  const handler = (
+    typeof implementation === "function" ? implementation : implementation.handler
+  ) as Handler;
+  if (name === "uniq") return (list) => uniqueTexts(list);
+  const isQuoting = QUOTING_FILTERS.has(name) || (isMarkup && MARKUP_FILTERS.has(name));
+  const originsOf = (values: readonly unknown[]): Origins => {
+    if (isQuoting) return [];
+    const origins = values.flatMap(originsIn);
+    const decoded = values[DECODING_FILTERS.get(name) ?? values.length];
+    const isOwn = decoded === undefined || isQuotedIn(source, decoded);
+    return isOwn || origins.length > 0 ? origins : [undefined];
+  };
+  return function* (this: unknown, ...values: unknown[]) {
+    const origins = originsOf(values);
+    const result: unknown = yield handler.apply(this, values.map(plainArgument));
+    return origins.length === 0 ? result : marked(result, origins);
+  };
+}
+
+function isQuotedIn(source: string, value: unknown): boolean {
+  return typeof value === "string" && [`"`, `'`].some((q) => source.includes(q + value + q));
+}
+
+/** A named argument is a pair of name and value. */
+function plainArgument(value: unknown): unknown {
+  if (value instanceof OwnServices) return [...value];
+  const isPair = Array.isArray(value) && value.length === 2 && value[1] instanceof MemberText;
+  return isPair ? [value[0], plain(value[1])] : plain(value);
+}
+
+function marked(result: unknown, origins: Origins): unknown {
+  if (typeof result === "string") return guarded(result, origins);
+  return Array.isArray(result) ? result.map((item) => marked(item, origins)) : result;
+}
+
+/** If two members have chosen the same text, it is kept once, with both as its origin. */
+function uniqueTexts(list: unknown): unknown {
+  if (!Array.isArray(list)) return list;
+  const found = new Map<unknown, unknown>();
+  for (const item of list as readonly unknown[]) {
+    const known = found.get(plain(item));
+    const both = known instanceof MemberText && item instanceof MemberText;
+    found.set(
+      plain(item),
+      both ? new MemberText(item.valueOf(), [...known.origins, ...item.origins]) : (known ?? item),
+    );
+  }
+  return [...found.values()];
+}

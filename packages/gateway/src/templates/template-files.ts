@@ -1,0 +1,68 @@
+/** The files of one template: its source, its result, and those that lie beside the result. */
+import { randomUUID } from "node:crypto";
+import type { Stats } from "node:fs";
+import { rm, stat, writeFile } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { basename, dirname, join, resolve } from "node:path";
+import { readInputFile } from "@x/agent/flags";
+import { errnoText } from "@x/serf/node";
+import { decodeText } from "@x/swim/node";
+import { templateLimits } from "./render-limits.ts";
+import type { TemplateSpec } from "./template-spec.ts";
+
+/** System errors that mean: no new file in this folder. */
+const FOLDER_REFUSALS = new Set(["EACCES", "EPERM", "EROFS"]);
+
+/** @throws an error that names the file and the reason. */
+export async function readSource({ source, target }: TemplateSpec): Promise<string> {
+  let bytes: Uint8Array;
+  try {
+    bytes = await readInputFile(resolve(source), templateLimits.sourceBytes);
+  } catch (error) {
+    throw new Error(`cannot read the template ${source}: ${errnoText(error)}`, { cause: error });
+  }
+  const [from, to] = await Promise.all([source, target].map(statsOf));
+  if (from?.isFile() === true && from.ino === to?.ino && from.dev === to.dev) {
+    throw new RangeError(`${source} would be replaced by its own result: give another OUT`);
+  }
+  const { text, invalidLine } = decodeText(bytes);
+  if (invalidLine === undefined) return text;
+  throw new RangeError(`${source}, line ${invalidLine}: this is not UTF-8: save it so`);
+}
+
+/** @returns `undefined` if there is no such file, or it cannot be reached. */
+export function statsOf(path: string): Promise<Stats | undefined> {
+  return stat(path).catch(() => undefined);
+}
+
+/**
+ * Gives `use` a new file with this text, and removes it afterwards. It lies beside the target, so
+ * that relative includes work in a check; if that folder is read-only, in the temporary one.
+ */
+export async function withCandidate<Result>(
+  { target, text }: { readonly target: string; readonly text: string },
+  use: (path: string) => Promise<Result>,
+): Promise<Result> {
+  const name = `.${randomUUID()}.tmp`;
+  const create = (path: string): Promise<void> =>
+    writeFile(path, text, { flag: "wx", mode: 0o600 });
+  let path = join(dirname(target), name);
+  try {
+    await create(path).catch((error: NodeJS.ErrnoException) => {
+      if (!FOLDER_REFUSALS.has(error.code ?? "")) throw error;
+      path = join(tmpdir(), name);
+      return create(path);
+    });
+    return await use(path);
+  } finally {
+    await rm(path, { force: true });
+  }
+}
+
+/**
+ * An empty file that exists while the command of a target has failed. Without it, the next process
+ * would find the target unchanged, and never run the command.
+ */
+export function dueMarkOf(target: string): string {
+  return join(dirname(target), `.${basename(target)}.command-due`);
+}

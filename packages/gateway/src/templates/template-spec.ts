@@ -1,0 +1,32 @@
+/** Reads the value of `-template`. */
+
+/** The operator's settings for one template. */
+export interface TemplateSpec {
+  readonly source: string;
+  readonly target: string;
+  /** Runs after a change; empty = no command. */
+  readonly command: string;
+}
+
+/**
+ * Parses `IN:OUT` or `IN:OUT:COMMAND`. The command may contain colons, and a path may begin with a
+ * drive, as in `C:\serf\web.liquid`.
+ *
+ * @throws {RangeError} with the text, if it is invalid.
+ */
+export function parseTemplateSpec(text: string): TemplateSpec {
+  return parseSpecOn(process.platform, text);
+}
+
+/** Only on Windows is `C:/` a drive. Elsewhere it is the file `C`, and a path that follows it. */
+export function parseSpecOn(platform: NodeJS.Platform, text: string): TemplateSpec {
+  const drive =
+    String.raw`(?:\\\\[?.]\\)?[a-zA-Z]:` + (platform === "win32" ? String.raw`[\\/]` : "\\\\");
+  const path = `(?:${drive}[^:]*|(?!${drive})[^:]+)`;
+  const [, source = "", target = "", command = ""] =
+    new RegExp(`^(${path}):(${path})(?::(.*))?$`, "s").exec(text) ?? [];
+  if (source === "") {
+    throw new RangeError(`${JSON.stringify(text)}: write IN:OUT or IN:OUT:COMMAND`);
+  }
+  return { source, target, command };
+}
