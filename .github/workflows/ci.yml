@@ -18,7 +18,10 @@ jobs:
     name: Node ${{ matrix.node }}
     runs-on: ubuntu-24.04
     # Debian, which has the reference's program and the browser the lab is tested in.
-    container: node:${{ matrix.node }}-bookworm
+    container:
+      image: node:${{ matrix.node }}-bookworm
+      # Tests make network and mount namespaces of their own.
+      options: --privileged
     timeout-minutes: 60
     strategy:
       fail-fast: false

@@ -16,7 +16,10 @@ jobs:
   search:
     name: ${{ matrix.what }}
     runs-on: ubuntu-24.04
-    container: node:22-bookworm
+    container:
+      image: node:22-bookworm
+      # Tests make network namespaces of their own.
+      options: --privileged
     timeout-minutes: 300
     strategy:
       fail-fast: false

@@ -2,6 +2,7 @@
 # publishes what npm does not have yet.
 #
 # npm has to name this workflow as the trusted publisher of each package; no token is kept anywhere.
+# A new package is published once by hand: docs/releasing.md.
 name: Release
 
 on:
@@ -124,6 +125,18 @@ jobs:
           # Comes with npm 11.6; publishing without a token needs 11.5.1.
           node-version: ^24.8
           package-manager-cache: false
+      - name: Every package exists, since a trusted publisher cannot create one
+        run: |
+          missing=0
+          for file in packages/*.tgz; do
+            tar -xzf "$file" package/package.json
+            name=$(node -p 'require("./package/package.json").name')
+            if ! npm view "$name" name >/dev/null; then
+              echo "::error::npm does not know $name. Publish $file once by hand: docs/releasing.md"
+              missing=1
+            fi
+          done
+          exit "$missing"
       - name: Publish what npm does not have yet
         run: |
           for file in packages/*.tgz; do

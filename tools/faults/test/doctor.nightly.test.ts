@@ -24,7 +24,8 @@ if (why !== undefined) console.warn(`SKIPPED: ${why}`);
 
 const wordsOf = ({ executable, words }: Program): string => JSON.stringify([executable, ...words]);
 
-describe.skipIf(why !== undefined)("serf doctor", () => {
+// Under CI the scenes fail instead, since a job that skips its only test would be green.
+describe.skipIf(why !== undefined && !process.env["CI"])("serf doctor", () => {
   it.each([
     ["ours", ours],
     ["the reference's", reference],
