@@ -22,6 +22,9 @@ until_true() {
 shows() {
   serf members | grep -q "$1"
 }
+logs() {
+  journalctl --unit serf --no-pager | grep -q "$1"
+}
 both_alive() {
   [ "$(serf members -status=alive | wc -l)" = 2 ]
 }
@@ -70,6 +73,14 @@ systemctl stop serf
 serf members -rpc-addr=127.0.0.1:7374 -name=one | grep -q left || fail "a stop leaves the cluster"
 echo "ok: a stop leaves the cluster"
 
+# As a service that ran as root would have left it.
+serf keygen | sed 's/.*/["&"]/' >/etc/serf/keyring
+socket=unix:/run/serf/serf.sock
+echo "{\"keyring_file\": \"/etc/serf/keyring\", \"rpc_addr\": \"$socket\"}" >"$config"
+systemctl start serf
+until_true "it listens on a socket file" serf members -rpc-addr="$socket"
+until_true "it warns of a keyring that it cannot write" logs "Move the file to /var/lib/serf"
+
 apt-get purge --yes serf-ts >/dev/null
-[ ! -e /var/lib/serf ] || fail "a purge removes its files"
-echo "ok: a purge removes its files"
+[ "$(ls /var/lib/serf)" = hello ] || fail "a purge removes its files, and only those"
+echo "ok: a purge removes its files, and only those"

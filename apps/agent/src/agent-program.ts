@@ -23,6 +23,7 @@ import { longDelay } from "@x/swim/node";
 import type { AgentWorld } from "./agent-world.ts";
 import { banner } from "./banner.ts";
 import { tuneEngine } from "./engine.ts";
+import { unwritableFileWarnings } from "./file-advice.ts";
 import { keepSampling, sampleProcess } from "./process-gauges.ts";
 import type { RunningGateway } from "./gateway.ts";
 import { Reloader } from "./reload.ts";
@@ -164,6 +165,7 @@ class AgentProgram {
       banner(config, this.#agent.network, this.#agent.rpcAddress, this.#gateway?.httpUrl),
     );
     const logFault = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
+    for (const text of unwritableFileWarnings(config, process.env)) logFault("WARN", text);
     const stopSurviving = this.#world.onFault?.((text) => logFault("ERR", text));
     const stopSampling = keepSampling(this.#metrics, (text) => logFault("WARN", text));
     // First answer programs that wait for the RPC port.

@@ -1,11 +1,16 @@
 /** What to do after a failed start. It follows the reference's text, on the same line. */
 import type { AgentError } from "@x/agent";
+import { placeAdvice } from "./file-advice.ts";
 
 /** @returns a sentence that follows the error and where its value was set; empty if there is none. */
 export function startAdvice({ cause, field, message }: AgentError): string {
   const code = (cause as { readonly code?: unknown } | undefined)?.code;
   if (code === "no-private-address") {
     return ". Name one with -bind=ADDRESS. For members on this machine only, use -bind=127.0.0.1";
+  }
+  if (code === "EACCES" || code === "EROFS") {
+    if (field === "snapshotPath") return placeAdvice("file", process.env);
+    if (message.includes("listen unix ")) return placeAdvice("socket", process.env);
   }
   if (code === "EADDRINUSE" && message.includes("listen unix ")) {
     return ". Give this agent a path of its own";

@@ -34,6 +34,15 @@ function install(): string {
   return join(folder, "serf", "bin", "serf.js");
 }
 
+/** The program for an ordinary user, with a copy of Node that this user can reach. */
+function asNobody(): Program {
+  const node = join(folder, "node");
+  copyFileSync(process.execPath, node);
+  chmodSync(folder, 0o755);
+  const account = ["--reuid=65534", "--regid=65534", "--clear-groups"];
+  return { name: "ours", executable: "setpriv", words: [...account, node, install()] };
+}
+
 /** The members that acknowledge a query whose filter needs the engine for expressions. */
 async function filteredAcks(client: RpcClient): Promise<readonly string[]> {
   const names: string[] = [];
@@ -109,17 +118,37 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     expect(await filteredAcks(client)).toEqual(["a"]);
   });
 
-  it("hides its key when an ordinary user runs it with file capabilities", async () => {
-    const node = join(folder, "node");
-    copyFileSync(process.execPath, node);
-    chmodSync(folder, 0o755);
-    execFileSync("setcap", ["cap_net_bind_service=+ep", node]);
-    const words = ["--reuid=65534", "--regid=65534", "--clear-groups", node, install()];
+  describe("that no longer runs as root", () => {
+    const env = { STATE_DIRECTORY: "/var/lib/serf", RUNTIME_DIRECTORY: "/run/serf" };
 
-    const agent = await agents.start(
-      { name: "ours", executable: "setpriv", words },
-      { node: "a", flags: [`-encrypt=${KEY}`] },
-    );
+    it("warns at its start of a keyring and tags that it cannot write", async () => {
+      writeFileSync(join(folder, "keyring"), JSON.stringify([KEY]));
+      const flags = [`-keyring-file=${folder}/keyring`, `-tags-file=${folder}/tags`];
+
+      const agent = await agents.start(asNobody(), { node: "a", flags, env });
+
+      await agent.sees(/keyring file .* \(permission denied\).* Move the file to \/var\/lib\/serf/);
+      await agent.sees("so the next change of tags will fail");
+    });
+
+    it.each([
+      ["-snapshot=", "Move the file to /var/lib/serf"],
+      ["-rpc-addr=unix:", "This service may use unix:/run/serf/serf.sock"],
+    ])("says where %s may lead", async (flag, advice) => {
+      const flags = [`${flag}${folder}/file`];
+
+      const agent = await agents.launch(asNobody(), { node: "a", flags, env });
+
+      expect(await agent.ends()).toBe(1);
+      expect(agent.output).toContain(advice);
+    });
+  });
+
+  it("hides its key when an ordinary user runs it with file capabilities", async () => {
+    const program = asNobody();
+    execFileSync("setcap", ["cap_net_bind_service=+ep", join(folder, "node")]);
+
+    const agent = await agents.start(program, { node: "a", flags: [`-encrypt=${KEY}`] });
 
     expect(readFileSync(`/proc/${agent.pid}/cmdline`, "utf8")).toContain("-encrypt=***");
   });

@@ -1,6 +1,6 @@
 /**
- * Addresses of RPC servers that use a socket file: `unix:/run/serf.sock`,
- * `unix:/run/serf.sock,mode=0660`.
+ * Addresses of RPC servers that use a socket file: `unix:/run/serf/serf.sock`,
+ * `unix:/run/serf/serf.sock,mode=0660`.
  *
  * Server and clients accept the same text, so one setting is enough for both. Only the server uses
  * the mode.
@@ -30,13 +30,13 @@ const PATH_BYTES_LIMIT = process.platform === "linux" ? 107 : 103;
  * @throws {AddressError} if the path is missing or too long, or the mode is invalid.
  *
  * @example
- * parseUnixAddress("unix:/run/serf.sock,mode=0660"); // => { path: "/run/serf.sock", mode: 432 }
+ * parseUnixAddress("unix:/run/serf/serf.sock,mode=0660"); // => { path: "/run/serf/serf.sock", mode: 432 }
  */
 export function parseUnixAddress(text: string): UnixAddress | undefined {
   if (!text.startsWith(PREFIX)) return undefined;
   const [, path = "", modeText] = /^(.*?)(?:,mode=(.*))?$/s.exec(text.slice(PREFIX.length)) ?? [];
   if (path === "")
-    throw new AddressError(`address ${text}: missing path: write unix:/run/serf.sock`);
+    throw new AddressError(`address ${text}: missing path: write unix:/run/serf/serf.sock`);
   if (Buffer.byteLength(path) > PATH_BYTES_LIMIT) {
     throw new AddressError(
       `address ${text}: path too long: that of a socket may have ${PATH_BYTES_LIMIT} bytes`,

@@ -9,7 +9,7 @@ import { type Cancellable, RpcSession } from "./rpc-session.ts";
 export const DEFAULT_RPC_ADDRESS = "127.0.0.1:7373";
 
 export interface ConnectRpcOptions {
-  /** `host:port`, IPv6 in brackets; or a socket file, `unix:/run/serf.sock`. Default `127.0.0.1:7373`. */
+  /** `host:port`, IPv6 in brackets; or a socket file, `unix:/run/serf/serf.sock`. Default `127.0.0.1:7373`. */
   readonly address?: string;
   /** The agent's RPC token (`rpc_auth`). Empty or absent if it has none. */
   readonly authKey?: string;

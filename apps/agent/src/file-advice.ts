@@ -1,0 +1,42 @@
+/**
+ * Notices files that this account cannot write, and says where it can.
+ *
+ * This is usual after a move from a service that ran as root. A keyring or a tags file is written
+ * only at its next change, which may be months after the start.
+ */
+import { accessSync, constants, existsSync } from "node:fs";
+import { dirname } from "node:path";
+import { type AgentConfig, errnoText } from "@x/agent";
+
+/** systemd names the folders that it has made for a service. Source: systemd.exec(5). */
+const FOLDER_VARIABLES = { file: "STATE_DIRECTORY", socket: "RUNTIME_DIRECTORY" } as const;
+
+/** @returns a sentence that follows an error about a path that cannot be written. */
+export function placeAdvice(kind: "file" | "socket", environment: NodeJS.ProcessEnv): string {
+  const [folder = ""] = (environment[FOLDER_VARIABLES[kind]] ?? "").split(":");
+  if (folder === "") return ". Name a path that the agent's account may write to";
+  return kind === "file"
+    ? `. Move the file to ${folder} and give it to the service's user`
+    : `. This service may use unix:${folder}/serf.sock`;
+}
+
+/** @returns a warning for each file whose next change would fail. */
+export function unwritableFileWarnings(
+  { keyringFile, tagsFile }: Pick<AgentConfig, "keyringFile" | "tagsFile">,
+  environment: NodeJS.ProcessEnv,
+): readonly string[] {
+  const files = [
+    { path: keyringFile, what: "keyring file", change: "keys" },
+    { path: tagsFile, what: "tags file", change: "tags" },
+  ];
+  return files.flatMap(({ path, what, change }) => {
+    if (path === "") return [];
+    try {
+      accessSync(existsSync(path) ? path : dirname(path), constants.W_OK);
+      return [];
+    } catch (error) {
+      const fault = `The ${what} ${path} cannot be written (${errnoText(error)})`;
+      return `${fault}, so the next change of ${change} will fail${placeAdvice("file", environment)}`;
+    }
+  });
+}
