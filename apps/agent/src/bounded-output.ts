@@ -1,29 +1,39 @@
 /** Keeps a reader that hangs, such as a pager or a log collector, from filling the agent's memory. */
-import type { Writable } from "node:stream";
 
 /** How much may wait for the reader. Further lines are dropped and counted. */
 export const OUTPUT_BYTES_LIMIT: number = 4 * 1024 * 1024;
 
+/** What the one-file program's replacement for standard output has too. */
+export interface OutputStream {
+  write(text: string, written: () => void): unknown;
+  on(event: "error", listener: () => void): unknown;
+}
+
 /** Writes whole lines to a stream. If its reader has ended, the agent continues. */
 export class BoundedOutput {
-  readonly #stream: Writable;
+  readonly #stream: OutputStream;
   readonly #onLoss: (lineCount: number) => void;
+  #waitingLength = 0;
   #lostCount = 0;
 
   /** @param onLoss - called when the reader has caught up, if lines were dropped. */
-  constructor(stream: Writable, onLoss: (lineCount: number) => void) {
+  constructor(stream: OutputStream, onLoss: (lineCount: number) => void) {
     this.#stream = stream;
     this.#onLoss = onLoss;
     stream.on("error", () => {});
   }
 
   write(text: string): void {
-    if (this.#stream.writableLength < OUTPUT_BYTES_LIMIT) {
-      this.#stream.write(text);
+    if (this.#waitingLength >= OUTPUT_BYTES_LIMIT) {
+      this.#lostCount += Math.max(1, text.split("\n").length - 1);
       return;
     }
-    if (this.#lostCount === 0) this.#stream.once("drain", () => this.#tellLoss());
-    this.#lostCount += Math.max(1, text.split("\n").length - 1);
+    const { length } = text;
+    this.#waitingLength += length;
+    this.#stream.write(text, () => {
+      this.#waitingLength -= length;
+      if (this.#waitingLength === 0 && this.#lostCount > 0) this.#tellLoss();
+    });
   }
 
   /** Resolves when the reader has taken everything, or after `limitMs`. */

@@ -26,7 +26,9 @@ export function processWorld(usage: () => string): ProcessWorld {
   const open = (name: "stdout" | "stderr"): BoundedOutput => {
     const onLoss = (count: number): void =>
       reportFault?.(`The reader of ${name} was too slow: ${count} lines were dropped`);
-    const bounded = opened.get(name) ?? new BoundedOutput(process[name], onLoss);
+    // Written out, since the one-file program replaces the words `process.stdout`.
+    const stream = name === "stdout" ? process.stdout : process.stderr;
+    const bounded = opened.get(name) ?? new BoundedOutput(stream, onLoss);
     opened.set(name, bounded);
     return bounded;
   };
