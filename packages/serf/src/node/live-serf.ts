@@ -23,6 +23,7 @@ import {
   checkArgument,
   checkOptions,
   type Payload,
+  plainTags,
   type TagsInput,
 } from "../core/arguments.ts";
 import { SerfError } from "../errors.ts";
@@ -33,6 +34,7 @@ import type { InstanceState } from "../serf-context.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
 import type { Serf } from "../serf.ts";
+import type { TagChange } from "../services/service-tags.ts";
 import type { DeliveryGate } from "./delivery-gate.ts";
 import { QueryAnswers } from "./query-answers.ts";
 import type {
@@ -168,6 +170,13 @@ export class LiveSerf implements StartedSerf {
       (nowMs, settled) => this.#core.setTags(tags, nowMs, settled),
     );
     if (timedOut) throw new SerfError("broadcast-timeout", "timeout waiting for update broadcast");
+  }
+
+  async updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
+    checkOptions("updateTags", change, { set: argumentKinds.record, deleted: argumentKinds.texts });
+    const { deleted = [], set = {} } = change;
+    const kept = Object.entries(this.localMember.tags).filter(([tag]) => !deleted.includes(tag));
+    await this.setTags({ ...Object.fromEntries(kept), ...plainTags("set", set) }, options);
   }
 
   userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {

@@ -11,6 +11,7 @@ import type { Member, Tags } from "../member.ts";
 import type { MissingMember } from "../members/missing-members.ts";
 import type { PathProbe } from "../queries/path-probe.ts";
 import type { LamportTime, SerfEvent } from "../serf-event.ts";
+import type { TagChange } from "../services/service-tags.ts";
 
 /** Options of every call that waits. */
 export interface Cancellable {
@@ -156,4 +157,11 @@ export interface StartedSerf extends RunningSerf {
   readonly closeReason: CloseReason | undefined;
   /** This member's time. Timers that are started here follow a test network too. */
   readonly clock: Clock;
+  /**
+   * Removes the tags in `deleted`, then adds those in `set`. `@x/serf/services` makes such changes for
+   * services and drains.
+   *
+   * @throws as `setTags`.
+   */
+  updateTags(change: Partial<TagChange>, options?: Cancellable): Promise<void>;
 }

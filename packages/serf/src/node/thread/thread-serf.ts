@@ -13,6 +13,7 @@ import type { Member } from "../../member.ts";
 import type { MissingMember } from "../../members/missing-members.ts";
 import type { InstanceState } from "../../serf-context.ts";
 import type { SerfEvent } from "../../serf-event.ts";
+import type { TagChange } from "../../services/service-tags.ts";
 import { QueryAnswers } from "../query-answers.ts";
 import type {
   Cancellable,
@@ -94,6 +95,10 @@ export class ThreadSerf implements StartedSerf {
 
   setTags(tags: TagsInput, options: Cancellable = {}): Promise<void> {
     return this.#thread.request("member.setTags", [tags], options);
+  }
+
+  updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
+    return this.#thread.request("member.updateTags", [change], options);
   }
 
   userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {

@@ -1,0 +1,7 @@
+declare module "hashring" {
+  class HashRing {
+    constructor(names: string[]);
+    get(key: string): string;
+  }
+  export = HashRing;
+}

@@ -1,0 +1,29 @@
+/** What does it cost to find the owner of a key, beside `hashring`? (1,000 lookups each) */
+import HashRing from "hashring";
+import { bench, describe } from "vitest";
+import { Ownership } from "@x/shards";
+
+for (const memberCount of [10, 1_000]) {
+  // `hashring` remembers the last 5,000 keys.
+  for (const keyCount of [1_000, 200_000]) {
+    describe(`${memberCount} members, ${keyCount} keys in turn`, () => {
+      const names = Array.from({ length: memberCount }, (_, index) => `worker-${index}`);
+      const keys = Array.from({ length: keyCount }, (_, index) => `user:${index}`);
+      const ownership = new Ownership(names);
+      const ring = new HashRing(names);
+      let next = 0;
+      const lookUp = (find: (key: string) => unknown) => (): void => {
+        for (let count = 0; count < 1_000; count += 1) find(keys[(next += 1) % keyCount] ?? "");
+      };
+
+      bench(
+        "@x/shards",
+        lookUp((key) => ownership.owner(key)),
+      );
+      bench(
+        "hashring",
+        lookUp((key) => ring.get(key)),
+      );
+    });
+  }
+}

@@ -1,0 +1,133 @@
+import { describe, expect, it } from "vitest";
+import { endDrain, serviceTags, startDrain } from "@x/serf/services";
+import { createTestNetwork } from "@x/serf/testing";
+import { followShards, type Shards } from "@x/shards";
+import { payloadText } from "@x/swim";
+import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
+
+const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3"] as const;
+const [FIRST] = NAMES;
+
+/** The members after each change, as they come. */
+function record(shards: Shards): (readonly string[])[] {
+  const seen: (readonly string[])[] = [];
+  void (async () => {
+    for await (const { after } of shards.changes()) seen.push(after.members);
+  })();
+  return seen;
+}
+
+describe("followShards with Serf", () => {
+  it("takes the keys of a member that crashes or leaves, and gives up its own at the end", async () => {
+    await using network = createTestNetwork();
+    const [first, second] = await network.startCluster(NAMES);
+    const seen = record(followShards(first));
+    const leaving = followShards(second);
+
+    network.crash("web-3");
+    await network.advance(30_000);
+    await network.until(second.leave());
+    await network.advance(2_000);
+    await first.close();
+    await network.advance(0);
+
+    expect(seen).toEqual([[FIRST, "web-2"], [FIRST], []]);
+    expect(leaving.members).not.toContain("web-2");
+  });
+
+  it("gives the first member nothing until enough others have come, and makes one change of a burst", async () => {
+    await using network = createTestNetwork();
+    const tags = { role: "worker" };
+    const shards = followShards(await network.start({ name: FIRST, tags }), {
+      tags,
+      minMembers: 2,
+    });
+    const seen = record(shards);
+    await network.start({ name: "router", join: FIRST });
+    await network.advance(5_000);
+    const ownerAlone = shards.owner("user:42");
+
+    for (const name of ["web-2", "web-3"]) {
+      await network.start({ name, tags, join: FIRST });
+      await network.advance(100);
+    }
+    await network.advance(5_000);
+
+    expect([ownerAlone, seen]).toEqual([undefined, [NAMES]]);
+  });
+
+  it("does not wait for ever while changes keep coming", async () => {
+    await using network = createTestNetwork();
+    const shards = followShards(await network.start({ name: FIRST }));
+
+    for (let index = 0; index < 8; index += 1) {
+      await network.start({ name: `web-${index}`, join: FIRST });
+      await network.advance(200);
+    }
+
+    expect(shards.members.length).toBeGreaterThan(1);
+  });
+
+  const critical = (name: string) => ({
+    set: serviceTags([{ name, port: 80, check: "critical" }]),
+  });
+  it.each([
+    ["drained", startDrain(), false, false],
+    ["drained of the service", startDrain({ service: "web" }), false, false],
+    ["critical", critical("web"), false, false],
+    ["critical in another service", critical("metrics"), false, true],
+    ["without the service", { deleted: ["service.web"] }, true, false],
+  ])("knows what a member owns that is %s", async (_, change, ownsAny, ownsOfService) => {
+    await using network = createTestNetwork();
+    const tags = serviceTags([{ name: "web", port: 80, check: "warning" }]);
+    const [first, second] = await network.startCluster([FIRST, "web-2"], { tags });
+    const views = [followShards(first, { minMembers: 2 }), followShards(first, { service: "Web" })];
+
+    await network.until(second.updateTags(change));
+    await network.advance(2_000);
+
+    expect(views.map(({ members }) => members.includes("web-2"))).toEqual([ownsAny, ownsOfService]);
+    expect(views.map(({ members }) => members.includes(FIRST))).toEqual([true, true]);
+  });
+
+  it("gives a member its keys again after a drain", async () => {
+    await using network = createTestNetwork();
+    const [serf] = await network.startCluster([FIRST], { tags: startDrain().set });
+    const shards = followShards(serf);
+    const wasMine = shards.isMine("user:42");
+
+    await serf.updateTags(endDrain());
+    await network.advance(2_000);
+
+    expect([wasMine, shards.isMine("user:42")]).toEqual([false, true]);
+  });
+});
+
+describe("followShards with SWIM", () => {
+  it("lets a suspect keep its keys", async () => {
+    await using network = createSwimNetwork();
+    const [first] = await network.startCluster(NAMES);
+    const seen = record(followShards(first, { settleMs: 0 }));
+
+    network.partition(["web-3"]);
+    await network.until(() => first.member("web-3")?.state === "suspect");
+    await network.advance(500);
+    const countWhileSuspect = seen.length;
+    await network.advance(60_000);
+
+    expect([countWhileSuspect, seen]).toEqual([0, [[FIRST, "web-2"]]]);
+  });
+
+  it("selects members by their metadata, and refuses tags", async () => {
+    await using network = createSwimNetwork();
+    const [first, second] = await network.startCluster(NAMES);
+    const shards = followShards(first, { where: ({ meta }) => payloadText(meta) === "worker" });
+
+    await network.until(second.updateMeta("worker"));
+    await network.advance(2_000);
+
+    expect(shards.members).toEqual(["web-2"]);
+    expect(() => followShards(first, { tags: { role: "worker" } })).toThrow("have no tags");
+    expect(() => followShards(first, { minMembers: -1 })).toThrow("minMembers is -1");
+  });
+});

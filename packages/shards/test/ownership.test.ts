@@ -1,0 +1,80 @@
+import { readFileSync } from "node:fs";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import { Ownership } from "@x/shards";
+import { hashText } from "../src/hash.ts";
+
+/** Computed from the formulas in the README, by another program than this package. */
+const vectors = JSON.parse(
+  readFileSync(new URL("vectors/owners.json", import.meta.url), "utf8"),
+) as {
+  readonly names: readonly string[];
+  readonly keys: readonly { key: string; hash: number; owners: readonly number[] }[];
+};
+const someNames = fc.uniqueArray(fc.string({ unit: "grapheme" }), { minLength: 1, maxLength: 20 });
+
+describe("Ownership", () => {
+  it("gives the recorded owners", () => {
+    const ownership = new Ownership(vectors.names);
+
+    for (const { key, hash, owners } of vectors.keys) {
+      expect(hashText(key) >>> 0).toBe(hash);
+      expect(ownership.owners(key, Infinity)).toEqual(owners.map((index) => vectors.names[index]));
+    }
+  });
+
+  it("does not depend on the order of the names, or on repeats", () => {
+    fc.assert(
+      fc.property(someNames, fc.string(), (names, key) => {
+        const repeated = new Ownership([...names.toReversed(), ...names]);
+
+        expect(repeated.owners(key, 3)).toEqual(new Ownership(names).owners(key, 3));
+        expect(repeated.owners(key, 1)).toEqual([repeated.owner(key)]);
+      }),
+    );
+  });
+
+  it("keeps the order of the others when a name goes", () => {
+    fc.assert(
+      fc.property(someNames, fc.string(), ([gone, ...rest], key) => {
+        const before = new Ownership([gone ?? "", ...rest]).owners(key, Infinity);
+
+        expect(new Ownership(rest).owners(key, 5)).toEqual(
+          before.filter((name) => name !== gone).slice(0, 5),
+        );
+      }),
+    );
+  });
+
+  it.each([
+    (index: number) => `web-${index}`,
+    (index: number) => `ip-10-0-1-${180 + index}.eu-west-1.compute.internal`,
+  ])("gives each of 10 members its share of 100,000 keys within 4 % (%#)", (nameOf) => {
+    const ownership = new Ownership(Array.from({ length: 10 }, (_, index) => nameOf(index)));
+    const counts = new Map<string | undefined, number>();
+    let confusedCount = 0;
+
+    for (let index = 0; index < 100_000; index += 1) {
+      const owner = ownership.owner(`user:${index}`);
+      counts.set(owner, (counts.get(owner) ?? 0) + 1);
+      if (index % 16 === 0 && owner !== ownership.owners(`user:${index}`, 1)[0]) confusedCount += 1;
+    }
+
+    expect(Math.min(...counts.values())).toBeGreaterThan(9_600);
+    expect(Math.max(...counts.values())).toBeLessThan(10_400);
+    expect(confusedCount).toBe(0);
+  });
+
+  it("has no owner without names", () => {
+    expect([new Ownership([]).owner("a"), new Ownership([]).owners("a", 2)]).toEqual([
+      undefined,
+      [],
+    ]);
+  });
+
+  it("names a wrong argument", () => {
+    expect(() => new Ownership("web-1")).toThrow('names is "web-1": give an array of texts');
+    expect(() => new Ownership(["a"]).owner(42 as never)).toThrow("key is 42: give text");
+    expect(() => new Ownership(["a"]).owners("k", 1.5)).toThrow("count is 1.5");
+  });
+});

@@ -1,0 +1,90 @@
+import { once } from "node:events";
+import { setImmediate, setTimeout } from "node:timers/promises";
+import { describe, expect, it } from "vitest";
+import { Shards } from "@x/shards";
+
+/** Of the member "me", which owns every key. */
+function alone(): Shards {
+  const shards = new Shards("me");
+  shards.update(["me"]);
+  return shards;
+}
+
+describe("changes", () => {
+  it("are one step for a slow reader, and end with the loss of all keys", async () => {
+    const shards = new Shards("me");
+    const changes = shards.changes();
+
+    shards.update(["other"]);
+    shards.update(["me"]);
+    const first = await changes.next();
+    shards.close();
+    const last = await changes.next();
+
+    expect(first.value).toMatchObject({ before: { members: [] }, after: { members: ["me"] } });
+    expect([first.value.gained("k"), first.value.lost("k")]).toEqual([true, false]);
+    expect([last.value.gained("k"), last.value.lost("k")]).toEqual([false, true]);
+    expect((await changes.next()).done).toBe(true);
+  });
+
+  it("end with the reason of their signal", async () => {
+    const stop = new AbortController();
+    const next = alone().changes({ signal: stop.signal }).next();
+
+    stop.abort("enough");
+
+    await expect(next).rejects.toBe("enough");
+  });
+});
+
+describe("whileOwner", () => {
+  it("aborts the task at the moment of the loss, and starts the next only after its end", async () => {
+    const shards = alone();
+    const signals: AbortSignal[] = [];
+    const cleanUp = new AbortController();
+    const running = shards.whileOwner("report", async (signal) => {
+      signals.push(signal);
+      if (signals.length === 1) await once(cleanUp.signal, "abort");
+      await setTimeout(60_000, undefined, { signal });
+    });
+    await setImmediate();
+
+    shards.update(["other"]);
+    const wasAborted = signals[0]?.aborted;
+    shards.update(["me"]);
+    await setImmediate();
+    const countDuringCleanUp = signals.length;
+    cleanUp.abort();
+    await setImmediate();
+
+    expect([wasAborted, countDuringCleanUp]).toEqual([true, 1]);
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true, false]);
+    shards.close();
+    await expect(running).resolves.toBeUndefined();
+  });
+
+  it("runs a task that returns once for each time that the key comes", async () => {
+    using shards = alone();
+    let runCount = 0;
+    void shards.whileOwner("report", () => (runCount += 1));
+
+    for (const names of [["me"], [], ["me"], ["me"]]) {
+      shards.update(names);
+      await setImmediate();
+    }
+
+    expect(runCount).toBe(2);
+  });
+
+  it("rejects with the error of the task, or the reason of its signal", async () => {
+    const stop = new AbortController();
+    const stopped = alone().whileOwner("report", () => stop.abort("enough"), {
+      signal: stop.signal,
+    });
+
+    await expect(stopped).rejects.toBe("enough");
+    await expect(
+      alone().whileOwner("report", () => Promise.reject(new Error("disk"))),
+    ).rejects.toThrow("disk");
+  });
+});
