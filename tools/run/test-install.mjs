@@ -1,20 +1,24 @@
 /**
  * `npm run test:install`: packs the packages as a release does, checks them, and uses them like a
  * new user: each library alone in an empty project, the program installed for the whole machine, and
- * the program from the git URL with npx and pnpm.
+ * the program from the git URL with npx and pnpm. The programs of docs/library.md run with libraries
+ * that npm and pnpm have installed, and with Bun and Deno.
  *
  * It takes some minutes, mostly for npm, and tests with the Node that runs it.
  */
 import { execFileSync, spawn } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { addPrograms, programChecks, runUsersTest } from "./node-program.mjs";
 import { manifestIn, packInto, withOurs } from "./pack.mjs";
 import { prepare, root } from "./prepare.mjs";
 
 const publint = "publint@0.3.25";
 const areTheTypesWrong = "@arethetypeswrong/cli@0.18.5";
-const stepLimitMs = 180_000;
+const bun = "bun@1.5.0";
+const deno = "deno@2.9.6";
+const stepLimitMs = 300_000;
 const readyLimitMs = 30_000;
 
 await prepare();
@@ -45,6 +49,13 @@ try {
       );
     }
   }
+  const libraries = withOurs("@x/shards", packages);
+  const withNpm = await tryLibraries("npm", libraries, ["npm", "install", "--no-audit"]);
+  const withPnpm = await tryLibraries("pnpm", libraries, ["npx", "--yes", packageManager, "add"]);
+  await runPrograms("Node", programChecks(withPnpm));
+  await step("Node: death.test.mjs passes", () => runUsersTest(withNpm));
+  await tryRuntimes(withNpm);
+  await step("the git URL: a clone gives the libraries to npm and pnpm", librariesFromGit);
   const url = `git+file://${root}`;
   await step("the git URL: npx runs the program", () => {
     assertVersion(command(emptyFolder(), "npx", "--yes", url, "version"));
@@ -88,8 +99,52 @@ function npx(cwd, ...words) {
 
 function emptyFolder() {
   const project = mkdtempSync(join(folder, "empty-"));
-  writeFileSync(join(project, "package.json"), "{}");
+  writeFileSync(join(project, "package.json"), '{ "type": "module" }');
   return project;
+}
+
+/** @returns a project in which one command has installed the files. */
+async function tryLibraries(manager, files, words) {
+  const project = emptyFolder();
+  await step(`${manager} installs the libraries with one command`, () => {
+    command(project, ...words, ...files);
+    addPrograms(project);
+    command(project, process.execPath, "blocked.mjs", "busy", "127.0.0.1:0");
+  });
+  return project;
+}
+
+async function runPrograms(runtime, checks) {
+  for (const [claim, check] of Object.entries(checks)) await step(`${runtime}: ${claim}`, check);
+}
+
+async function tryRuntimes(project) {
+  const tools = emptyFolder();
+  const program = (name) => join(tools, "node_modules", ".bin", name);
+  await step("Bun and Deno are installed", () =>
+    command(tools, "npm", "install", "--no-audit", bun, deno),
+  );
+  await runPrograms("Bun", programChecks(project, [program("bun")]));
+  await runPrograms("Deno", programChecks(project, [program("deno"), "run", "--allow-all"]));
+}
+
+/** The commands of docs/install.md. */
+function librariesFromGit() {
+  const clone = join(folder, "clone");
+  const vendor = join(folder, "vendor");
+  command(folder, "git", "clone", `file://${root}`, clone);
+  command(folder, "npm", "--prefix", clone, "run", "pack:packages", vendor);
+  const files = readdirSync(vendor)
+    .filter((name) => /^x-(shards|serf|swim|gossip-broadcast|vivaldi)-\d/.test(name))
+    .map((name) => join(vendor, name));
+  for (const words of [
+    ["npm", "install", "--no-audit"],
+    ["npx", "--yes", packageManager, "add"],
+  ]) {
+    const project = emptyFolder();
+    command(project, ...words, ...files);
+    command(project, process.execPath, "--input-type=module", "--eval", 'import "@x/shards";');
+  }
 }
 
 function importAlone(name, packages) {

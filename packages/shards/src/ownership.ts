@@ -10,8 +10,9 @@
 import { argumentKinds, checkArgument, shownValue } from "@x/swim";
 import { hashText } from "./hash.ts";
 
-/** For how many keys the owner is remembered; a power of two. The README says what this gains. */
-const REMEMBERED_KEYS = 16_384;
+/** For how many keys the owner is remembered. The README says what this gains. */
+const REMEMBERED_KEYS = 8_192;
+const LONGEST_REMEMBERED_KEY = 256;
 
 /**
  * The owners of all keys among a fixed list of names. It never changes.
@@ -24,8 +25,7 @@ export class Ownership {
   readonly members: readonly string[];
   readonly #masks: Int32Array;
   readonly #factors: Int32Array;
-  /** Pairs of the hash of a key, and the index of its owner plus one. */
-  #remembered: Int32Array | undefined;
+  readonly #remembered = new Map<string, string>();
 
   /** @param names - in any order. @throws {TypeError} unless they are texts. */
   constructor(names: Iterable<string>) {
@@ -38,14 +38,13 @@ export class Ownership {
 
   /** @returns `undefined` if there are no names. @throws {TypeError} unless the key is text. */
   owner(key: string): string | undefined {
-    const hash = hashKey(key);
-    const remembered = (this.#remembered ??= new Int32Array(2 * REMEMBERED_KEYS));
-    const at = 2 * (hash & (REMEMBERED_KEYS - 1));
-    if (remembered[at] !== hash || remembered[at + 1] === 0) {
-      remembered[at] = hash;
-      remembered[at + 1] = this.#best(hash) + 1;
-    }
-    return this.members[(remembered[at + 1] as number) - 1];
+    const known = this.#remembered.get(key);
+    if (known !== undefined) return known;
+    const owner = this.members[this.#best(hashKey(key))];
+    if (this.#remembered.size >= REMEMBERED_KEYS) this.#remembered.clear();
+    if (owner !== undefined && key.length <= LONGEST_REMEMBERED_KEY)
+      this.#remembered.set(key, owner);
+    return owner;
   }
 
   /**
@@ -62,7 +61,7 @@ export class Ownership {
     const names: string[] = [];
     const scores: number[] = [];
     for (let index = 0; index < this.members.length; index += 1) {
-      const score = this.#score(hash, index);
+      const score = scoreOf(hash, this.#masks[index] as number, this.#factors[index] as number);
       let place = scores.length;
       while (place > 0 && (scores[place - 1] as number) < score) place -= 1;
       if (place >= count) continue;
@@ -75,20 +74,22 @@ export class Ownership {
 
   /** Of equal scores the first name wins. */
   #best(hash: number): number {
+    const masks = this.#masks;
+    const factors = this.#factors;
     let best = 0;
     let bestScore = -0x8000_0000;
-    for (let index = 0; index < this.#masks.length; index += 1) {
-      const score = this.#score(hash, index);
+    for (let index = 0; index < masks.length; index += 1) {
+      const score = scoreOf(hash, masks[index] as number, factors[index] as number);
       if (score <= bestScore) continue;
       best = index;
       bestScore = score;
     }
     return best;
   }
+}
 
-  #score(hash: number, index: number): number {
-    return Math.imul(hash ^ (this.#masks[index] as number), this.#factors[index] as number);
-  }
+function scoreOf(hash: number, mask: number, factor: number): number {
+  return Math.imul(hash ^ mask, factor);
 }
 
 function hashKey(key: string): number {

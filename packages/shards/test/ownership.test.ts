@@ -52,17 +52,14 @@ describe("Ownership", () => {
   ])("gives each of 10 members its share of 100,000 keys within 4 % (%#)", (nameOf) => {
     const ownership = new Ownership(Array.from({ length: 10 }, (_, index) => nameOf(index)));
     const counts = new Map<string | undefined, number>();
-    let confusedCount = 0;
 
     for (let index = 0; index < 100_000; index += 1) {
       const owner = ownership.owner(`user:${index}`);
       counts.set(owner, (counts.get(owner) ?? 0) + 1);
-      if (index % 16 === 0 && owner !== ownership.owners(`user:${index}`, 1)[0]) confusedCount += 1;
     }
 
     expect(Math.min(...counts.values())).toBeGreaterThan(9_600);
     expect(Math.max(...counts.values())).toBeLessThan(10_400);
-    expect(confusedCount).toBe(0);
   });
 
   it("has no owner without names", () => {

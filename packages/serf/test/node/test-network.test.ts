@@ -38,6 +38,17 @@ it("carries encrypted queries, and ends them by its own clock", async () => {
   expect(network.clock.nowMs() - startMs).toBe(3_000);
 });
 
+it("lets `retryJoin` find a member that starts later", async () => {
+  await using network = createTestNetwork();
+  const early = await network.start({ name: "web-1", retryJoin: ["web-1", "web-2"] });
+  await network.advance(60_000);
+
+  await network.start({ name: "web-2" });
+  await network.until(() => early.members.length === 2);
+
+  expect(statusOf(early, "web-2")).toBe("alive");
+});
+
 it("heals after a partition without a new join", async () => {
   await using network = createTestNetwork();
   const [first, , third] = await network.startCluster(["web-1", "web-2", "web-3"]);

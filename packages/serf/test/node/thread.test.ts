@@ -70,6 +70,28 @@ describe("a member in a thread", () => {
     await expect(serf.setTags({})).rejects.toMatchObject({ code: "not-alive" });
   });
 
+  it("asks its program for the addresses of `retryJoin`, again after an error", async () => {
+    await using seed = await startSerf({ name: "seed", bind });
+    const retryJoin = vi
+      .fn<() => Promise<string[]>>()
+      .mockRejectedValueOnce(new Error("no list yet"))
+      .mockResolvedValue([`127.0.0.1:${seed.localMember.endpoint.port}`]);
+    const outcomes: unknown[] = [];
+    const onRetryJoin = (some: readonly unknown[]): void => void outcomes.push(...some);
+
+    await using _ = await startSerfThread({
+      bind,
+      retryJoin,
+      retryJoinIntervalMs: 10,
+      onRetryJoin,
+    });
+
+    await expect
+      .poll(() => outcomes, PATIENCE)
+      .toContainEqual(expect.objectContaining({ kind: "joined" }));
+    expect(JSON.stringify(outcomes)).toContain("no list yet");
+  });
+
   it("throws the same errors, at the same moments", async () => {
     const queries: SerfEvent[] = [];
     const more = {

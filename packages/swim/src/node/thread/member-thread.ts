@@ -14,6 +14,7 @@ import {
   Backlog,
   Cell,
   errorOf,
+  resultOf,
   type Call,
   type ErrorClass,
   type Notice,
@@ -49,6 +50,9 @@ interface Callbacks {
   readonly settled: (result: Result) => void;
 }
 
+/** A function among the options whose result the thread needs. Its signal aborts when the thread ends. */
+type Question = (signal: AbortSignal) => unknown;
+
 const ERROR_CLASSES = { TypeError, RangeError, SwimError, KeyringError, InvariantError };
 const SHORTEST_BLOCKED_LIMIT_MS = 100;
 const LONGEST_BLOCKED_LIMIT_MS = 86_400_000;
@@ -68,6 +72,7 @@ export class MemberThread {
   readonly #heartbeat: NodeJS.Timeout | undefined;
   /** What `read` has returned last. */
   readonly #lastValues = new Map<string, unknown>();
+  readonly #ended = new AbortController();
   #lastId = 0;
   #ending: Promise<unknown> | undefined;
 
@@ -125,8 +130,8 @@ export class MemberThread {
   }
 
   /**
-   * Calls a method that returns a promise. Its options may have a `signal`, and functions that return
-   * nothing. These are called until the promise settles.
+   * Calls a method that returns a promise. Its options may have a `signal`, and functions. These are
+   * called until the promise settles.
    *
    * @param onDropped - told when calls of such a function were dropped, because this program was blocked.
    */
@@ -163,6 +168,7 @@ export class MemberThread {
   #end(cause: Error | undefined): Promise<unknown> {
     if (this.#ending !== undefined) return this.#ending;
     clearInterval(this.#heartbeat);
+    this.#ended.abort();
     this.#results.port1.close();
     this.#ending = this.#worker.terminate();
     this.#pending.rejectAll(Object.assign(this.#parts.closedError(), cause && { cause }));
@@ -178,7 +184,7 @@ export class MemberThread {
     try {
       this.#worker.postMessage(call);
     } catch (error) {
-      if (call.kind === "abort" || (error as Error).name !== "DataCloneError") throw error;
+      if (!("words" in call) || (error as Error).name !== "DataCloneError") throw error;
       this.#worker.postMessage({ ...call, words: call.words.map(copyable) });
     }
   }
@@ -191,12 +197,20 @@ export class MemberThread {
       this.#running.delete(notice.id);
       return call.settled(notice.result);
     }
+    if (notice.kind === "question") {
+      return void this.#answer(notice.questionId, call.options[notice.option] as Question);
+    }
     const backlog = call.backlogs.get(notice.option) as Int32Array;
     if (notice.kind === "dropped") {
       return call.onDropped?.(notice.option, Atomics.exchange(backlog, Backlog.droppedCount, 0));
     }
     Atomics.sub(backlog, Backlog.bytes, notice.bytes);
     (call.options[notice.option] as (...words: readonly unknown[]) => void)(...notice.words);
+  }
+
+  async #answer(questionId: number, question: Question): Promise<void> {
+    const result = await resultOf(async () => structuredClone(await question(this.#ended.signal)));
+    this.#post({ kind: "answer", questionId, result });
   }
 
   #valueOf<Value>(result: Result): Value {
@@ -229,8 +243,10 @@ function splitOptions(options: object): {
   const plain: Record<string, unknown> = {};
   let signal: AbortSignal | undefined;
   for (const [option, value] of Object.entries(options)) {
-    if (typeof value === "function") {
+    if (typeof value === "function" && option.startsWith("on")) {
       standIns.push({ kind: "callback", option, backlog: sharedCells() });
+    } else if (typeof value === "function") {
+      standIns.push({ kind: "question", option });
     } else if (option === "signal" && argumentKinds.signal.accepts(value)) {
       signal = value as AbortSignal;
       standIns.push({ kind: "signal", option });

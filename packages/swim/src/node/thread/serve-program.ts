@@ -8,6 +8,8 @@ import {
   Backlog,
   Cell,
   errorData,
+  errorOf,
+  resultOf,
   type Call,
   type Notice,
   type Result,
@@ -38,25 +40,34 @@ export function serveProgram(root: object): void {
   };
   if (blockedLimitMs > 0) stopWhileBlocked(cells, blockedLimitMs);
 
+  const questions = new Map<number, (result: Result) => void>();
+  let lastQuestionId = 0;
+  const ask = async (id: number, option: string): Promise<unknown> => {
+    const questionId = (lastQuestionId += 1);
+    tell({ kind: "question", id, option, questionId });
+    const result = await new Promise<Result>((resolve) => questions.set(questionId, resolve));
+    questions.delete(questionId);
+    if ("error" in result) throw errorOf(result.error, {});
+    return result.value;
+  };
+
   const runLater = async ({ id, name, words, standIns }: Extract<Call, { kind: "later" }>) => {
     const abort = new AbortController();
     running.set(id, abort);
     for (const standIn of standIns) {
-      (words.at(-1) as Record<string, unknown>)[standIn.option] =
-        standIn.kind === "signal" ? abort.signal : callback(id, standIn);
+      const options = words.at(-1) as Record<string, unknown>;
+      if (standIn.kind === "signal") options[standIn.option] = abort.signal;
+      else if (standIn.kind === "callback") options[standIn.option] = callback(id, standIn);
+      else options[standIn.option] = () => ask(id, standIn.option);
     }
-    let result: Result;
-    try {
-      result = { value: await invoke(root, name, words) };
-    } catch (error) {
-      result = { error: errorData(error) };
-    }
+    const result = await resultOf(() => invoke(root, name, words));
     running.delete(id);
     tell({ kind: "result", id, result });
   };
 
   parentPort?.on("message", (call: Call) => {
     if (call.kind === "abort") return running.get(call.id)?.abort();
+    if (call.kind === "answer") return questions.get(call.questionId)?.(call.result);
     if (call.kind === "later") return void runLater(call);
     try {
       results.postMessage({ value: invoke(root, call.name, call.words) } satisfies Result);

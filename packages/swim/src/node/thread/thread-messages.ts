@@ -2,7 +2,7 @@
  * What a program and its member's thread say to each other.
  *
  * The program calls the thread by name. It either waits for the result, with `Atomics.wait`, or gets it
- * later as a notice. The thread never waits for the program: it calls back with notices.
+ * later as a notice. The thread never blocks for the program: it calls back with notices.
  */
 import type { MessagePort } from "node:worker_threads";
 
@@ -28,6 +28,8 @@ export const Backlog = { bytes: 0, droppedCount: 1 } as const;
 /** A function or signal among the options, which cannot be copied. */
 export type StandIn =
   | { readonly kind: "callback"; readonly option: string; readonly backlog: Int32Array }
+  /** A function whose name does not begin with `on`. In the thread it returns a promise of its result. */
+  | { readonly kind: "question"; readonly option: string }
   | { readonly kind: "signal"; readonly option: string };
 
 /** From the program to the thread. */
@@ -41,7 +43,8 @@ export type Call =
       readonly words: readonly unknown[];
       readonly standIns: readonly StandIn[];
     }
-  | { readonly kind: "abort"; readonly id: number };
+  | { readonly kind: "abort"; readonly id: number }
+  | { readonly kind: "answer"; readonly questionId: number; readonly result: Result };
 
 /** An error with the fields that copying would lose. */
 export interface ErrorData {
@@ -64,6 +67,12 @@ export type Notice =
       readonly words: readonly unknown[];
       readonly bytes: number;
     }
+  | {
+      readonly kind: "question";
+      readonly id: number;
+      readonly option: string;
+      readonly questionId: number;
+    }
   /** Takes the place of dropped callbacks. Their number is in the backlog. */
   | { readonly kind: "dropped"; readonly id: number; readonly option: string }
   | { readonly kind: "warning"; readonly message: string; readonly options: object | undefined };
@@ -84,4 +93,13 @@ export function errorOf(data: ErrorData, classes: Readonly<Record<string, ErrorC
   const error = new Error(data.message, data.cause && { cause: errorOf(data.cause, classes) });
   const { prototype } = classes[data.name] ?? Error;
   return Object.assign(Object.setPrototypeOf(error, prototype) as Error, data.fields);
+}
+
+/** Runs a function to its end. */
+export async function resultOf(run: () => unknown): Promise<Result> {
+  try {
+    return { value: await run() };
+  } catch (error) {
+    return { error: errorData(error) };
+  }
 }

@@ -1,0 +1,30 @@
+import { execFile } from "node:child_process";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { describe, expect, it } from "vitest";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+const folder = join(root, "examples", "node-program");
+
+describe("the programs of docs/library.md", () => {
+  const programs = readdirSync(folder);
+
+  it("are exactly those of examples/node-program", () => {
+    const page = readFileSync(join(root, "docs", "library.md"), "utf8");
+    const shown = [...page.matchAll(/```[jt]s\n([^]*?)```/g)].map(([, code]) => code);
+
+    expect(shown.toSorted()).toEqual(
+      programs.map((name) => readFileSync(join(folder, name), "utf8")).toSorted(),
+    );
+  });
+
+  it("do what the page says, in a project that has installed the packed libraries", async () => {
+    const script = join(root, "tools", "run", "try-node-program.mjs");
+
+    const { stdout } = await promisify(execFile)(process.execPath, [script]);
+
+    expect(programs.filter((name) => !stdout.includes(`ok: ${name} `))).toEqual([]);
+  }, 600_000);
+});
