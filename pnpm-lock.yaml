@@ -120,6 +120,9 @@ importers:
 
   apps/dashboard:
     dependencies:
+      '@x/serf':
+        specifier: workspace:^
+        version: link:../../packages/serf
       '@x/vivaldi':
         specifier: workspace:^
         version: link:../../packages/vivaldi

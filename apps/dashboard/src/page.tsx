@@ -6,8 +6,11 @@
  */
 import { render, type ComponentChild, type FunctionComponent } from "preact";
 import { useEffect, useMemo, useRef, useState } from "preact/hooks";
-import { ClusterModel, type MemberView } from "./model/cluster-model.ts";
+import { ClusterModel } from "./model/cluster-model.ts";
+import type { MemberView } from "./model/member-view.ts";
+import { areSpreadOut } from "./model/distances.ts";
 import { memberFilter } from "./model/member-filter.ts";
+import { titleOf } from "./model/summary.ts";
 import type { ClusterSource } from "./source/cluster-source.ts";
 import { ChartsPanel } from "./view/charts-panel.tsx";
 import { DoctorDrawer } from "./view/doctor-drawer.tsx";
@@ -17,14 +20,19 @@ import { HelpDrawer } from "./view/help-drawer.tsx";
 import { KeyDrawer } from "./view/key-drawer.tsx";
 import { listenToKeys } from "./view/keyboard.ts";
 import { useModel, useNow } from "./view/live-model.ts";
+import { LogDrawer } from "./view/log-drawer.tsx";
 import { MapPanel } from "./view/map-panel.tsx";
 import { MemberDrawer } from "./view/member-drawer.tsx";
 import { MembersPanel } from "./view/members-panel.tsx";
 import { QueryDrawer } from "./view/query-drawer.tsx";
+import { ServicesPanel } from "./view/services-panel.tsx";
+import type { Side } from "./view/side.ts";
 import { TimelinePanel } from "./view/timeline-panel.tsx";
+import { TopBar, usablePanels } from "./view/top-bar.tsx";
 import { UnlockForm } from "./view/unlock-form.tsx";
 
-export type { ClusterModel, MemberView } from "./model/cluster-model.ts";
+export type { ClusterModel } from "./model/cluster-model.ts";
+export type { MemberView } from "./model/member-view.ts";
 
 /** What the lab adds to the page. */
 export interface PageExtras {
@@ -39,18 +47,14 @@ export interface PageExtras {
 /** Shows a cluster in this element until the page is closed. */
 export function showPage(root: Element, source: ClusterSource, extras?: PageExtras): void {
   const model = new ClusterModel();
+  const { memory } = source;
+  if (memory !== undefined) {
+    model.figureHistory.restore(memory.read() ?? "[]");
+    addEventListener("pagehide", () => memory.write(model.figureHistory.save()));
+  }
   source.watch(model);
   render(<Page model={model} source={source} extras={extras} />, root);
 }
-
-/** The content of the side panel. */
-export type Side =
-  | { readonly kind: "member"; readonly name: string }
-  | { readonly kind: "event" }
-  | { readonly kind: "query" }
-  | { readonly kind: "keys" }
-  | { readonly kind: "doctor" }
-  | { readonly kind: "help" };
 
 interface PageProps {
   readonly model: ClusterModel;
@@ -69,16 +73,15 @@ function Page({ model, source, extras }: PageProps): ComponentChild {
     () => (search.trim() === "" ? model.memberList : model.memberList.filter(memberFilter(search))),
     [model, revision, search],
   );
+  const [wantsMap, setWantsMap] = useState<boolean>();
+  const isSpreadOut = useMemo(() => areSpreadOut(model.memberList), [model, revision]);
   const close = (): void => setSide(undefined);
   const open = (name: string): void => setSide({ kind: "member", name });
   useEffect(() => listenToKeys({ setSide, setSearch, searchBox }), []);
 
   const { connection } = model;
-  useEffect(() => {
-    const { alive, failed } = model.counts;
-    document.title =
-      failed > 0 ? `${failed} failed – Serf` : alive > 0 ? `${alive} alive – Serf` : "Serf";
-  }, [revision]);
+  const title = titleOf(model);
+  useEffect(() => void (document.title = title), [title]);
   if (connection.kind === "locked") {
     return (
       <main>
@@ -86,89 +89,51 @@ function Page({ model, source, extras }: PageProps): ComponentChild {
       </main>
     );
   }
+  const panels = usablePanels(model, source);
+  const isUsable = side !== undefined && (side.kind === "member" || panels.includes(side.kind));
   const chosen = side?.kind === "member" ? side.name : undefined;
+  const hasMap = wantsMap ?? isSpreadOut;
+  const filter = (text: string): void => {
+    setSearch(text);
+    searchBox.current?.scrollIntoView({ block: "nearest" });
+  };
   return (
     <>
       {extras !== undefined && <extras.Bar />}
-      <TopBar
-        model={model}
-        canExamine={source.examine !== undefined}
-        show={(kind) => setSide({ kind })}
-      />
+      <TopBar model={model} panels={panels} show={(kind) => setSide({ kind })} />
       <main class={connection.kind === "lost" ? "is-stale" : undefined}>
-        <Headline model={model} nowMs={nowMs} open={open} filter={setSearch} />
-        <div class="overview">
-          <MapPanel
+        <Headline model={model} nowMs={nowMs} open={open} filter={filter} />
+        <ServicesPanel services={model.services} source={source} open={open} filter={filter} />
+        <div class={hasMap ? "overview has-map" : "overview"}>
+          {hasMap && (
+            <MapPanel
+              model={model}
+              source={source}
+              chosen={chosen}
+              open={(name) => (name === undefined ? close() : open(name))}
+              hide={() => setWantsMap(false)}
+            />
+          )}
+          <MembersPanel
             model={model}
-            source={source}
+            nowMs={nowMs}
             chosen={chosen}
-            open={(name) => (name === undefined ? close() : open(name))}
+            found={found}
+            search={search}
+            setSearch={setSearch}
+            searchBox={searchBox}
+            open={open}
+            showMap={hasMap ? undefined : () => setWantsMap(true)}
+            more={
+              extras !== undefined && search.trim() !== "" && <extras.FoundActions found={found} />
+            }
           />
           <TimelinePanel model={model} nowMs={nowMs} open={open} />
         </div>
-        <MembersPanel
-          model={model}
-          nowMs={nowMs}
-          chosen={chosen}
-          found={found}
-          search={search}
-          setSearch={setSearch}
-          searchBox={searchBox}
-          open={open}
-          more={
-            extras !== undefined && search.trim() !== "" && <extras.FoundActions found={found} />
-          }
-        />
         <ChartsPanel model={model} />
       </main>
-      {side !== undefined && <SidePanel {...{ side, model, source, nowMs, open, close, extras }} />}
+      {isUsable && <SidePanel {...{ side, model, source, nowMs, open, close, extras }} />}
     </>
-  );
-}
-
-function TopBar({
-  model,
-  canExamine,
-  show,
-}: {
-  readonly model: ClusterModel;
-  readonly canExamine: boolean;
-  readonly show: (kind: "event" | "query" | "keys" | "doctor" | "help") => void;
-}): ComponentChild {
-  const encrypted = model.figures["serf"]?.["encrypted"];
-  return (
-    <nav class="top-bar" aria-label="Actions">
-      <p>
-        <strong>Serf</strong>
-        {model.ownName !== undefined && (
-          <span class="soft">
-            {" "}
-            as <bdi>{model.ownName}</bdi> sees it
-            {encrypted === "false" && ", not encrypted"}
-            {encrypted === "true" && ", encrypted"}
-          </span>
-        )}
-      </p>
-      <div class="buttons">
-        <button type="button" onClick={() => show("event")}>
-          Send event
-        </button>
-        <button type="button" onClick={() => show("query")}>
-          Ask members
-        </button>
-        <button type="button" onClick={() => show("keys")}>
-          Keys
-        </button>
-        {canExamine && (
-          <button type="button" onClick={() => show("doctor")}>
-            Find problems
-          </button>
-        )}
-        <button type="button" aria-label="Help" onClick={() => show("help")}>
-          ?
-        </button>
-      </div>
-    </nav>
   );
 }
 
@@ -186,6 +151,7 @@ function SidePanel(props: SidePanelProps): ComponentChild {
   if (side.kind === "query") return <QueryDrawer {...shared} />;
   if (side.kind === "keys") return <KeyDrawer {...shared} />;
   if (side.kind === "doctor") return <DoctorDrawer source={source} close={close} />;
+  if (side.kind === "log") return <LogDrawer model={model} close={close} />;
   if (side.kind !== "member") return <HelpDrawer close={close} />;
   const member = model.members.get(side.name);
   return (

@@ -39,7 +39,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
 
   it("goes on drawing while a hundred fail at once, with time to spare", async () => {
     server.sendEvent("deploy", "v42");
-    await page.getByRole("region", { name: "What happened" }).getByText("v42").waitFor();
+    await page.getByRole("region", { name: "Timeline" }).getByText("v42").waitFor();
     const failing = members.filter(({ tags }) => tags["dc"] === "virginia").slice(0, 100);
     const report = await watchFrames(page, 90, () => server.fail(failing));
     const { busyShare, framesPerSecond, workMsPerFrame } = report;
@@ -48,6 +48,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     );
 
     await headline(page, /100 of 2,000 members have failed/);
+    await headline(page, "db and web have lost instances.");
+    await page.getByRole("heading", { name: "web 1,421/1,496 usable" }).waitFor();
     expect(busyShare).toBeLessThan(0.9);
     await page.getByText("Last change before: deploy event (v42)").waitFor();
     await takePicture(page, "dashboard.png");
@@ -55,7 +57,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
 
   it("tells that the network may be split", async () => {
     server.tellPartition(members.filter(({ status }) => status === "failed"));
-    const timeline = page.getByRole("region", { name: "What happened" });
+    const timeline = page.getByRole("region", { name: "Timeline" });
     await timeline.getByText("100 members failed together: the network may be split").waitFor();
   });
 
@@ -75,7 +77,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
 
   it("shows the problems that the agent finds, in the dark too", async () => {
     await page.emulateMedia({ colorScheme: "dark" });
-    await page.getByRole("button", { name: "Find problems" }).click();
+    await page.getByRole("button", { name: "Doctor" }).click();
     await page.getByRole("dialog").getByText("serf force-leave node-1").waitFor();
     expect(await seriousFindings(page, PANEL)).toEqual([]);
     await closePanel(page);
@@ -108,13 +110,13 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     await page.keyboard.press("Escape");
   });
 
-  it("asks for the agent's RPC key, and keeps it for this tab", async () => {
+  it("asks for a token, and keeps it for this tab", async () => {
     const locked = await CrowdServer.start(crowd(3), "secret");
     const tab = await browser.open(locked.url);
-    await tab.getByLabel("RPC key").fill("wrong");
+    await tab.getByLabel("Token").fill("wrong");
     await tab.keyboard.press("Enter");
-    await tab.getByText("That is not the agent's key.").waitFor();
-    await tab.getByLabel("RPC key").fill("secret");
+    await tab.getByText("The agent does not accept this token.").waitFor();
+    await tab.getByLabel("Token").fill("secret");
     await tab.keyboard.press("Enter");
     await headline(tab, "All 3 members are alive.");
 

@@ -69,14 +69,14 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await closePanel(page);
 
     await members[1]?.sees("Received event: user-event: deploy");
-    await page.getByRole("region", { name: "What happened" }).getByText(HOSTILE).waitFor();
+    await page.getByRole("region", { name: "Timeline" }).getByText(HOSTILE).waitFor();
   });
 
   it("shows answers as they come, and who is missing", async () => {
     await page.keyboard.press("q");
     await page.keyboard.type("where");
     await page.keyboard.press("Enter");
-    const panel = page.getByRole("dialog", { name: "Ask the members" });
+    const panel = page.getByRole("dialog", { name: "Query" });
 
     await panel.getByText("3 answered, 3 of 3 members acknowledged.").waitFor();
     await panel.getByText("here", { exact: true }).waitFor();
@@ -97,6 +97,18 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     expect(stdout).toContain(`${newKey}  [3/3]`);
     expect(stdout).not.toContain(key);
     key = newKey;
+    await page
+      .getByRole("region", { name: "Timeline" })
+      .getByText("Encryption key replaced")
+      .waitFor();
+  });
+
+  it("shows the log, and finds lines in it", async () => {
+    await page.keyboard.press("g");
+    await page.keyboard.type("user-event");
+    await page.getByRole("dialog", { name: "Log" }).getByText("user-event: deploy").waitFor();
+    expect(await page.getByRole("dialog").getByText("EventMemberJoin").count()).toBe(0);
+    await closePanel(page);
   });
 
   it("has nothing serious for the checker of accessibility, with a panel open and without", async () => {
@@ -127,8 +139,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
   it("says that it is not live while the agent is away, and goes on when it is back", async () => {
     const [first, , third] = members;
     await first?.kill();
-    await headline(page, /Not live since/);
-    await page.getByText("The gateway does not answer.").waitFor();
+    await headline(page, /Disconnected since/);
+    await page.getByText("The agent does not answer.").waitFor();
     const rest = {
       flags: [
         "-profile=local",

@@ -6,7 +6,7 @@ import { chromiumPath, headline, TestBrowser } from "../../dashboard/test/suppor
 import { buildLab } from "../build.mjs";
 
 /** More than the page has places for the focus. */
-const TABS_LIMIT = 60;
+const TABS_LIMIT = 80;
 const FOCUS = `(() => {
   const element = document.activeElement;
   // Between the last place and the first one the focus is outside the page.
@@ -97,11 +97,11 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await press("Escape");
   });
 
-  it("holds the list of what happened still, and stops time", async () => {
-    const held = page.getByRole("region", { name: "What happened" }).locator("[aria-pressed=true]");
-    await press("h");
+  it("pauses the timeline, and stops time", async () => {
+    const held = page.getByRole("region", { name: "Timeline" }).locator("[aria-pressed=true]");
+    await press("p");
     await held.waitFor();
-    await press("h");
+    await press("p");
     await held.waitFor({ state: "detached" });
     await tabTo("Stop time");
     await press("Enter");

@@ -4,25 +4,12 @@
  * Positions are pixels from the centre of the plane. Read next: `member-map.ts`, which draws the
  * dots.
  */
-import type { Condition, MemberView } from "../model/cluster-model.ts";
+import type { Condition, MemberView } from "../model/member-view.ts";
 import { nearDots } from "./dot-groups.ts";
 import { spread } from "./free-cells.ts";
 import type { Place } from "./latency-plane.ts";
 import type { Size } from "./map-view.ts";
-
-export interface MemberDot {
-  readonly name: string;
-  member: MemberView;
-  /** Its member's place. The dot itself may be beside it. */
-  placeX: number;
-  placeY: number;
-  x: number;
-  y: number;
-  targetX: number;
-  targetY: number;
-  /** When the dot appeared, in the time of the animation. */
-  readonly bornMs: number;
-}
+import type { MemberDot } from "./member-dot.ts";
 
 /** The share of the distance to the target that remains after a sixtieth of a second. */
 const REST_PER_FRAME = 0.84;
@@ -175,7 +162,14 @@ function span(values: readonly number[]): number {
 }
 
 /** The order in which dots are drawn. The most important conditions are drawn last, on top. */
-export const drawOrder: readonly Condition[] = ["left", "alive", "leaving", "suspect", "failed"];
+export const drawOrder: readonly Condition[] = [
+  "left",
+  "alive",
+  "leaving",
+  "suspect",
+  "missing",
+  "failed",
+];
 
 /**
  * The distance between dots for which they cover about the same part of the map in every cluster.

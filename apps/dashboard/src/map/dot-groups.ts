@@ -4,7 +4,7 @@
  *
  * The name of a group is a tag that nearly all of its members have, and few others.
  */
-import type { MemberDot } from "./dot-field.ts";
+import type { MemberDot } from "./member-dot.ts";
 
 export interface Box {
   readonly left: number;

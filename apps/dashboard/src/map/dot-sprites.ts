@@ -3,7 +3,7 @@
  *
  * Each symbol is drawn once for each size and colour scheme, and then copied, which is fast.
  */
-import type { Condition } from "../model/cluster-model.ts";
+import type { Condition } from "../model/member-view.ts";
 
 /** The colours from the style sheet. */
 export interface MapColours {
@@ -95,6 +95,7 @@ export function makeSprites(
     suspect: draw(ring(colours.suspect)),
     leaving: draw(ring(colours.left)),
     left: draw(disc(Math.max(1.2, radius * 0.5), colours.left)),
+    missing: draw(cross),
     failed: draw(cross),
   };
 }

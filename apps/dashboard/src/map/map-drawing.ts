@@ -3,7 +3,7 @@
  * waves.
  */
 import type { Box, DotGroup } from "./dot-groups.ts";
-import type { MemberDot } from "./dot-field.ts";
+import type { MemberDot } from "./member-dot.ts";
 import type { MapColours } from "./dot-sprites.ts";
 import { scaleBarMs, type MapView, type Size } from "./map-view.ts";
 import { countText, rttText } from "../model/time-text.ts";

@@ -6,8 +6,8 @@
  * other).
  */
 import type { Coordinate } from "@x/vivaldi";
-import type { MemberView } from "../model/cluster-model.ts";
-import { DotField, drawOrder, type MemberDot } from "./dot-field.ts";
+import type { MemberView } from "../model/member-view.ts";
+import { DotField, drawOrder } from "./dot-field.ts";
 import { groupsOf, waitingGroup, type DotGroup } from "./dot-groups.ts";
 import { makeSprites, readColours, type MapColours } from "./dot-sprites.ts";
 import { LatencyPlane, type Place } from "./latency-plane.ts";
@@ -21,6 +21,7 @@ import {
   type Pulse,
 } from "./map-drawing.ts";
 import { MapView, type Size } from "./map-view.ts";
+import type { MemberDot } from "./member-dot.ts";
 
 const FADE_IN_MS = 400;
 /** In clusters up to this size all dots have names. */

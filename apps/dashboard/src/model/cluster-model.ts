@@ -7,6 +7,7 @@
 import { areCompatible, estimatedRttSeconds, type Coordinate } from "@x/vivaldi";
 import type {
   AgentFigures,
+  AgentStatus,
   Connection,
   Happening,
   MemberHappening,
@@ -15,25 +16,11 @@ import type {
   SourceObserver,
 } from "../source/cluster-source.ts";
 import { FigureHistory } from "./figure-history.ts";
+import { LogLines } from "./log-lines.ts";
+import { byName, isGone, type Condition, type MemberView } from "./member-view.ts";
+import { serviceViews, type ServiceView } from "./services.ts";
+import { TagChanges } from "./tag-changes.ts";
 import { Timeline } from "./timeline.ts";
-
-/** The condition of a member, as the page shows it. */
-export type Condition = "failed" | "suspect" | "leaving" | "alive" | "left";
-
-/** Immutable: after a change there is a new object. */
-export interface MemberView {
-  readonly name: string;
-  readonly address: string;
-  readonly tags: Readonly<Record<string, string>>;
-  readonly protocol: MemberRecord["protocol"];
-  readonly condition: Condition;
-  readonly sinceMs: number;
-  /** False if the member was already in this condition when the page was opened. */
-  readonly isSinceExact: boolean;
-  readonly coordinate: Coordinate | undefined;
-  /** The estimated round-trip time from the agent's own member, in milliseconds. */
-  readonly rttMs: number | undefined;
-}
 
 const CONDITION_AFTER: Partial<Record<MemberHappeningKind, Condition>> = {
   "member-join": "alive",
@@ -41,6 +28,13 @@ const CONDITION_AFTER: Partial<Record<MemberHappeningKind, Condition>> = {
   "member-failed": "failed",
   "member-suspected": "suspect",
   "suspicion-refuted": "alive",
+};
+
+const NO_PROTOCOL = { min: 0, max: 0, version: 0 };
+
+/** What a list says about a member, or the status about one that is missing. */
+type Listed = Omit<MemberRecord, "status"> & {
+  readonly status: MemberRecord["status"] | "missing";
 };
 
 interface Change {
@@ -51,8 +45,10 @@ interface Change {
 export class ClusterModel implements SourceObserver {
   readonly timeline = new Timeline();
   readonly figureHistory = new FigureHistory();
+  readonly log = new LogLines();
   connection: Connection = { kind: "connecting" };
   figures: AgentFigures = {};
+  status: AgentStatus = { doubt: "", missing: [], may: { change: true, keys: true, logs: true } };
   /** Whether a list of members was received. */
   isLoaded = false;
   /** Increases with every change. */
@@ -61,9 +57,11 @@ export class ClusterModel implements SourceObserver {
   memberRevision = 0;
   readonly #members = new Map<string, MemberView>();
   readonly #lastChanges = new Map<string, Change>();
+  readonly #tagChanges = new TagChanges();
   readonly #listeners = new Set<() => void>();
   readonly #counts: Record<Condition, number> = {
     failed: 0,
+    missing: 0,
     suspect: 0,
     leaving: 0,
     alive: 0,
@@ -72,6 +70,7 @@ export class ClusterModel implements SourceObserver {
   /** The sorted names, stored because sorting thousands takes longer than drawing them. */
   #names: readonly string[] | undefined;
   #sorted: readonly MemberView[] | undefined;
+  #services: readonly ServiceView[] | undefined;
   #coordinates: ReadonlyMap<string, Coordinate> = new Map();
 
   /** All members by name. */
@@ -84,6 +83,12 @@ export class ClusterModel implements SourceObserver {
     this.#names ??= [...this.#members.keys()].toSorted(byName);
     this.#sorted ??= this.#names.flatMap((name) => this.#members.get(name) ?? []);
     return this.#sorted;
+  }
+
+  /** All services, those in trouble first. The same array until a member changes. */
+  get services(): readonly ServiceView[] {
+    this.#services ??= serviceViews(this.memberList);
+    return this.#services;
   }
 
   get counts(): Readonly<Record<Condition, number>> {
@@ -103,6 +108,7 @@ export class ClusterModel implements SourceObserver {
 
   connectionChanged(connection: Connection): void {
     this.connection = connection;
+    if (connection.kind !== "live") this.figureHistory.interrupt();
     this.#changed();
   }
 
@@ -110,23 +116,50 @@ export class ClusterModel implements SourceObserver {
     const listed = new Set<string>();
     for (const record of members) {
       listed.add(record.name);
+      this.#tagChanges.listed(record);
       this.#take(record, atMs, this.isLoaded);
     }
-    for (const name of this.#members.keys()) if (!listed.has(name)) this.#remove(name);
+    for (const { name, condition } of this.#members.values()) {
+      if (!listed.has(name) && condition !== "missing") this.#remove(name);
+    }
     this.isLoaded = true;
     this.figureHistory.countMembers(this.#counts, atMs);
+    this.#changed();
+  }
+
+  statusRead(status: AgentStatus, atMs: number): void {
+    this.status = status;
+    const missing = new Set(status.missing.map(({ name }) => name));
+    for (const { name, condition } of this.#members.values()) {
+      if (condition === "missing" && !missing.has(name)) this.#remove(name);
+    }
+    for (const { name, address } of status.missing) {
+      if (this.#members.has(name)) continue;
+      this.#take(
+        { name, address, status: "missing", tags: {}, protocol: NO_PROTOCOL },
+        atMs,
+        false,
+      );
+    }
+    if (this.isLoaded) this.figureHistory.countMembers(this.#counts, atMs);
+    this.#changed();
+  }
+
+  logged(line: string): void {
+    this.log.add(line);
     this.#changed();
   }
 
   happened(told: Happening, isPast: boolean): void {
     const happening = isPast ? told : this.#asNews(told);
     if (happening === undefined) return;
-    this.timeline.add(happening);
     if (!("names" in happening)) {
-      if (!isPast) this.figureHistory.countMessage(happening.atMs);
+      this.timeline.add(happening);
+      if (!isPast && "payload" in happening) this.figureHistory.countMessage(happening.atMs);
       this.#changed();
       return;
     }
+    for (const part of this.#tagChanges.explain(happening, isPast)) this.timeline.add(part);
     for (const name of happening.names) {
       this.#setCondition(name, happening, isPast);
       if (happening.kind === "member-reap" && !isPast) this.#remove(name);
@@ -184,7 +217,7 @@ export class ClusterModel implements SourceObserver {
    * Takes over a member from the agent's list. The list does not contain suspicions, so a suspicion
    * continues while the status is alive.
    */
-  #take(record: MemberRecord, atMs: number, isExact: boolean): void {
+  #take(record: Listed, atMs: number, isExact: boolean): void {
     const { name, address, tags, protocol, status } = record;
     const before = this.#members.get(name);
     const last = this.#lastChanges.get(name);
@@ -222,7 +255,7 @@ export class ClusterModel implements SourceObserver {
     const member = this.#members.get(name);
     if (member === undefined) return;
     if (!isPast && (isNew || member.condition !== condition)) {
-      this.#put({ ...member, condition, sinceMs: atMs, isSinceExact: true });
+      this.#put(this.#placed({ ...member, condition, sinceMs: atMs, isSinceExact: true }));
     } else if (isPast && member.condition === condition && !member.isSinceExact) {
       this.#put({ ...member, sinceMs: atMs, isSinceExact: true });
     }
@@ -231,7 +264,8 @@ export class ClusterModel implements SourceObserver {
   #placed(member: MemberView): MemberView {
     const coordinate = this.#coordinates.get(member.name);
     const own = this.ownName === undefined ? undefined : this.#coordinates.get(this.ownName);
-    const rttMs = member.name === this.ownName ? 0 : rttBetween(own, coordinate);
+    const estimateMs = member.name === this.ownName ? 0 : rttBetween(own, coordinate);
+    const rttMs = isGone(member) ? undefined : estimateMs;
     if (member.coordinate === coordinate && member.rttMs === rttMs) return member;
     return { ...member, coordinate, rttMs };
   }
@@ -243,8 +277,7 @@ export class ClusterModel implements SourceObserver {
     else this.#counts[before.condition] -= 1;
     this.#counts[member.condition] += 1;
     this.#members.set(member.name, member);
-    this.#sorted = undefined;
-    this.memberRevision += 1;
+    this.#membersChanged();
   }
 
   #remove(name: string): void {
@@ -253,17 +286,16 @@ export class ClusterModel implements SourceObserver {
     this.#counts[member.condition] -= 1;
     this.#members.delete(name);
     this.#lastChanges.delete(name);
+    this.#tagChanges.forget(name);
     this.#names = undefined;
+    this.#membersChanged();
+  }
+
+  #membersChanged(): void {
     this.#sorted = undefined;
+    this.#services = undefined;
     this.memberRevision += 1;
   }
-}
-
-const nameOrder = new Intl.Collator("en", { numeric: true });
-
-/** Compares names so that `web-2` comes before `web-10`. */
-export function byName(one: string, other: string): number {
-  return nameOrder.compare(one, other);
 }
 
 function rttBetween(

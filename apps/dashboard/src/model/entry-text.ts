@@ -1,5 +1,5 @@
 /** Describes events in words, for the timeline, for copies and for screen readers. */
-import type { MemberHappeningKind } from "../source/cluster-source.ts";
+import type { KeyHappening, MemberHappeningKind } from "../source/cluster-source.ts";
 import { countText } from "./time-text.ts";
 import type { TimelineEntry } from "./timeline.ts";
 
@@ -10,9 +10,16 @@ const VERBS: Readonly<Record<MemberHappeningKind, string>> = {
   "member-update": "changed tags or address",
   "member-reap": "removed from the list",
   "member-suspected": "not answering",
-  "suspicion-refuted": "answering again",
+  "suspicion-refuted": "answering again after a silence",
   "member-partition": "failed together: the network may be split",
   "member-partition-healed": "back together",
+};
+
+const KEY_STEPS: Readonly<Record<KeyHappening["step"], string>> = {
+  install: "installed",
+  use: "put to use",
+  remove: "removed",
+  refused: "not changed, see the log",
 };
 
 /** The subject of an entry, and what happened to it. */
@@ -26,6 +33,11 @@ export function entryText(entry: TimelineEntry): EntryText {
     if (entry.count === 0) return { subject: "Some events", verb: "may be missing here" };
     return { subject: countText(entry.count, "event"), verb: "missed" };
   }
+  if (entry.kind === "key") {
+    const isRotation = entry.steps.join() === "install,use,remove";
+    const steps = entry.steps.map((step) => KEY_STEPS[step]).join("; ");
+    return { subject: "Encryption key", verb: isRotation ? "replaced" : steps };
+  }
   if (!("names" in entry)) {
     const times = entry.count > 1 ? ` (${entry.count} times)` : "";
     return {
@@ -36,5 +48,6 @@ export function entryText(entry: TimelineEntry): EntryText {
   const [only] = entry.names;
   const subject =
     entry.names.length === 1 && only !== undefined ? only : countText(entry.names.length, "member");
-  return { subject, verb: VERBS[entry.kind] };
+  if (entry.detail === undefined) return { subject, verb: VERBS[entry.kind] };
+  return { subject, verb: `${entry.names.length === 1 ? "reports" : "report"} ${entry.detail}` };
 }

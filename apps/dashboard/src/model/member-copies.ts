@@ -1,5 +1,5 @@
 /** The members of the list as text, to paste elsewhere. */
-import type { MemberView } from "./cluster-model.ts";
+import type { MemberView } from "./member-view.ts";
 
 /** As `serf members -format=json` lists them. */
 export function asJson(members: readonly MemberView[]): string {

@@ -1,19 +1,12 @@
 /**
  * The search for members: `role:web failed 10.0.3`.
  *
- * A member must match all words. `key:text` and `key=text` search in a tag, the name of a condition
- * selects that condition, and all other words are searched in names, addresses and tags. Upper and
- * lower case are the same.
+ * A member must match all words. `service:NAME` selects the members with that service, `key:text`
+ * and `key=text` search in a tag, the name of a condition selects that condition, and all other words
+ * are searched in names, addresses and tags. Upper and lower case are the same.
  */
-import type { Condition, MemberView } from "./cluster-model.ts";
-
-const CONDITION_WORDS: Readonly<Record<string, readonly Condition[]>> = {
-  alive: ["alive"],
-  failed: ["failed"],
-  suspect: ["suspect"],
-  left: ["left"],
-  leaving: ["leaving"],
-};
+import { CONDITIONS, type MemberView } from "./member-view.ts";
+import { instancesOn } from "./services.ts";
 
 type Test = (member: MemberView) => boolean;
 
@@ -24,17 +17,20 @@ export function memberFilter(text: string): (member: MemberView) => boolean {
 }
 
 function testOf(word: string): Test {
-  const conditions = Object.hasOwn(CONDITION_WORDS, word) ? CONDITION_WORDS[word] : undefined;
-  if (conditions !== undefined) return ({ condition }) => conditions.includes(condition);
+  if (CONDITIONS.some((each) => each === word)) return ({ condition }) => condition === word;
   const [, key = "", value = ""] = /^([^:=]+)[:=](.*)$/.exec(word) ?? [];
   const isAnywhere: Test = ({ address, name, tags }) =>
     name.toLowerCase().includes(word) ||
     address.includes(word) ||
     Object.values(tags).some((tag) => tag.toLowerCase().includes(word));
   if (key === "") return isAnywhere;
+  const hasService: Test = (member) =>
+    key === "service" && instancesOn(member).some(({ service }) => service.toLowerCase() === value);
   // An address with a port looks like a tag, so both are tried.
   return (member) =>
+    hasService(member) ||
     Object.entries(member.tags).some(
       ([tag, content]) => tag.toLowerCase() === key && content.toLowerCase().includes(value),
-    ) || isAnywhere(member);
+    ) ||
+    isAnywhere(member);
 }

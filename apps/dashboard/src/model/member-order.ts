@@ -1,5 +1,5 @@
 /** Sorts the list of members. */
-import { byName, type Condition, type MemberView } from "./cluster-model.ts";
+import { byName, CONDITIONS, type MemberView } from "./member-view.ts";
 
 export type SortKey = "condition" | "name" | "since" | "address" | "rtt";
 
@@ -8,18 +8,11 @@ export interface Order {
   readonly isReversed: boolean;
 }
 
-const URGENCY: Readonly<Record<Condition, number>> = {
-  failed: 0,
-  suspect: 1,
-  leaving: 2,
-  alive: 3,
-  left: 4,
-};
-
 type Compare = (one: MemberView, other: MemberView) => number;
 
 const COMPARE: Readonly<Record<SortKey, Compare>> = {
-  condition: (one, other) => URGENCY[one.condition] - URGENCY[other.condition],
+  condition: (one, other) =>
+    CONDITIONS.indexOf(one.condition) - CONDITIONS.indexOf(other.condition),
   // They are already sorted by name.
   name: () => 0,
   since: (one, other) => other.sinceMs - one.sinceMs,

@@ -4,7 +4,7 @@
  * Equal answers share one line, so that two thousand answers fit on a phone.
  */
 import type { Answer, Question } from "../source/cluster-source.ts";
-import { byName, type MemberView } from "./cluster-model.ts";
+import { byName, type MemberView } from "./member-view.ts";
 
 export interface AnswerGroup {
   readonly payload: string;

@@ -4,7 +4,10 @@
  *
  * The result is data without markup, so that tests can check it and screen readers can read it.
  */
-import { byName, type ClusterModel, type MemberView } from "./cluster-model.ts";
+import { readServiceTag } from "@x/serf/services";
+import type { ClusterModel } from "./cluster-model.ts";
+import { byName, type MemberView } from "./member-view.ts";
+import type { ServiceView } from "./services.ts";
 import type { TimelineEntry } from "./timeline.ts";
 import { countText, numberText } from "./time-text.ts";
 
@@ -12,6 +15,8 @@ export interface Summary {
   readonly tone: "calm" | "warning" | "failure" | "unknown";
   /** Ends with a colon if names follow. */
   readonly sentence: string;
+  /** The condition of the members that it names. */
+  readonly condition: MemberView["condition"] | undefined;
   /** The members that the sentence is about, the most recent last; at most `NAMED_LIMIT`. */
   readonly named: readonly MemberView[];
   /** How many further members there are. */
@@ -42,54 +47,104 @@ const TOGETHER_MS = 15_000;
 /** Older events are not shown as a possible cause. */
 const BEFORE_MS = 10 * 60_000;
 
+/** What the sentence says about members in each condition that needs attention, the worst first. */
+const TROUBLES = [
+  { condition: "failed", tone: "failure", one: "has failed", many: "have failed" },
+  { condition: "missing", tone: "failure", one: "is missing", many: "are missing" },
+  { condition: "suspect", tone: "warning", one: "does not answer", many: "do not answer" },
+] as const;
+
+const NOBODY = {
+  condition: undefined,
+  named: [],
+  unnamedCount: 0,
+  isTogether: true,
+  sharedTag: undefined,
+  before: undefined,
+  quiet: undefined,
+} as const;
+
+/** The state of the members. */
 export function summaryOf(model: ClusterModel): Summary {
   const { counts, isLoaded, memberList } = model;
-  const nothing = {
-    named: [],
-    unnamedCount: 0,
-    isTogether: true,
-    sharedTag: undefined,
-    before: undefined,
-    quiet: undefined,
-  };
-  if (!isLoaded) return { tone: "unknown", sentence: "Waiting for the first answer …", ...nothing };
-  const total = counts.alive + counts.suspect + counts.failed + counts.leaving;
-  if (counts.failed > 0) {
-    const failed = inCondition(memberList, "failed");
-    const verb = counts.failed === 1 ? "has" : "have";
+  if (!isLoaded) return { tone: "unknown", sentence: "Waiting for the first answer …", ...NOBODY };
+  const total = memberList.length - counts.left;
+  const trouble = TROUBLES.find(({ condition }) => counts[condition] > 0);
+  if (trouble !== undefined) {
+    const { condition, many, one, tone } = trouble;
+    const affected = inCondition(memberList, condition);
+    const verb = affected.length === 1 ? one : many;
     return {
-      tone: "failure",
-      sentence: `${numberText(counts.failed)} of ${countText(total, "member")} ${verb} failed:`,
-      ...someOf(failed),
-      sharedTag: sharedTag(failed, memberList),
-      before: entryBefore(model, failed),
+      tone,
+      sentence: `${numberText(affected.length)} of ${countText(total, "member")} ${verb}:`,
+      condition,
+      ...someOf(affected),
+      sharedTag: sharedTag(affected, memberList),
+      before: condition === "failed" ? entryBefore(model, affected) : undefined,
       quiet: undefined,
     };
   }
-  if (counts.suspect > 0) {
-    const suspects = inCondition(memberList, "suspect");
-    const verb = counts.suspect === 1 ? "does" : "do";
-    return {
-      tone: "warning",
-      sentence: `${numberText(counts.suspect)} of ${countText(total, "member")} ${verb} not answer:`,
-      ...someOf(suspects),
-      sharedTag: sharedTag(suspects, memberList),
-      before: undefined,
-      quiet: undefined,
-    };
+  if (total === 0) return { tone: "unknown", sentence: "There are no members.", ...NOBODY };
+  if (model.status.doubt !== "") {
+    return { tone: "warning", sentence: "This agent has not found its cluster.", ...NOBODY };
   }
-  if (total === 0) return { tone: "unknown", sentence: "There are no members.", ...nothing };
   const sentence =
     total === 1
       ? "One member, and it is alive."
       : total === 2
         ? "Both members are alive."
         : `All ${numberText(total)} members are alive.`;
-  return { tone: "calm", sentence, ...nothing, quiet: quietOf(model) };
+  return { tone: "calm", sentence, ...NOBODY, quiet: quietOf(model) };
+}
+
+/** The state of the services, in a sentence; `undefined` if there are none. */
+export function serviceSummaryOf(
+  services: readonly ServiceView[],
+): Pick<Summary, "tone" | "sentence"> | undefined {
+  const [worst] = services;
+  if (worst === undefined) return undefined;
+  const down = services.filter(({ health }) => health === "down");
+  if (down.length > 0) {
+    return { tone: "failure", sentence: `${subjectOf(down)} no usable instance.` };
+  }
+  const degraded = services.filter(({ health }) => health === "degraded");
+  if (degraded.length > 1) {
+    return { tone: "warning", sentence: `${subjectOf(degraded)} lost instances.` };
+  }
+  if (degraded.length === 1) {
+    const { instances, name, usableCount } = worst;
+    const share = `${numberText(usableCount)} of ${countText(instances.length, "instance")}`;
+    return { tone: "warning", sentence: `${name} runs on ${share}.` };
+  }
+  const { length } = services;
+  const all = length === 2 ? "Both services are" : `All ${numberText(length)} services are`;
+  return { tone: "calm", sentence: `${length === 1 ? `${worst.name} is` : all} up.` };
+}
+
+/** The title of the browser's tab, which shows trouble while the page is hidden. */
+export function titleOf({ connection, counts, services }: ClusterModel): string {
+  if (connection.kind === "lost") return "Disconnected – Serf";
+  const [worst] = services;
+  const lostCount = counts.failed + counts.missing;
+  if (worst?.health === "down") return `${worst.name} is down – Serf`;
+  if (lostCount > 0) return `${lostCount} failed – Serf`;
+  if (worst?.health === "degraded") {
+    return `${worst.name} ${worst.usableCount}/${worst.instances.length} – Serf`;
+  }
+  return counts.alive > 0 ? `${counts.alive} alive – Serf` : "Serf";
+}
+
+/** Such as "web has", "db and web have" or "5 services have". */
+function subjectOf(services: readonly ServiceView[]): string {
+  if (services.length > 2) return `${countText(services.length, "service")} have`;
+  const names = services.map(({ name }) => name).join(" and ");
+  return `${names} ${services.length === 1 ? "has" : "have"}`;
 }
 
 function quietOf({ timeline }: ClusterModel): Quiet | undefined {
-  const entry = timeline.entries.findLast(({ kind }) => kind === "member-failed");
+  const entry = timeline.entries.findLast(
+    ({ kind }) => kind === "member-failed" || kind === "member-partition",
+  );
   if (entry !== undefined) return { kind: "last-failure", entry };
   const [first] = timeline.entries;
   return first === undefined ? undefined : { kind: "no-failure", sinceMs: first.atMs };
@@ -128,6 +183,7 @@ function sharedTag(
   if (first === undefined || affected.length < 3) return undefined;
   const healthy = all.filter(({ condition }) => condition === "alive");
   const shared = Object.entries(first.tags)
+    .filter(([key, value]) => readServiceTag(key, value) === undefined)
     .filter(([key, value]) => affected.every(({ tags }) => tags[key] === value))
     .map(([key, value]) => ({
       text: `${key}=${value}`,

@@ -42,6 +42,15 @@ export interface MemberHappening {
   readonly names: readonly string[];
   /** The members after the change, if the source knows them. */
   readonly members?: readonly MemberRecord[];
+  /** What has changed, such as "web is critical". */
+  readonly detail?: string | undefined;
+}
+
+/** The agent has received a step of a change of keys, or has refused the last one. */
+export interface KeyHappening {
+  readonly kind: "key";
+  readonly atMs: number;
+  readonly step: KeyChange | "refused";
 }
 
 export interface MessageHappening {
@@ -59,10 +68,19 @@ export interface GapHappening {
   readonly count: number;
 }
 
-export type Happening = MemberHappening | MessageHappening | GapHappening;
+export type Happening = MemberHappening | MessageHappening | KeyHappening | GapHappening;
 
 /** Statistics of the agent, in groups, as from `serf info -format=json`. */
 export type AgentFigures = Readonly<Record<string, Readonly<Record<string, string>>>>;
+
+/** What the agent knows about its own list, and what the user's token allows. */
+export interface AgentStatus {
+  /** Why the list may be incomplete; empty if it can be trusted. */
+  readonly doubt: string;
+  /** Members that the agent knew before its restart, and has not heard of since. */
+  readonly missing: readonly { readonly name: string; readonly address: string }[];
+  readonly may: { readonly change: boolean; readonly keys: boolean; readonly logs: boolean };
+}
 
 /** Whether the page shows live data. */
 export type Connection =
@@ -73,7 +91,7 @@ export type Connection =
    * `reason` is a sentence that says what to do.
    */
   | { readonly kind: "lost"; readonly sinceMs: number | undefined; readonly reason: string }
-  /** The agent needs its RPC token. */
+  /** The agent needs a token. */
   | { readonly kind: "locked"; readonly wasRefused: boolean };
 
 /** Receives all data from the source. */
@@ -85,6 +103,9 @@ export interface SourceObserver {
   happened(happening: Happening, isPast: boolean): void;
   coordinatesKnown(coordinates: ReadonlyMap<string, Coordinate>): void;
   figuresRead(figures: AgentFigures, atMs: number): void;
+  statusRead(status: AgentStatus, atMs: number): void;
+  /** A line of the agent's log, the oldest first. */
+  logged(line: string): void;
 }
 
 /** A query to the members. */
@@ -133,6 +154,8 @@ export type KeyChange = "install" | "use" | "remove";
 
 /** A cluster that the page can show and control. Promises reject with a sentence for the user. */
 export interface ClusterSource {
+  /** Keeps the charts while the page is loaded again. A simulation starts anew instead. */
+  readonly memory?: { read(): string | undefined; write(text: string): void };
   /** Starts to send data to the observer. Returns a function that ends this. */
   watch(observer: SourceObserver): () => void;
   /** The current time of the source's clock. */
@@ -147,6 +170,14 @@ export interface ClusterSource {
   /** Calls `told` for each answer, the last time with `done`. Aborting ends this. */
   ask(question: Question, told: (answer: Answer) => void, signal: AbortSignal): Promise<void>;
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;
+  /** Starts or ends a drain of the agent's own member, or of one of its services. */
+  drain?(change: {
+    readonly isDrained: boolean;
+    readonly service?: string | undefined;
+    readonly reason?: string;
+  }): Promise<void>;
+  /** What the checks of a service say that do not pass, by member. */
+  checkOutputs?(service: string, signal: AbortSignal): Promise<ReadonlyMap<string, string>>;
   /** Looks for problems, which takes some seconds. A simulation does not have it. */
   examine?(): Promise<readonly Finding[]>;
   listKeys(): Promise<KeyResult>;

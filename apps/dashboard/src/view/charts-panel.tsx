@@ -1,4 +1,4 @@
-/** Charts of the statistics since the page was opened: members, queues, health. */
+/** Charts of the statistics: members, queues, health. */
 import type { ComponentChild } from "preact";
 import { useEffect, useRef } from "preact/hooks";
 import uPlot from "uplot";
@@ -12,6 +12,8 @@ interface Line {
   /** A colour from the style sheet. */
   readonly colour: string;
   readonly isDashed?: boolean;
+  /** Puts the value into words, instead of the number and the label. */
+  readonly text?: (value: number) => string;
 }
 
 interface Chart {
@@ -25,7 +27,7 @@ const CHARTS: readonly Chart[] = [
     title: "Members",
     hint: "alive and failed",
     lines: [
-      { figure: "alive", label: "alive", colour: "accent" },
+      { figure: "alive", label: "alive", colour: "alive" },
       { figure: "failed", label: "failed", colour: "failed", isDashed: true },
     ],
   },
@@ -44,9 +46,9 @@ const CHARTS: readonly Chart[] = [
     ],
   },
   {
-    title: "Health of this agent",
-    hint: "0 is best",
-    lines: [{ figure: "health", label: "of 7", colour: "accent" }],
+    title: "Strain on this agent",
+    hint: "rises when it is slow or loses packets",
+    lines: [{ figure: "health", label: "strain", colour: "accent", text: strainText }],
   },
 ];
 
@@ -61,7 +63,7 @@ export function ChartsPanel({ model }: { readonly model: ClusterModel }): Compon
     <section class="charts-panel" aria-labelledby="charts-title">
       <div class="panel-head">
         <h2 id="charts-title">Over time</h2>
-        <p class="soft">since this page was opened</p>
+        <p class="soft">while this tab was open</p>
       </div>
       <div class="charts">
         {CHARTS.map((chart) => (
@@ -101,17 +103,19 @@ function ChartBox({ chart, model }: ChartBoxProps): ComponentChild {
       plot.current?.destroy();
     };
   }, [chart, model]);
-  const lastSecond = figureHistory.times.at(-1);
+  const lastSecond = figureHistory.lastSecond;
   useEffect(() => plot.current?.setData(dataOf(chart, model)), [lastSecond, chart, model]);
   return (
     <figure class="panel chart">
       <figcaption>
         <strong>{chart.title}</strong> <span class="soft">{chart.hint}</span>
         <ul>
-          {chart.lines.map(({ colour, figure, isDashed, label }) => (
-            <li key={figure}>
-              <span class={`stroke stroke-${colour}${isDashed === true ? " dashed" : ""}`} />
-              <b>{valueText(figureHistory.latest(figure))}</b> {label}
+          {chart.lines.map((line) => (
+            <li key={line.figure}>
+              <span
+                class={`stroke stroke-${line.colour}${line.isDashed === true ? " dashed" : ""}`}
+              />
+              <Value line={line} value={figureHistory.latest(line.figure)} />
             </li>
           ))}
         </ul>
@@ -121,15 +125,23 @@ function ChartBox({ chart, model }: ChartBoxProps): ComponentChild {
   );
 }
 
-function valueText(value: number | undefined): string {
-  return value === undefined ? "–" : numberText(value);
+function Value(props: { readonly line: Line; readonly value: number | undefined }): ComponentChild {
+  const { line, value } = props;
+  if (value !== undefined && line.text !== undefined) return <b>{line.text(value)}</b>;
+  return (
+    <>
+      <b>{value === undefined ? "–" : numberText(value)}</b> {line.label}
+    </>
+  );
+}
+
+/** The agent's health score. Source: Lifeguard §IV-A. */
+function strainText(score: number): string {
+  return score === 0 ? "none" : `${score}, where 7 is the most`;
 }
 
 function dataOf({ lines }: Chart, { figureHistory }: ClusterModel): uPlot.AlignedData {
-  return [
-    [...figureHistory.times],
-    ...lines.map(({ figure }) => [...figureHistory.column(figure)]),
-  ] as uPlot.AlignedData;
+  return [figureHistory.times, ...lines.map(({ figure }) => figureHistory.column(figure))];
 }
 
 function drawChart(element: HTMLElement, { lines }: Chart, data: uPlot.AlignedData): uPlot {
@@ -166,7 +178,6 @@ function drawChart(element: HTMLElement, { lines }: Chart, data: uPlot.AlignedDa
           stroke: colour(name),
           width: 1.75,
           points: { show: false },
-          spanGaps: true,
           ...(isDashed === true && { dash: [5, 4] }),
         })),
       ],

@@ -25,7 +25,7 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
   };
   useEffect(examine, []);
   return (
-    <Drawer title="Find problems" close={close}>
+    <Drawer title="Doctor" close={close}>
       <p class="soft">
         The agent asks every member, directly and by way of others. That takes some seconds.
       </p>

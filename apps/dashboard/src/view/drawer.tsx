@@ -8,10 +8,12 @@ export const LIST_ENTRY = '[data-row][tabindex="0"]';
 export interface DrawerProps {
   readonly title: ComponentChildren;
   readonly close: () => void;
+  /** For long lines. */
+  readonly isWide?: boolean;
   readonly children: ComponentChildren;
 }
 
-export function Drawer({ title, close, children }: DrawerProps): ComponentChild {
+export function Drawer({ title, close, isWide = false, children }: DrawerProps): ComponentChild {
   const box = useRef<HTMLDivElement>(null);
   const heading = useRef<HTMLHeadingElement>(null);
   // Before the page is drawn, so that the next key goes to the panel.
@@ -27,7 +29,12 @@ export function Drawer({ title, close, children }: DrawerProps): ComponentChild 
     };
   }, []);
   return (
-    <div ref={box} class="drawer" role="dialog" aria-labelledby="drawer-title">
+    <div
+      ref={box}
+      class={isWide ? "drawer wide" : "drawer"}
+      role="dialog"
+      aria-labelledby="drawer-title"
+    >
       <div class="drawer-head">
         <h2 id="drawer-title" ref={heading} tabIndex={-1}>
           {title}

@@ -1,11 +1,12 @@
 /**
- * The summary at the top: whether there is a problem, which members have it, since when, and what
- * happened before.
+ * The summary at the top: whether services and members have a problem, which ones, since when, and
+ * what happened before.
  */
 import type { ComponentChild } from "preact";
-import type { ClusterModel, MemberView } from "../model/cluster-model.ts";
+import type { ClusterModel } from "../model/cluster-model.ts";
+import type { MemberView } from "../model/member-view.ts";
 import { entryText } from "../model/entry-text.ts";
-import { summaryOf, type Quiet, type Summary } from "../model/summary.ts";
+import { serviceSummaryOf, summaryOf, type Quiet, type Summary } from "../model/summary.ts";
 import { countText, durationText, numberText, shortClockText } from "../model/time-text.ts";
 import { TimeAgo } from "./time-ago.tsx";
 
@@ -18,16 +19,18 @@ export interface HeadlineProps {
 
 export function Headline({ model, nowMs, open, filter }: HeadlineProps): ComponentChild {
   const summary = summaryOf(model);
+  // An agent that has not found its cluster knows only its own services.
+  const services = model.status.doubt === "" ? serviceSummaryOf(model.services) : undefined;
   const { connection } = model;
   if (connection.kind === "lost") {
     return (
       <header class="headline headline-lost">
         <h1>
           {connection.sinceMs === undefined ? (
-            "No connection to the agent"
+            "Disconnected"
           ) : (
             <>
-              Not live since {shortClockText(connection.sinceMs, nowMs)} (
+              Disconnected since {shortClockText(connection.sinceMs, nowMs)} (
               <TimeAgo atMs={connection.sinceMs} nowMs={nowMs} />)
             </>
           )}
@@ -40,41 +43,52 @@ export function Headline({ model, nowMs, open, filter }: HeadlineProps): Compone
     );
   }
   return (
-    <header class={`headline headline-${summary.tone}`}>
+    <header class="headline">
       <h1>
-        {summary.sentence}
-        {summary.named.map((member, index) => (
-          <Named
-            key={member.name}
-            member={member}
-            nowMs={nowMs}
-            open={open}
-            hasTime={!summary.isTogether}
-            isLast={index === summary.named.length - 1}
-          />
-        ))}
-        {summary.unnamedCount > 0 && (
-          <>
-            {" "}
-            <button
-              type="button"
-              class="link"
-              onClick={() => filter(summary.tone === "failure" ? "failed" : "suspect")}
-            >
-              and {numberText(summary.unnamedCount)} more
-            </button>
-          </>
+        {services !== undefined && (
+          <span class={`tone-${services.tone}`}>
+            <bdi>{services.sentence}</bdi>{" "}
+          </span>
         )}
-        {summary.isTogether && summary.named[0] !== undefined && (
-          <>
-            {" "}
-            <Since member={summary.named[0]} nowMs={nowMs} />
-          </>
-        )}
+        <span class={`tone-${summary.tone}`}>
+          {summary.sentence}
+          {summary.named.map((member, index) => (
+            <Named
+              key={member.name}
+              member={member}
+              nowMs={nowMs}
+              open={open}
+              hasTime={!summary.isTogether}
+              isLast={index === summary.named.length - 1}
+            />
+          ))}
+          {summary.unnamedCount > 0 && (
+            <>
+              {" "}
+              <button type="button" class="link" onClick={() => filter(summary.condition ?? "")}>
+                and {numberText(summary.unnamedCount)} more
+              </button>
+            </>
+          )}
+          {summary.isTogether && summary.named[0] !== undefined && (
+            <>
+              {" "}
+              <Since member={summary.named[0]} nowMs={nowMs} />
+            </>
+          )}
+        </span>
       </h1>
       <p class="visually-hidden" role="status">
-        {plain(summary)}
+        {services?.sentence} {plain(summary)}
       </p>
+      {model.status.doubt !== "" && (
+        <p class="context">
+          <bdi>{model.status.doubt}</bdi>
+        </p>
+      )}
+      {summary.condition === "missing" && (
+        <p class="context">Known before this agent restarted, and not heard of since.</p>
+      )}
       <Context summary={summary} />
       {summary.quiet !== undefined && <QuietLine quiet={summary.quiet} nowMs={nowMs} />}
     </header>

@@ -1,17 +1,19 @@
 /** Explains the keys and the symbols of the page. */
 import type { ComponentChild } from "preact";
-import type { Condition } from "../model/cluster-model.ts";
+import type { Condition } from "../model/member-view.ts";
 import { Drawer } from "./drawer.tsx";
 import { ConditionText } from "./member-sign.tsx";
 
 const KEYS: readonly (readonly [string, string])[] = [
   ["/", "Search members"],
-  ["M", "Go to the map; arrow keys, Enter, + and −, 0 shows all"],
+  ["M", "Show the map, or go to it; arrow keys, Enter, + and −, 0 shows all"],
   ["L", "Go to the list; arrow keys, Enter"],
-  ["H", "Hold what happened still, or go on"],
+  ["P", "Pause the timeline, or resume it"],
   ["E", "Send an event"],
-  ["Q", "Ask the members"],
+  ["Q", "Send a query"],
   ["K", "Encryption keys"],
+  ["D", "Doctor"],
+  ["G", "Log"],
   ["Esc", "Close, or empty the search"],
   ["?", "This list"],
 ];
@@ -20,6 +22,7 @@ const MEANINGS: readonly (readonly [Condition, string])[] = [
   ["alive", "It answers."],
   ["suspect", "It was silent. It has a few seconds to answer before it counts as failed."],
   ["failed", "Nobody reaches it. The others go on trying for a day."],
+  ["missing", "The agent knew it before its own restart, and has not heard of it since."],
   ["leaving", "It has said that it is leaving."],
   ["left", "It left on purpose."],
 ];

@@ -1,7 +1,7 @@
 /** Keys that work everywhere on the page, except in text fields. */
 import type { RefObject } from "preact";
-import type { Side } from "../page.tsx";
 import { LIST_ENTRY } from "./drawer.tsx";
+import type { PanelKind, Side } from "./side.ts";
 
 export interface KeyTargets {
   readonly setSide: (side: Side | undefined) => void;
@@ -9,10 +9,12 @@ export interface KeyTargets {
   readonly searchBox: RefObject<HTMLInputElement | null>;
 }
 
-const SIDES: Readonly<Record<string, "event" | "query" | "keys" | "help">> = {
+const SIDES: Readonly<Record<string, PanelKind>> = {
   e: "event",
   q: "query",
   k: "keys",
+  d: "doctor",
+  g: "log",
   "?": "help",
 };
 
@@ -37,12 +39,18 @@ export function listenToKeys({ setSide, setSearch, searchBox }: KeyTargets): () 
     const side = Object.hasOwn(SIDES, key) ? SIDES[key] : undefined;
     if (side !== undefined) setSide({ kind: side });
     else if (key === "/") searchBox.current?.focus();
-    else if (key === "m") document.querySelector<HTMLElement>(".map")?.focus();
+    else if (key === "m") goToMap();
     else if (key === "l") document.querySelector<HTMLElement>(LIST_ENTRY)?.focus();
-    else if (key === "h") document.querySelector<HTMLElement>(".hold")?.click();
+    else if (key === "p" || key === "h") document.querySelector<HTMLElement>(".pause")?.click();
     else return;
     event.preventDefault();
   };
   document.addEventListener("keydown", handle);
   return () => document.removeEventListener("keydown", handle);
+}
+
+function goToMap(): void {
+  const map = document.querySelector<HTMLElement>(".map");
+  if (map === null) document.querySelector<HTMLElement>(".show-map")?.click();
+  else map.focus();
 }

@@ -4,6 +4,7 @@ import { useEffect, useRef, useState } from "preact/hooks";
 import { listenToMap } from "../map/map-input.ts";
 import { MemberMap } from "../map/member-map.ts";
 import type { ClusterModel } from "../model/cluster-model.ts";
+import { areSpreadOut } from "../model/distances.ts";
 import { countText, rttText } from "../model/time-text.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { conditionWords } from "./member-sign.tsx";
@@ -13,9 +14,10 @@ export interface MapPanelProps {
   readonly source: ClusterSource;
   readonly chosen: string | undefined;
   readonly open: (name: string | undefined) => void;
+  readonly hide: () => void;
 }
 
-export function MapPanel({ model, source, chosen, open }: MapPanelProps): ComponentChild {
+export function MapPanel({ model, source, chosen, open, hide }: MapPanelProps): ComponentChild {
   const canvasRef = useRef<HTMLCanvasElement>(null);
   const mapRef = useRef<MemberMap | undefined>(undefined);
   const openRef = useRef(open);
@@ -57,8 +59,10 @@ export function MapPanel({ model, source, chosen, open }: MapPanelProps): Compon
           {member === undefined ? (
             isCircle ? (
               "No distances measured yet, so members stand in a circle."
-            ) : (
+            ) : areSpreadOut(model.memberList) ? (
               "Near means a short round trip."
+            ) : (
+              "All members are close. Distances this small are mostly noise."
             )
           ) : (
             <>
@@ -76,6 +80,9 @@ export function MapPanel({ model, source, chosen, open }: MapPanelProps): Compon
           </button>
           <button type="button" onClick={() => mapRef.current?.fit()}>
             Show all
+          </button>
+          <button type="button" aria-label="Hide the map" onClick={hide}>
+            Hide
           </button>
         </div>
       </div>

@@ -1,12 +1,14 @@
 /** Shows one member: its condition, history, tags and nearest members, and actions. */
 import type { ComponentChild } from "preact";
 import { useMemo, useState } from "preact/hooks";
-import type { ClusterModel, MemberView } from "../model/cluster-model.ts";
+import type { ClusterModel } from "../model/cluster-model.ts";
+import { isGone, type MemberView } from "../model/member-view.ts";
 import { clockText, countText, durationText, rttText } from "../model/time-text.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { ActionNote } from "./action-note.tsx";
 import { useAction } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
+import { MemberServices } from "./member-services.tsx";
 import { ConditionText } from "./member-sign.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 import { Entry } from "./timeline-panel.tsx";
@@ -37,6 +39,7 @@ export function MemberDrawer(props: MemberDrawerProps): ComponentChild {
         <Facts member={member} nowMs={nowMs} />
       )}
       {member !== undefined && more}
+      {member !== undefined && <MemberServices {...{ member, model, source }} />}
       <h3>History</h3>
       {history.length === 0 ? (
         <p class="soft">Nothing has happened to it since this page was opened.</p>
@@ -47,8 +50,12 @@ export function MemberDrawer(props: MemberDrawerProps): ComponentChild {
           ))}
         </ol>
       )}
-      {member !== undefined && <Nearest member={member} model={model} open={open} />}
-      {member !== undefined && <ForceLeave member={member} source={source} model={model} />}
+      {member !== undefined && !isGone(member) && (
+        <Nearest member={member} model={model} open={open} />
+      )}
+      {member !== undefined && model.status.may.change && (
+        <ForceLeave member={member} source={source} model={model} />
+      )}
     </Drawer>
   );
 }
@@ -79,12 +86,22 @@ function Facts({
       </dd>
       <dt>Address</dt>
       <dd>{address}</dd>
-      <dt>Round trip</dt>
-      <dd>{rttMs === undefined ? "not measured" : rttMs === 0 ? "this agent" : rttText(rttMs)}</dd>
-      <dt>Protocol</dt>
-      <dd>
-        version {protocol.version} (can speak {protocol.min} to {protocol.max})
-      </dd>
+      {!isGone(member) && (
+        <>
+          <dt>Round trip</dt>
+          <dd>
+            {rttMs === undefined ? "not measured" : rttMs === 0 ? "this agent" : rttText(rttMs)}
+          </dd>
+        </>
+      )}
+      {condition !== "missing" && (
+        <>
+          <dt>Protocol</dt>
+          <dd>
+            version {protocol.version} (can speak {protocol.min} to {protocol.max})
+          </dd>
+        </>
+      )}
       <dt>Tags</dt>
       <dd>
         {Object.entries(tags).length === 0
@@ -115,7 +132,7 @@ function Nearest({
     () =>
       model.memberList
         .flatMap(({ name, condition }) => {
-          if (name === member.name || condition === "left") return [];
+          if (name === member.name || isGone({ condition })) return [];
           const rttMs = model.rttMs(member.name, name);
           return rttMs === undefined ? [] : [{ name, rttMs }];
         })
@@ -141,7 +158,7 @@ function Nearest({
   );
 }
 
-/** Only for failed members. A live one would return at once. */
+/** Only for failed and missing members. A live one would return at once. */
 function ForceLeave({
   member,
   source,
@@ -153,7 +170,8 @@ function ForceLeave({
 }): ComponentChild {
   const [isAsked, setAsked] = useState(false);
   const [state, run] = useAction();
-  if (member.condition !== "failed" && state.kind === "idle") return null;
+  const isLost = member.condition === "failed" || member.condition === "missing";
+  if (!isLost && state.kind === "idle") return null;
   const others = model.counts.alive + model.counts.suspect;
   const leave = (): void => {
     setAsked(false);
@@ -179,7 +197,7 @@ function ForceLeave({
           </button>
         </div>
       ) : (
-        member.condition === "failed" && (
+        isLost && (
           <p>
             The others try to reach it for a day.{" "}
             <button type="button" onClick={() => setAsked(true)}>

@@ -1,11 +1,12 @@
 /** Shows a condition as a symbol and a word, because colours alone are not enough for everybody. */
 import type { ComponentChild } from "preact";
-import type { Condition } from "../model/cluster-model.ts";
+import type { Condition } from "../model/member-view.ts";
 
 export const conditionWords: Readonly<Record<Condition, string>> = {
   alive: "alive",
   suspect: "not answering",
   failed: "failed",
+  missing: "missing",
   leaving: "leaving",
   left: "left",
 };
@@ -14,6 +15,17 @@ const SHAPES: Readonly<Record<Condition, ComponentChild>> = {
   alive: <circle cx="8" cy="8" r="4.5" fill="currentColor" />,
   suspect: <circle cx="8" cy="8" r="4.5" fill="none" stroke="currentColor" stroke-width="2.2" />,
   failed: <path d="M4 4l8 8M12 4l-8 8" stroke="currentColor" stroke-width="2.4" />,
+  missing: (
+    <circle
+      cx="8"
+      cy="8"
+      r="5"
+      fill="none"
+      stroke="currentColor"
+      stroke-width="2"
+      stroke-dasharray="2.6"
+    />
+  ),
   leaving: <circle cx="8" cy="8" r="3.5" fill="none" stroke="currentColor" stroke-width="1.5" />,
   left: <circle cx="8" cy="8" r="2.5" fill="currentColor" />,
 };

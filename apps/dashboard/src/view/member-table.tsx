@@ -6,9 +6,11 @@
  */
 import type { ComponentChild } from "preact";
 import { useEffect, useRef, useState } from "preact/hooks";
-import type { MemberView } from "../model/cluster-model.ts";
+import type { MemberView } from "../model/member-view.ts";
 import { inOldOrder, inOrder, type Order, type SortKey } from "../model/member-order.ts";
+import { instancesOn, plainTags } from "../model/services.ts";
 import { rttText } from "../model/time-text.ts";
+import { InstanceState } from "./instance-state.tsx";
 import { ConditionText } from "./member-sign.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 
@@ -21,7 +23,7 @@ const COLUMNS: readonly { readonly key: SortKey | undefined; readonly title: str
   { key: "since", title: "Since" },
   { key: "address", title: "Address" },
   { key: "rtt", title: "Round trip" },
-  { key: undefined, title: "Tags" },
+  { key: undefined, title: "Services and tags" },
 ];
 
 export interface MemberTableProps {
@@ -158,7 +160,8 @@ interface HeadingProps {
 }
 
 function Heading({ title, sortKey, order, choose }: HeadingProps): ComponentChild {
-  const name = `column-${title.toLowerCase().replace(" ", "-")}`;
+  const name =
+    sortKey === undefined ? "column-tags" : `column-${title.toLowerCase().replace(" ", "-")}`;
   if (sortKey === undefined) {
     return (
       <th scope="col" class={name}>
@@ -230,7 +233,12 @@ function Row(props: RowProps): ComponentChild {
         {rttMs === undefined || isOwn ? <span class="soft">–</span> : rttText(rttMs)}
       </td>
       <td class="column-tags">
-        {Object.entries(tags).map(([key, value]) => (
+        {instancesOn(member).map((instance) => (
+          <span class="tag tag-service" key={`service ${instance.service}`}>
+            <InstanceState instance={instance} label={instance.service} />
+          </span>
+        ))}
+        {plainTags(tags).map(([key, value]) => (
           <span class="tag" key={key}>
             <bdi>
               {key}={value}

@@ -2,13 +2,12 @@
 import type { ComponentChild } from "preact";
 import type { RefObject } from "preact";
 import { useState } from "preact/hooks";
-import type { ClusterModel, Condition, MemberView } from "../model/cluster-model.ts";
+import type { ClusterModel } from "../model/cluster-model.ts";
+import { CONDITIONS, type MemberView } from "../model/member-view.ts";
 import { asCommand, asJson } from "../model/member-copies.ts";
 import { countText, numberText } from "../model/time-text.ts";
 import { conditionWords, ConditionSign } from "./member-sign.tsx";
 import { MemberTable } from "./member-table.tsx";
-
-const CONDITIONS: readonly Condition[] = ["failed", "suspect", "leaving", "alive", "left"];
 
 export interface MembersPanelProps {
   readonly model: ClusterModel;
@@ -20,12 +19,14 @@ export interface MembersPanelProps {
   readonly setSearch: (text: string) => void;
   readonly searchBox: RefObject<HTMLInputElement | null>;
   readonly open: (name: string) => void;
+  /** Shows the map; `undefined` while it is shown. */
+  readonly showMap: (() => void) | undefined;
   /** Actions on the found members, in the lab. */
   readonly more: ComponentChild;
 }
 
 export function MembersPanel(props: MembersPanelProps): ComponentChild {
-  const { model, nowMs, chosen, found, search, setSearch, searchBox, open, more } = props;
+  const { model, nowMs, chosen, found, search, setSearch, searchBox, open, showMap, more } = props;
   return (
     <section class="panel members-panel" aria-labelledby="members-title">
       <div class="panel-head">
@@ -34,7 +35,7 @@ export function MembersPanel(props: MembersPanelProps): ComponentChild {
           ref={searchBox}
           type="search"
           value={search}
-          placeholder="Search: web-3, role:db, failed"
+          placeholder="Search: web-3, service:db, failed"
           aria-label="Search members by name, address, tag or status"
           aria-keyshortcuts="/"
           onInput={(event) => setSearch(event.currentTarget.value)}
@@ -55,6 +56,11 @@ export function MembersPanel(props: MembersPanelProps): ComponentChild {
           ))}
         </div>
         <div class="copies">
+          {showMap !== undefined && (
+            <button type="button" class="show-map" aria-keyshortcuts="m" onClick={showMap}>
+              Map
+            </button>
+          )}
           <CopyButton
             label="Copy as command"
             isDisabled={found.length === 0}

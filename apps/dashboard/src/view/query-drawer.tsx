@@ -60,11 +60,11 @@ export function QueryDrawer({ model, source, close }: QueryDrawerProps): Compone
   };
   const isRunning = tally !== undefined && !tally.isDone;
   return (
-    <Drawer title="Ask the members" close={close}>
+    <Drawer title="Query" close={close}>
       <form onSubmit={ask}>
         <p class="soft">Members with a handler for the query answer it.</p>
         <label>
-          Query
+          Name
           <input
             data-first
             required

@@ -25,20 +25,20 @@ export function TimelinePanel({ model, nowMs, open }: TimelinePanelProps): Compo
   return (
     <section class="panel timeline-panel" aria-labelledby="timeline-title">
       <div class="panel-head">
-        <h2 id="timeline-title">What happened</h2>
+        <h2 id="timeline-title">Timeline</h2>
         <div class="buttons">
           <button
             type="button"
-            class="hold"
-            aria-keyshortcuts="h"
+            class="pause"
+            aria-keyshortcuts="p"
             aria-pressed={held !== undefined}
             onClick={() => setHeld(held === undefined ? entries : undefined)}
           >
             {held === undefined
-              ? "Hold still"
+              ? "Pause"
               : newerCount > 0
-                ? `Show ${newerCount} newer`
-                : "Go on"}
+                ? `Resume (${newerCount} new)`
+                : "Resume"}
           </button>
         </div>
       </div>
@@ -47,7 +47,7 @@ export function TimelinePanel({ model, nowMs, open }: TimelinePanelProps): Compo
           Nothing since this page was opened. Joins, failures, events and queries appear here.
         </p>
       ) : (
-        <div class="timeline" tabIndex={0} role="region" aria-label="What happened, newest first">
+        <div class="timeline" tabIndex={0} role="region" aria-label="Timeline, newest first">
           <ol>
             {shown
               .slice(-length)

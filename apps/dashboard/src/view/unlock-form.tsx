@@ -1,4 +1,4 @@
-/** Asks for the agent's RPC token, which is stored until the tab is closed. */
+/** Asks for a token, which is stored until the tab is closed. */
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 
@@ -17,12 +17,13 @@ export function UnlockForm({ wasRefused, unlock }: UnlockFormProps): ComponentCh
         unlock(key);
       }}
     >
-      <h1>This agent asks for its RPC key</h1>
+      <h1>This agent asks for a token</h1>
       <p class="soft">
-        It is the value of <code>rpc_auth</code> in the agent's configuration.
+        It is in the agent's configuration: <code>rpc_auth</code>, or <code>http_read_token</code>{" "}
+        to look without changing anything.
       </p>
       <label>
-        RPC key
+        Token
         <input
           type="password"
           required
@@ -33,7 +34,7 @@ export function UnlockForm({ wasRefused, unlock }: UnlockFormProps): ComponentCh
       </label>
       {wasRefused && (
         <p class="note note-failed" role="alert">
-          That is not the agent's key.
+          The agent does not accept this token.
         </p>
       )}
       <button type="submit" class="main">

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
+import { areSpreadOut } from "../../src/model/distances.ts";
 import { summaryOf } from "../../src/model/summary.ts";
 import { record, records } from "../support/member-records.ts";
 
@@ -77,7 +78,7 @@ describe("ClusterModel", () => {
     model.happened({ kind: "suspicion-refuted", atMs: 4_000, names: ["m1"] }, false);
 
     expect(model.members.get("m1")?.condition).toBe("failed");
-    expect(model.timeline.entries).toHaveLength(2);
+    expect(model.timeline.entries.map(({ kind }) => kind)).toEqual(["member-failed"]);
   });
 
   it("keeps the place of a member that has no coordinate any more", () => {
@@ -87,6 +88,42 @@ describe("ClusterModel", () => {
     model.coordinatesKnown(new Map());
 
     expect(model.members.get("m0")?.coordinate).toBe(coordinate);
+  });
+
+  it("gives no round-trip time to a member that has failed", () => {
+    const model = loaded(2);
+    const place = (x: number) => ({ vector: [x], error: 0.1, adjustment: 0, height: 0 });
+    model.figuresRead({ agent: { name: "m0" } }, 1_000);
+    model.coordinatesKnown(
+      new Map([
+        ["m0", place(0)],
+        ["m1", place(0.04)],
+      ]),
+    );
+    expect(model.members.get("m1")?.rttMs).toBeCloseTo(40);
+    expect(areSpreadOut(model.memberList)).toBe(true);
+
+    model.happened({ kind: "member-failed", atMs: 2_000, names: ["m1"] }, false);
+    expect(model.members.get("m1")?.rttMs).toBeUndefined();
+  });
+
+  it("shows a member that only the snapshot knows as missing, until it is back", () => {
+    const model = loaded(2);
+    const missing = [{ name: "m2", address: "[fd00::3]:7946" }];
+    model.statusRead({ ...model.status, missing }, 2_000);
+    model.membersListed(records(2), 3_000);
+    expect(summaryOf(model).sentence).toBe("1 of 3 members is missing:");
+
+    model.membersListed(records(3), 4_000);
+    model.statusRead({ ...model.status, missing }, 4_000);
+    expect(summaryOf(model).sentence).toBe("All 3 members are alive.");
+  });
+
+  it("does not call an agent well that has not found its cluster", () => {
+    const model = loaded(1);
+    model.statusRead({ ...model.status, doubt: "no seed answers" }, 2_000);
+
+    expect(summaryOf(model).sentence).toBe("This agent has not found its cluster.");
   });
 
   it("forgets members that are listed no more", () => {

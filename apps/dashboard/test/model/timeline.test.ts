@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { entryText } from "../../src/model/entry-text.ts";
 import { Timeline, TIMELINE_LIMIT } from "../../src/model/timeline.ts";
+import type { Happening, MemberHappeningKind } from "../../src/source/cluster-source.ts";
 
 describe("Timeline", () => {
   it("makes one entry of what happens to many within a second", () => {
@@ -46,5 +47,73 @@ describe("Timeline", () => {
 
     expect(timeline.entries).toHaveLength(TIMELINE_LIMIT);
     expect(timeline.entries[0]?.atMs).toBe(5_000);
+  });
+});
+
+describe("an incident in the timeline", () => {
+  const texts = (happenings: readonly Happening[]): readonly string[] => {
+    const timeline = new Timeline();
+    for (const happening of happenings) timeline.add(happening);
+    return timeline.entries.map(entryText).map(({ subject, verb }) => `${subject} ${verb}`);
+  };
+  const at = (second: number, kind: MemberHappeningKind, ...names: string[]): Happening => ({
+    kind,
+    atMs: second * 1_000,
+    names,
+  });
+
+  it("is one entry for a split and one for its end, and counts the members noticed late", () => {
+    const split = [
+      at(1, "member-suspected", "a"),
+      at(3, "member-suspected", "b"),
+      at(6, "member-failed", "a"),
+      at(7, "member-suspected", "c"),
+      at(8, "member-failed", "b"),
+      at(13, "member-partition", "a", "b"),
+      at(15, "member-failed", "c"),
+      at(90, "member-join", "a"),
+      at(93, "member-join", "b"),
+      at(98, "member-partition-healed", "a", "b"),
+      at(99, "member-join", "c"),
+    ];
+
+    expect(texts(split)).toEqual([
+      "3 members failed together: the network may be split",
+      "3 members back together",
+    ]);
+  });
+
+  it("shows each failure of a member that comes back in between", () => {
+    const flapping = [
+      at(1, "member-failed", "a"),
+      at(4, "member-join", "a"),
+      at(9, "member-failed", "a"),
+    ];
+
+    expect(texts(flapping)).toEqual(["a failed", "a joined", "a failed"]);
+  });
+
+  it("keeps the suspicion of a member that has neither failed nor answered", () => {
+    const silent = [
+      at(1, "member-suspected", "a", "b", "c"),
+      at(2, "suspicion-refuted", "a"),
+      at(6, "member-failed", "b"),
+    ];
+
+    expect(texts(silent)).toEqual([
+      "c not answering",
+      "a answering again after a silence",
+      "b failed",
+    ]);
+  });
+
+  it.each([
+    [["install", "use", "remove"], "replaced"],
+    [["install"], "installed"],
+    [["install", "use", "refused"], "installed; not changed, see the log"],
+  ] as const)("tells the steps %j of a change of keys as one", (steps, verb) => {
+    const told = steps.map((step, index) => ({ kind: "key", atMs: index * 5_000, step }) as const);
+
+    expect(texts(told)).toEqual([`Encryption key ${verb}`]);
   });
 });

@@ -43,6 +43,8 @@ class Notes implements SourceObserver {
   happened(): void {}
   coordinatesKnown(): void {}
   figuresRead(): void {}
+  statusRead(): void {}
+  logged(): void {}
 }
 
 /** What a browser keeps for a tab. */

@@ -1,7 +1,7 @@
 /**
  * A gateway in front of a cluster that nobody could start in a test: thousands of members.
  *
- * Answers what the page asks for, as `docs/gateway.md` has it, and tells events when it is told to.
+ * Answers what the page asks for, as `docs/http.md` has it, and tells events when it is told to.
  */
 import { readFileSync } from "node:fs";
 import { createServer, type Server, type ServerResponse } from "node:http";
@@ -43,7 +43,6 @@ export class CrowdServer {
     this.#server = createServer(({ headers, method, url = "" }, response) => {
       const path = url.replace(/\?.*/, "");
       if (path.startsWith("/ui/")) return this.#sendFile(path.slice(4) || "index.html", response);
-      if (path === "/readyz") return this.#sendReadiness(response);
       if (key !== "" && headers.authorization !== `Bearer ${key}`) {
         response.writeHead(401).end(JSON.stringify({ detail: "No token was sent." }));
         return undefined;
@@ -111,11 +110,6 @@ export class CrowdServer {
     response.on("close", () => this.#streams.delete(response));
   }
 
-  #sendReadiness(response: ServerResponse): void {
-    if (this.agent === "there") response.end("ready\n");
-    else response.writeHead(503).end(JSON.stringify({ detail: "The agent does not answer: gone" }));
-  }
-
   #sendFile(name: string, response: ServerResponse): void {
     const type = TYPES[name.replace(/.*\./, "")] ?? "text/plain";
     const policy = "default-src 'self'; style-src 'self'; script-src 'self'";
@@ -131,6 +125,7 @@ export class CrowdServer {
         serf: { encrypted: "false", health_score: "0", event_queue: "0" },
       };
     }
+    if (path === "/v1/status") return { agent: { answers: this.agent === "there", fault: "gone" } };
     if (path === "/v1/doctor") return { findings: [FINDING] };
     if (path !== "/v1/coordinates") return undefined;
     return { coordinates: this.members.map(({ name }, index) => ({ name, ...placeOf(index) })) };

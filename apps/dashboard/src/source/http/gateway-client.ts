@@ -26,16 +26,18 @@ export interface RequestOptions {
   readonly lastRecordId?: number;
 }
 
-const NO_ANSWER =
-  "The gateway does not answer. Is it still running? This page goes on as soon as it is back.";
+/** Statuses of a proxy whose server does not answer. */
+const PROXY_STATUSES: ReadonlySet<number> = new Set([502, 503, 504]);
 const REQUEST_MS = 30_000;
 const CLOCKS_AGREE_MS = 2_000;
 
 export class GatewayClient {
-  /** The agent's RPC token. It is only stored for this tab. */
+  /** The token. It is only stored for this tab. */
   key: string | undefined;
   /** How far the gateway's clock is ahead of this one; 0 if they differ by less than a second. */
   clockOffsetMs = 0;
+  /** What serves this page, as the subject of a sentence. Users do not know it as "the gateway". */
+  serverName = "The agent";
   readonly #base: URL;
 
   /** @param base - the address of the gateway, below which is `/v1/…`. */
@@ -49,13 +51,6 @@ export class GatewayClient {
     const response = await this.#request(method, path, "application/json", { ...options, signal });
     const text = await response.text();
     return text === "" ? undefined : (JSON.parse(text) as unknown);
-  }
-
-  /** Resolves if the gateway answers with a success. The content does not matter. */
-  async check(path: string): Promise<void> {
-    const signal = AbortSignal.timeout(REQUEST_MS);
-    const response = await this.#request("GET", path, "*/*", { signal });
-    await response.text();
   }
 
   /** Calls `told` for each record of a stream. Resolves when the stream ends. */
@@ -74,7 +69,7 @@ export class GatewayClient {
       if (done) return;
       const lines = (rest + value).split("\n");
       rest = lines.pop() ?? "";
-      for (const line of lines) if (line !== "") told(JSON.parse(line) as unknown);
+      for (const line of lines) if (line.trim() !== "") told(JSON.parse(line) as unknown);
     }
   }
 
@@ -97,11 +92,20 @@ export class GatewayClient {
         ...(signal !== undefined && { signal }),
       });
     } catch (error) {
-      throw new GatewayFault(0, NO_ANSWER, undefined, error);
+      throw this.#noAnswer(error);
     }
     this.#compareClocks(response.headers.get("date"));
     if (response.ok) return response;
-    throw await faultOf(response);
+    const fault = await faultOf(response);
+    if (fault !== undefined) throw fault;
+    const { status, statusText } = response;
+    if (PROXY_STATUSES.has(status)) throw this.#noAnswer();
+    throw new GatewayFault(status, `The server answered: ${`${status} ${statusText}`.trim()}.`);
+  }
+
+  #noAnswer(cause?: unknown): GatewayFault {
+    const text = `${this.serverName} does not answer. Is it still running?`;
+    return new GatewayFault(0, text, undefined, cause);
   }
 
   /** Records have the time of the gateway's clock, which may differ from the reader's. */
@@ -115,7 +119,8 @@ export class GatewayClient {
   }
 }
 
-async function faultOf(response: Response): Promise<GatewayFault> {
+/** @returns `undefined` if the answer does not come from the gateway. */
+async function faultOf(response: Response): Promise<GatewayFault | undefined> {
   const text = await response.text();
   try {
     const fields = JSON.parse(text) as { readonly detail?: unknown };
@@ -125,8 +130,7 @@ async function faultOf(response: Response): Promise<GatewayFault> {
   } catch {
     // The answer is not JSON: it comes from a proxy between us and the gateway.
   }
-  const what = `${response.status} ${response.statusText}`.trim();
-  return new GatewayFault(response.status, `The gateway answered: ${what}.`);
+  return undefined;
 }
 
 /** Headers consist of bytes, so a token with other characters is sent as UTF-8. */

@@ -7,6 +7,7 @@
 import type { Coordinate } from "@x/vivaldi";
 import type {
   AgentFigures,
+  AgentStatus,
   Answer,
   Finding,
   Happening,
@@ -39,6 +40,36 @@ export function readFigures(answer: unknown): AgentFigures {
   return Object.fromEntries(
     Object.entries(fieldsOf(answer)).map(([group, figures]) => [group, textsOf(figures)]),
   );
+}
+
+/** The status of the agent, and whether the gateway reaches it. */
+export interface GatewayStatus extends AgentStatus {
+  /** Why the agent does not answer; `undefined` if it does. */
+  readonly fault: string | undefined;
+  /** False for `serf ui`. */
+  readonly isInsideAgent: boolean;
+}
+
+export function readStatus(answer: unknown): GatewayStatus {
+  const fields = fieldsOf(answer);
+  const [agent, may] = [fieldsOf(fields["agent"]), fieldsOf(fields["may"])];
+  return {
+    fault: agent["answers"] === false ? textOf(agent["fault"]) : undefined,
+    isInsideAgent: agent["isInside"] !== false,
+    doubt: textOf(fields["reason"]),
+    missing: listOf(fields["missing"]).map(readMember),
+    may: {
+      change: may["change"] !== false,
+      keys: may["keys"] !== false,
+      logs: may["logs"] !== false,
+    },
+  };
+}
+
+/** The outputs of the checks of one service, by member. */
+export function readOutputs(answer: unknown): ReadonlyMap<string, string> {
+  const instances = listOf(fieldsOf(answer)["instances"]).map(fieldsOf);
+  return new Map(instances.map(({ name, output }) => [textOf(name), textOf(output)]));
 }
 
 export function readCoordinates(answer: unknown): ReadonlyMap<string, Coordinate> {

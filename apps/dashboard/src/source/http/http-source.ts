@@ -5,7 +5,7 @@
  * where it stopped.
  */
 import type {
-  AgentFigures,
+  AgentStatus,
   Answer,
   ClusterSource,
   Finding,
@@ -24,6 +24,8 @@ import {
   readHappening,
   readKeyResult,
   readMembers,
+  readOutputs,
+  readStatus,
   recordId,
   textOf,
   timeOf,
@@ -37,9 +39,12 @@ const EVENTS_PATH =
   "v1/events?filter=*,member-partition,member-partition-healed,member-suspected,suspicion-refuted";
 /** Finding problems may take this long, because silent members are asked several times. */
 const EXAMINATION_MS = 120_000;
-const GOES_ON = "This page goes on as soon as the agent is back.";
+const GOES_ON = "This page goes on as soon as it is back.";
 const KEY_ITEM = "serf-rpc-key";
+const CHARTS_ITEM = "serf-charts";
 const FIGURES_EVERY_MS = 3_000;
+/** An agent that needs longer for its status hangs. */
+const BEAT_MS = 10_000;
 const MEMBERS_EVERY_MS = 30_000;
 /** In a new cluster coordinates change quickly. Later it is enough to read them once a minute. */
 const COORDINATES_EVERY_MS = { first: 5_000, later: 60_000, younger: 60_000 };
@@ -59,6 +64,7 @@ const MEMBER_EVENT_DELAY_MS = 4_000;
 const PAST_MS = 2_000;
 
 export class HttpSource implements ClusterSource {
+  readonly memory: NonNullable<ClusterSource["memory"]>;
   readonly #client: GatewayClient;
   readonly #storage: Storage;
   /** The path of each stream, with the id of its last record. */
@@ -68,12 +74,20 @@ export class HttpSource implements ClusterSource {
   /** Whether the agent reports suspicions as events. Then they need not be read from its log. */
   #hearsSuspicions = false;
   #wake: (() => void) | undefined;
+  /** Reads the members again soon. */
+  #relist: (() => void) | undefined;
 
-  /** @param storage - stores the agent's RPC token after the user has typed it. */
+  /** @param storage - stores the token after the user has typed it, and the charts. */
   constructor(base: URL, storage: Storage) {
     this.#client = new GatewayClient(base);
     this.#storage = storage;
     this.#client.key = storage.getItem(KEY_ITEM) ?? undefined;
+    // Behind a proxy, the pages of several agents share one storage.
+    const item = `${CHARTS_ITEM} ${base.pathname}`;
+    this.memory = {
+      read: () => storage.getItem(item) ?? undefined,
+      write: (text) => storage.setItem(item, text),
+    };
   }
 
   nowMs(): number {
@@ -126,6 +140,22 @@ export class HttpSource implements ClusterSource {
     await this.#client.json("POST", path, { body: options });
   }
 
+  async drain(change: Parameters<NonNullable<ClusterSource["drain"]>>[0]): Promise<void> {
+    const { isDrained, reason, service } = change;
+    const query = service === undefined ? "" : `?service=${encodeURIComponent(service)}`;
+    if (!isDrained) await this.#client.json("DELETE", `v1/drain${query}`);
+    else
+      await this.#client.json("PUT", "v1/drain", {
+        body: { service, reason: reason || undefined },
+      });
+    this.#relist?.();
+  }
+
+  async checkOutputs(service: string, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
+    const path = `v1/services/${encodeURIComponent(service)}`;
+    return readOutputs(await this.#client.json("GET", path, { signal }));
+  }
+
   async examine(): Promise<readonly Finding[]> {
     const signal = AbortSignal.timeout(EXAMINATION_MS);
     return readFindings(await this.#client.json("GET", "v1/doctor", { signal }));
@@ -162,11 +192,12 @@ export class HttpSource implements ClusterSource {
     while (!signal.aborted) {
       let pauseMs = FIGURES_EVERY_MS;
       try {
-        observer.figuresRead(await this.#beat(), this.nowMs());
+        const agentStatus = await this.#beat(observer);
+        if (live === undefined) observer.membersListed(await this.#members(), this.nowMs());
+        observer.statusRead(agentStatus, this.nowMs());
         if (live === undefined) {
-          observer.membersListed(await this.#members(), this.nowMs());
           live = new AbortController();
-          this.#followAll(observer, AbortSignal.any([signal, live.signal]));
+          this.#followAll(observer, agentStatus, AbortSignal.any([signal, live.signal]));
           observer.connectionChanged({ kind: "live" });
         }
         heardMs = this.nowMs();
@@ -180,7 +211,7 @@ export class HttpSource implements ClusterSource {
           observer.connectionChanged({ kind: "locked", wasRefused });
           pauseMs = Infinity;
         } else {
-          const reason = status === 503 ? `${message}. ${GOES_ON}` : message;
+          const reason = status === 503 || status === 0 ? `${message} ${GOES_ON}` : message;
           observer.connectionChanged({ kind: "lost", sinceMs: heardMs, reason });
           // If the agent is away when the page is opened, show the last data that the gateway has.
           if (heardMs === undefined && !hasLastData)
@@ -195,23 +226,21 @@ export class HttpSource implements ClusterSource {
   }
 
   /**
-   * Returns the agent's statistics if the agent answers. If it does not, the gateway would return
-   * old ones.
+   * Reads the agent's status and statistics.
    *
    * @throws {GatewayFault} 401 if the token is missing or wrong, 503 if the agent does not answer.
    */
-  async #beat(): Promise<AgentFigures> {
-    const [figures, ready] = await Promise.allSettled([
-      this.#client.json("GET", "v1/agent"),
-      this.#client.check("readyz"),
-    ]);
-    // The check needs no token, so its success does not mean that the token is right.
-    if (figures.status === "rejected" && asFault(figures.reason).status === 401) {
-      throw figures.reason;
+  async #beat(observer: SourceObserver): Promise<AgentStatus> {
+    const signal = AbortSignal.timeout(BEAT_MS);
+    const status = readStatus(await this.#client.json("GET", "v1/status", { signal }));
+    this.#client.serverName = status.isInsideAgent ? "The agent" : "The program serf ui";
+    // The gateway would answer the next request with old statistics.
+    if (status.fault !== undefined) {
+      throw new GatewayFault(503, `The agent does not answer: ${status.fault}.`);
     }
-    if (ready.status === "rejected") throw ready.reason;
-    if (figures.status === "rejected") throw figures.reason;
-    return readFigures(figures.value);
+    const figures = readFigures(await this.#client.json("GET", "v1/agent", { signal }));
+    observer.figuresRead(figures, this.nowMs());
+    return status;
   }
 
   /** @returns whether there was any data. */
@@ -225,12 +254,12 @@ export class HttpSource implements ClusterSource {
     }
   }
 
-  #followAll(observer: SourceObserver, signal: AbortSignal): void {
-    const relist = this.#listMembers(observer, signal);
+  #followAll(observer: SourceObserver, { may }: AgentStatus, signal: AbortSignal): void {
+    this.#relist = this.#listMembers(observer, signal);
     void this.#followCoordinates(observer, signal);
     // The log goes further back than the stored events, but has less information.
-    void this.#followEvents(observer, relist, signal).then((oldestMs) =>
-      this.#followLog(observer, oldestMs, signal),
+    void this.#followEvents(observer, signal).then((oldestMs) =>
+      may.logs ? this.#followLog(observer, oldestMs, signal) : undefined,
     );
   }
 
@@ -269,11 +298,7 @@ export class HttpSource implements ClusterSource {
   }
 
   /** @returns when the oldest stored event happened; now if there is none. */
-  #followEvents(
-    observer: SourceObserver,
-    relist: () => void,
-    signal: AbortSignal,
-  ): Promise<number> {
+  #followEvents(observer: SourceObserver, signal: AbortSignal): Promise<number> {
     const startMs = this.nowMs();
     return new Promise((resolve) => {
       const none = setTimeout(() => resolve(startMs), FIRST_EVENT_MS);
@@ -287,7 +312,7 @@ export class HttpSource implements ClusterSource {
         resolve(Math.min(startMs, happening.atMs));
         const isPast = happening.atMs < startMs - PAST_MS;
         observer.happened(happening, isPast);
-        if (!isPast && happening.kind !== "user" && happening.kind !== "query") relist();
+        if (!isPast && happening.kind !== "user" && happening.kind !== "query") this.#relist?.();
       });
     });
   }
@@ -301,6 +326,7 @@ export class HttpSource implements ClusterSource {
     const seenMs = this.#newestLineMs;
     await this.#followStream("v1/logs", signal, (record) => {
       const { line, time } = fieldsOf(record);
+      observer.logged(textOf(line));
       const happening = readLogLine(textOf(line), timeOf(time));
       if (happening === undefined || happening.atMs <= seenMs) return;
       this.#newestLineMs = Math.max(this.#newestLineMs, happening.atMs);
@@ -308,9 +334,10 @@ export class HttpSource implements ClusterSource {
       if (happening.kind === "member-suspected" && isNew && !this.#hearsSuspicions) {
         suspicions.add(happening);
       }
-      const isMessage = happening.kind === "user" || happening.kind === "query";
-      const delayMs = isMessage ? PAST_MS : MEMBER_EVENT_DELAY_MS;
-      const isUntold = told.isNews(happening) && happening.atMs < oldestMs - delayMs;
+      const delayMs = "names" in happening ? MEMBER_EVENT_DELAY_MS : PAST_MS;
+      // No event tells of keys.
+      const hasEvent = happening.kind !== "key" && happening.atMs >= oldestMs - delayMs;
+      const isUntold = told.isNews(happening) && !hasEvent;
       if (isUntold) observer.happened(happening, true);
     });
   }

@@ -1,10 +1,11 @@
 /**
- * Reads the agent's log: changes of members from before the page was opened, and suspicions.
+ * Reads the agent's log: changes of members from before the page was opened, suspicions, and changes
+ * of keys.
  *
  * An agent sends the last 512 lines to each new reader of its log, and both programs write the same
  * lines about members. There are no stored events from that time.
  */
-import type { Happening, MemberHappeningKind } from "../cluster-source.ts";
+import type { Happening, KeyChange, MemberHappeningKind } from "../cluster-source.ts";
 
 const MEMBER_LINES: Readonly<Record<string, MemberHappeningKind>> = {
   EventMemberJoin: "member-join",
@@ -14,6 +15,8 @@ const MEMBER_LINES: Readonly<Record<string, MemberHappeningKind>> = {
   EventMemberReap: "member-reap",
 };
 
+const KEY_REFUSED =
+  /^serf: (?:Failed to (?:install|change primary|remove) key|No keyring to modify)/;
 const LINE = /^(\d{4})\/(\d\d)\/(\d\d) (\d\d):(\d\d):(\d\d)(?:\.\d+)? \[\w+\] +(.*)$/s;
 
 /**
@@ -39,6 +42,9 @@ export function readLogLine(line: string, timeMs?: number): Happening | undefine
   }
   const [, suspect] = /^memberlist: Suspect (.*) has failed, no acks received/s.exec(text) ?? [];
   if (suspect !== undefined) return { kind: "member-suspected", atMs, names: [suspect] };
+  const [, step] = /^serf: Received (install|use|remove)-key query/.exec(text) ?? [];
+  if (step !== undefined) return { kind: "key", atMs, step: step as KeyChange };
+  if (KEY_REFUSED.test(text)) return { kind: "key", atMs, step: "refused" };
   const [, what, name] = /^agent: Received event: (user-event|query): (.*)$/s.exec(text) ?? [];
   if (name === undefined) return undefined;
   return { kind: what === "query" ? "query" : "user", atMs, name, payload: "" };

@@ -1,0 +1,71 @@
+/** The services of the cluster, read from the tags of its members. */
+import {
+  instancesOf,
+  readServiceTag,
+  servicesOf,
+  type Service,
+  type ServiceInstance,
+} from "@x/serf/services";
+import { byName, type MemberView } from "./member-view.ts";
+
+interface Provider {
+  readonly name: string;
+  readonly status: string;
+  readonly tags: MemberView["tags"];
+}
+
+export type InstanceView = ServiceInstance<Provider>;
+
+/** `down`: no instance is usable. `degraded`: some are not, and not on purpose. */
+export type ServiceHealth = "down" | "degraded" | "healthy";
+
+export interface ServiceView extends Service<Provider> {
+  readonly health: ServiceHealth;
+  /** The instances that do not pass, the worst first. */
+  readonly notPassing: readonly InstanceView[];
+}
+
+const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "degraded", "healthy"];
+const STATE_ORDER: readonly string[] = ["critical", "failed", "warning", "draining"];
+
+/** The services of these members, those in trouble first. Members that have left do not count. */
+export function serviceViews(members: readonly MemberView[]): readonly ServiceView[] {
+  const providers = members.map(asProvider).filter(({ status }) => status !== "left");
+  return servicesOf(providers)
+    .map((service) => {
+      const notPassing = service.instances
+        .filter(({ state }) => state !== "passing")
+        .toSorted((one, other) => {
+          const urgency = STATE_ORDER.indexOf(one.state) - STATE_ORDER.indexOf(other.state);
+          return urgency || byName(one.member.name, other.member.name);
+        });
+      const isDegraded = notPassing.some(({ state }) => state === "critical" || state === "failed");
+      const health = service.usableCount === 0 ? "down" : isDegraded ? "degraded" : "healthy";
+      return { ...service, health, notPassing } as const;
+    })
+    .toSorted(
+      (one, other) => HEALTH_ORDER.indexOf(one.health) - HEALTH_ORDER.indexOf(other.health),
+    );
+}
+
+/** The services of one member. */
+export function instancesOn(member: MemberView): readonly InstanceView[] {
+  return instancesOf(asProvider(member));
+}
+
+/** The tags that say more than {@link instancesOn} does. */
+export function plainTags(tags: MemberView["tags"]): readonly (readonly [string, string])[] {
+  return Object.entries(tags).filter(([key, value]) => {
+    return key !== "role" && readServiceTag(key, value) === undefined;
+  });
+}
+
+/** Whether the member of this instance can be asked why its check does not pass. */
+export function hasOutput({ check, member }: InstanceView): boolean {
+  return check !== "passing" && member.status === "alive";
+}
+
+function asProvider({ condition, name, tags }: MemberView): Provider {
+  const status = condition === "suspect" ? "alive" : condition === "leaving" ? "left" : condition;
+  return { name, status, tags };
+}

@@ -1,0 +1,57 @@
+/** Says what a change of tags means for the services of a member. Its event has only the new tags. */
+import { instancesOf } from "@x/serf/services";
+import type { MemberHappening, MemberRecord } from "../source/cluster-source.ts";
+
+type Tags = MemberRecord["tags"];
+
+export class TagChanges {
+  /** The tags of each member at its last event. */
+  readonly #told = new Map<string, Tags>();
+  /** Its tags in the first list. Later lists may already show what the next event will tell. */
+  readonly #listed = new Map<string, Tags>();
+
+  listed({ name, tags }: MemberRecord): void {
+    if (!this.#listed.has(name)) this.#listed.set(name, tags);
+  }
+
+  forget(name: string): void {
+    this.#told.delete(name);
+    this.#listed.delete(name);
+  }
+
+  /**
+   * Must be called for every event about members, the oldest first.
+   *
+   * @param isPast - whether the event is older than the first list.
+   * @returns an update as one event for each meaning; other events unchanged.
+   */
+  explain(happening: MemberHappening, isPast: boolean): readonly MemberHappening[] {
+    const { atMs, kind, members = [] } = happening;
+    const byDetail = new Map<string | undefined, string[]>();
+    for (const { name, tags } of members) {
+      const before = this.#told.get(name) ?? (isPast ? undefined : this.#listed.get(name));
+      this.#told.set(name, tags);
+      if (kind !== "member-update") continue;
+      const detail = before && serviceChange(before, tags);
+      const names = byDetail.get(detail) ?? [];
+      names.push(name);
+      byDetail.set(detail, names);
+    }
+    if (byDetail.size === 0) return [happening];
+    return Array.from(byDetail, ([detail, names]) => ({ kind, atMs, names, detail }));
+  }
+}
+
+/** Such as "web is critical"; `undefined` if no service has changed its state. */
+function serviceChange(before: Tags, after: Tags): string | undefined {
+  const [old, now] = [statesOf(before), statesOf(after)];
+  const changes = [...new Set([...now.keys(), ...old.keys()])]
+    .filter((service) => old.get(service) !== now.get(service))
+    .map((service) => `${service} is ${now.get(service) ?? "gone"}`);
+  return changes.length === 0 ? undefined : changes.join(", ");
+}
+
+function statesOf(tags: Tags): ReadonlyMap<string, string> {
+  const instances = instancesOf({ name: "", status: "alive", tags });
+  return new Map(instances.map(({ service, state }) => [service, state]));
+}

@@ -1,0 +1,45 @@
+/** Fetches what the checks say that do not pass. An output stays on its member until somebody asks. */
+import { useEffect, useState } from "preact/hooks";
+import { hasOutput, type InstanceView } from "../model/services.ts";
+import type { ClusterSource } from "../source/cluster-source.ts";
+
+/** Each fetch is a query to the cluster, so it is repeated rarely. */
+const AGAIN_MS = 30_000;
+/** A change of state is often followed by others. */
+const FIRST_MS = 300;
+
+/** @returns a function that gives the output of an instance; `undefined` while it is not known. */
+export function useCheckOutputs(
+  source: ClusterSource,
+  instances: readonly InstanceView[],
+): (instance: InstanceView) => string | undefined {
+  const [outputs, setOutputs] = useState<ReadonlyMap<string, ReadonlyMap<string, string>>>(
+    new Map(),
+  );
+  const asked = instances.filter(hasOutput);
+  const key = JSON.stringify(
+    asked.map(({ check, member, service }) => [service, member.name, check]),
+  );
+  useEffect(() => {
+    if (asked.length === 0) return undefined;
+    const stop = new AbortController();
+    const { signal } = stop;
+    const fetchAll = async (): Promise<void> => {
+      // One after the other, since a browser has only six connections to a server.
+      for (const service of new Set(asked.map((instance) => instance.service))) {
+        // The state is shown without the output, and a lost connection is shown elsewhere.
+        const found = await source.checkOutputs?.(service, signal).catch(() => undefined);
+        if (signal.aborted) return;
+        if (found !== undefined) setOutputs((old) => new Map([...old, [service, found]]));
+      }
+      timer = setTimeout(() => void fetchAll(), AGAIN_MS);
+    };
+    let timer = setTimeout(() => void fetchAll(), FIRST_MS);
+    return () => {
+      stop.abort();
+      clearTimeout(timer);
+    };
+  }, [source, key]);
+  return (instance) =>
+    hasOutput(instance) ? outputs.get(instance.service)?.get(instance.member.name) : undefined;
+}

@@ -1,0 +1,104 @@
+/** One card for each service: how many instances are usable, and why the others are not. */
+import type { ComponentChild } from "preact";
+import { useState } from "preact/hooks";
+import type { InstanceView, ServiceView } from "../model/services.ts";
+import { countText, numberText } from "../model/time-text.ts";
+import type { ClusterSource } from "../source/cluster-source.ts";
+import { useCheckOutputs } from "./check-outputs.ts";
+import { InstanceReason, InstanceState, stateSigns } from "./instance-state.tsx";
+
+const CARDS_SHOWN = 8;
+const INSTANCES_SHOWN = 2;
+/** Up to this number each instance has its own piece of the bar. */
+const PIECES_LIMIT = 24;
+
+export interface ServicesPanelProps {
+  readonly services: readonly ServiceView[];
+  readonly source: ClusterSource;
+  readonly open: (name: string) => void;
+  readonly filter: (text: string) => void;
+}
+
+export function ServicesPanel(props: ServicesPanelProps): ComponentChild {
+  const { services, source, open, filter } = props;
+  const [showsAll, setShowsAll] = useState(false);
+  const shown = showsAll ? services : services.slice(0, CARDS_SHOWN);
+  const outputOf = useCheckOutputs(source, shown.flatMap(namedInstances));
+  if (services.length === 0) return null;
+  return (
+    <section class="services-panel" aria-label="Services">
+      <ul class="services">
+        {shown.map((service) => (
+          <Card key={service.name} {...{ service, outputOf, open, filter }} />
+        ))}
+      </ul>
+      {shown.length < services.length && (
+        <button type="button" class="more" onClick={() => setShowsAll(true)}>
+          Show all {countText(services.length, "service")}
+        </button>
+      )}
+    </section>
+  );
+}
+
+interface CardProps extends Pick<ServicesPanelProps, "open" | "filter"> {
+  readonly service: ServiceView;
+  readonly outputOf: (instance: InstanceView) => string | undefined;
+}
+
+function Card({ service, outputOf, open, filter }: CardProps): ComponentChild {
+  const { health, instances, name, notPassing, usableCount } = service;
+  const named = namedInstances(service);
+  const listMembers = (): void => filter(`service:${name}`);
+  return (
+    <li class={`panel service service-${health}`}>
+      <h2>
+        <button type="button" class="link" title="List its members" onClick={listMembers}>
+          <bdi>{name}</bdi>
+        </button>{" "}
+        <span class="usable">
+          {numberText(usableCount)}/{numberText(instances.length)}
+          <span class="visually-hidden"> usable</span>
+        </span>
+      </h2>
+      <Bar service={service} />
+      {named.map((instance) => (
+        <div class="instance" key={instance.member.name}>
+          <p>
+            <button type="button" class="link" onClick={() => open(instance.member.name)}>
+              <bdi>{instance.member.name}</bdi>
+            </button>{" "}
+            <InstanceState instance={instance} />
+          </p>
+          <InstanceReason instance={instance} output={outputOf(instance)} />
+        </div>
+      ))}
+      {notPassing.length > named.length && (
+        <button type="button" class="link soft instance" onClick={listMembers}>
+          and {numberText(notPassing.length - named.length)} more
+        </button>
+      )}
+    </li>
+  );
+}
+
+/** The share of each state, beginning with the instances that pass. */
+function Bar({ service }: { readonly service: ServiceView }): ComponentChild {
+  const { instances } = service;
+  const pieces = Object.entries(stateSigns).flatMap(([state, sign]) => {
+    const { length } = instances.filter((instance) => instance.state === state);
+    if (instances.length <= PIECES_LIMIT) return Array.from({ length }, () => ({ sign, size: 1 }));
+    return length === 0 ? [] : [{ sign, size: length }];
+  });
+  return (
+    <div class="bar" aria-hidden="true">
+      {pieces.map(({ sign, size }, index) => (
+        <span key={index} class={`sign-${sign}`} style={{ flexGrow: size }} />
+      ))}
+    </div>
+  );
+}
+
+function namedInstances({ notPassing }: ServiceView): readonly InstanceView[] {
+  return notPassing.slice(0, INSTANCES_SHOWN);
+}

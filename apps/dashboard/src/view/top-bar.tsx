@@ -1,0 +1,82 @@
+/** The bar at the top: whose view this is, and the buttons that open the side panels. */
+import type { ComponentChild } from "preact";
+import type { ClusterModel } from "../model/cluster-model.ts";
+import type { ClusterSource } from "../source/cluster-source.ts";
+import type { PanelKind } from "./side.ts";
+
+const LABELS: Readonly<Record<PanelKind, string>> = {
+  event: "Send event",
+  query: "Query",
+  keys: "Keys",
+  doctor: "Doctor",
+  log: "Log",
+  help: "?",
+};
+
+/** The panels that work with this source and this token. */
+export function usablePanels(model: ClusterModel, source: ClusterSource): readonly PanelKind[] {
+  const { may } = model.status;
+  // A simulation has neither a doctor nor a log.
+  const isAgent = source.examine !== undefined;
+  const isUsable: Readonly<Record<PanelKind, boolean>> = {
+    event: may.change,
+    query: may.change,
+    keys: may.keys,
+    doctor: isAgent,
+    log: isAgent && may.logs,
+    help: true,
+  };
+  return (Object.keys(LABELS) as PanelKind[]).filter((kind) => isUsable[kind]);
+}
+
+export interface TopBarProps {
+  readonly model: ClusterModel;
+  readonly panels: readonly PanelKind[];
+  readonly show: (kind: PanelKind) => void;
+}
+
+export function TopBar({ model, panels, show }: TopBarProps): ComponentChild {
+  const encrypted = model.figures["serf"]?.["encrypted"];
+  return (
+    <nav class="top-bar" aria-label="Actions">
+      <p>
+        <Mark />
+        <strong>Serf</strong>
+        {model.ownName !== undefined && (
+          <span class="soft">
+            {" "}
+            as <bdi>{model.ownName}</bdi> sees it
+            {encrypted === "false" && ", not encrypted"}
+            {encrypted === "true" && ", encrypted"}
+            {!model.status.may.change && ", read only"}
+          </span>
+        )}
+      </p>
+      <div class="buttons">
+        {panels.map((kind) => (
+          <button
+            type="button"
+            key={kind}
+            aria-label={kind === "help" ? "Help" : undefined}
+            onClick={() => show(kind)}
+          >
+            {LABELS[kind]}
+          </button>
+        ))}
+      </div>
+    </nav>
+  );
+}
+
+/** Three members that pass news on. `icon.svg` is the same picture. */
+function Mark(): ComponentChild {
+  return (
+    <svg class="mark" viewBox="0 0 32 32" aria-hidden="true">
+      <rect width="32" height="32" rx="8" />
+      <path d="M23 8.5h-9.25a3.75 3.75 0 0 0 0 7.5h4.5a3.75 3.75 0 0 1 0 7.5H9" />
+      <circle cx="23" cy="8.5" r="3" />
+      <circle cx="16" cy="16" r="3" />
+      <circle cx="9" cy="23.5" r="3" />
+    </svg>
+  );
+}

@@ -1,0 +1,76 @@
+import { describe, expect, it } from "vitest";
+import { ClusterModel } from "../../src/model/cluster-model.ts";
+import { entryText } from "../../src/model/entry-text.ts";
+import { memberFilter } from "../../src/model/member-filter.ts";
+import { serviceSummaryOf } from "../../src/model/summary.ts";
+import type { MemberRecord } from "../../src/source/cluster-source.ts";
+import { record } from "../support/member-records.ts";
+
+const passing = { tags: { "service.web": "80:passing" } };
+const critical = { tags: { "service.web": "80:critical" } };
+const drained = { tags: { ...passing.tags, "serf.drain": "new disk" } };
+const database = { tags: { role: "db" } };
+
+function modelOf(...members: readonly Partial<MemberRecord>[]): ClusterModel {
+  const model = new ClusterModel();
+  model.membersListed(
+    members.map((more, index) => record(`m${index}`, more)),
+    1_000,
+  );
+  return model;
+}
+
+describe("the services of the page", () => {
+  it.each<[string | undefined, Partial<MemberRecord>[]]>([
+    [undefined, [{}]],
+    ["web is up.", [passing, drained, { ...passing, status: "left" }]],
+    ["Both services are up.", [passing, database]],
+    ["web runs on 1 of 2 instances.", [passing, critical, database]],
+    ["web runs on 1 of 2 instances.", [passing, { ...passing, status: "failed" }]],
+    ["web has no usable instance.", [critical, drained, database]],
+    ["db and web have no usable instance.", [critical, { ...database, status: "failed" }]],
+  ])("are summed up as %j", (sentence, members) => {
+    expect(serviceSummaryOf(modelOf(...members).services)?.sentence).toBe(sentence);
+  });
+
+  it("stay usable while their member is only suspected", () => {
+    const model = modelOf(passing, passing);
+    model.happened({ kind: "member-suspected", atMs: 2_000, names: ["m1"] }, false);
+
+    expect(model.services[0]?.usableCount).toBe(2);
+  });
+
+  it("can be searched for, whichever tag announces them", () => {
+    const { memberList } = modelOf(
+      passing,
+      database,
+      { tags: { role: "web" } },
+      { tags: { role: "web2" } },
+    );
+
+    expect(memberList.filter(memberFilter("service:web")).map(({ name }) => name)).toEqual([
+      "m0",
+      "m2",
+    ]);
+  });
+
+  it("explain a change of tags in the timeline, also if a list has shown it first", () => {
+    const model = modelOf(passing, passing, passing);
+    const members = [
+      record("m0", critical),
+      record("m1", drained),
+      record("m2", { tags: { ...passing.tags, dc: "oslo" } }),
+    ];
+    model.membersListed(members, 2_000);
+    model.happened(
+      { kind: "member-update", atMs: 3_000, names: ["m0", "m1", "m2"], members },
+      false,
+    );
+
+    expect(model.timeline.entries.map(entryText)).toEqual([
+      { subject: "m0", verb: "reports web is critical" },
+      { subject: "m1", verb: "reports web is draining" },
+      { subject: "m2", verb: "changed tags or address" },
+    ]);
+  });
+});
