@@ -52,7 +52,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     await page.getByRole("heading", { name: "web 1,421/1,496 usable" }).waitFor();
     expect(busyShare).toBeLessThan(0.9);
     await page.getByText("Last change before: deploy event (v42)").waitFor();
-    await takePicture(page, "dashboard.png");
+    await takePicture(page, "dashboard-map.png");
   });
 
   it("tells that the network may be split", async () => {
@@ -64,7 +64,6 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
   it("fits on a phone, in the dark", async () => {
     await page.emulateMedia({ colorScheme: "dark" });
     await page.setViewportSize({ width: 390, height: 844 });
-    await takePicture(page, "dashboard-phone.png");
 
     const width = await page.evaluate("document.documentElement.scrollWidth");
     expect(width).toBe(390);

@@ -27,7 +27,7 @@ export function readColours(element: Element): MapColours {
     line: colour("line"),
     surface: colour("surface"),
     accent: colour("accent"),
-    alive: colour("alive"),
+    alive: colour("alive-dot"),
     suspect: colour("suspect"),
     failed: colour("failed"),
     left: colour("left"),

@@ -1,0 +1,153 @@
+/** An operator watches seven real agents while a service breaks, a machine dies and an agent restarts. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { Page } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { AgentGroup, freePort, type AgentProcess } from "../../../tools/interop/src/agent-process.ts";
+import { ourProgram } from "../../../tools/interop/src/programs.ts";
+import { buildDashboard } from "../build.mjs";
+import { PANEL, seriousFindings } from "./support/accessibility.ts";
+import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";
+import { takePicture } from "./support/pictures.ts";
+
+const SERVICES = ["web", "web", "web", "db", "db", "cache", "cache"];
+const hostName = (index: number): string => `ip-10-0-1-${185 + index}.eu-west-1.compute.internal`;
+
+describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => {
+  const folder = mkdtempSync(join(tmpdir(), "serf-dashboard-"));
+  const agents = new AgentGroup();
+  const members: AgentProcess[] = [];
+  let brokenPath = "";
+  const service = createServer(({ url }, response) => {
+    if (url === brokenPath) response.writeHead(500).end("<b>no connection to the database</b>");
+    else response.end("ok");
+  });
+  let browser: TestBrowser;
+  let page: Page;
+  let httpAddress = "";
+
+  const start = async (index: number, ...more: readonly string[]): Promise<AgentProcess> => {
+    const { port } = service.address() as AddressInfo;
+    const zone = `-tag=zone=eu-west-1${"abc"[index % 3]}`;
+    const flags = ["-profile=local", `-service=${SERVICES[index]}:${port}:/${index}`, zone, ...more];
+    members[index] = await agents.start(ourProgram(), { node: hostName(index), flags });
+    return members[index];
+  };
+  const startOwn = (): Promise<AgentProcess> =>
+    start(0, `-http-addr=${httpAddress}`, `-snapshot=${join(folder, "snapshot")}`, `-config-file=${join(folder, "tokens.json")}`);
+  const openWith = async (token: string): Promise<Page> => {
+    const opened = await browser.open(`http://${httpAddress}/ui/`);
+    await opened.getByLabel("Token").fill(token);
+    await opened.keyboard.press("Enter");
+    return opened;
+  };
+
+  beforeAll(async () => {
+    await buildDashboard();
+    await new Promise<void>((resolve) => void service.listen(0, "127.0.0.1", resolve));
+    writeFileSync(join(folder, "tokens.json"), '{ "rpc_auth": "all", "http_read_token": "look" }');
+    httpAddress = `127.0.0.1:${await freePort()}`;
+    const { bind } = await startOwn();
+    for (let index = 1; index < SERVICES.length; index += 1) await start(index, `-join=${bind}`);
+    browser = await TestBrowser.start();
+    page = await openWith("all");
+  });
+
+  afterAll(async () => {
+    await browser?.close();
+    await agents.close();
+    service.close();
+    rmSync(folder, { recursive: true });
+  });
+
+  it("shows services first, and the map of one network only when it is asked for", async () => {
+    await headline(page, "All 3 services are up. All 7 members are alive.");
+    await page.getByRole("heading", { name: "web 3/3 usable" }).waitFor();
+    await takePicture(page, "dashboard-healthy.png");
+
+    expect(await page.getByRole("application").count()).toBe(0);
+    await page.keyboard.press("m");
+    await page.getByRole("application").waitFor();
+    await page.getByRole("button", { name: "Hide the map" }).click();
+  });
+
+  it("shows why a service does not pass while its agent lives", async () => {
+    brokenPath = "/1";
+    await headline(page, "web runs on 2 of 3 instances. All 7 members are alive.");
+
+    await page.getByRole("region", { name: "Services" }).getByText("500").waitFor();
+    await page.getByRole("region", { name: "Timeline" }).getByText("reports web is critical").waitFor();
+    expect(await page.locator("b", { hasText: "database" }).count()).toBe(0);
+    expect(await seriousFindings(page)).toEqual([]);
+    await takePicture(page, "dashboard.png");
+  });
+
+  it("drains its own member, and ends the drain", async () => {
+    await page.getByRole("row").getByRole("button", { name: hostName(0) }).click();
+    await page.getByRole("button", { name: "Drain this member" }).click();
+    await page.getByLabel("Reason").fill("new disk");
+    expect(await seriousFindings(page, PANEL)).toEqual([]);
+    await page.keyboard.press("Enter");
+    await headline(page, "web runs on 1 of 3 instances.");
+    await page.getByRole("region", { name: "Services" }).getByText("new disk").waitFor();
+
+    await page.getByRole("button", { name: "End the drain" }).click();
+    await headline(page, "web runs on 2 of 3 instances.");
+    await closePanel(page);
+  });
+
+  it("shows the same with the read token, without actions", async () => {
+    const reader = await openWith("look");
+    await headline(reader, "web runs on 2 of 3 instances.");
+    await reader.getByRole("region", { name: "Services" }).getByText("500").waitFor();
+    await reader.getByRole("row").getByRole("button", { name: hostName(0) }).click();
+    await reader.getByRole("dialog").getByRole("heading", { name: "Services" }).waitFor();
+
+    const actions = reader.getByRole("navigation").getByRole("button");
+    expect(await actions.allTextContents()).toEqual(["Doctor", "?"]);
+    expect(await reader.getByRole("button", { name: /Drain/ }).count()).toBe(0);
+    await reader.close();
+  });
+
+  it("keeps its charts when it is loaded again", async () => {
+    const firstSecond = async (): Promise<unknown> => {
+      await page.reload();
+      await headline(page, "All 7 members are alive.");
+      return page.evaluate('JSON.parse(sessionStorage.getItem("serf-charts /"))[0].second');
+    };
+
+    expect(await firstSecond()).toBe(await firstSecond());
+  });
+
+  it("shows a member as missing that died while its own agent was down", async () => {
+    await members[0]?.kill();
+    await headline(page, "Disconnected since");
+    await members[4]?.kill();
+    await members[1]?.sees(`EventMemberFailed: ${hostName(4)}`);
+    await members[1]?.sees(`EventMemberFailed: ${hostName(0)}`);
+    await startOwn();
+
+    await headline(page, `1 of 7 members is missing: ${hostName(4)}`);
+    await page.getByRole("heading", { level: 1 }).getByRole("button").click();
+    await page.getByRole("button", { name: /mark as left/ }).click();
+    await page.getByRole("button", { name: "Mark it as left" }).click();
+    await headline(page, "All 6 members are alive.");
+    await closePanel(page);
+  });
+
+  it("fits on a phone, in the dark", async () => {
+    await page.emulateMedia({ colorScheme: "dark" });
+    await page.setViewportSize({ width: 390, height: 844 });
+    await takePicture(page, "dashboard-phone.png");
+
+    expect(await page.evaluate("document.documentElement.scrollWidth")).toBe(390);
+    expect(await seriousFindings(page)).toEqual([]);
+  });
+
+  it("runs without an error", () => {
+    expect(browser.faults).toEqual([]);
+  });
+});
