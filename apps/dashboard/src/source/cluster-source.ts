@@ -150,6 +150,13 @@ export interface Finding {
   readonly fix: string;
 }
 
+/** What the doctor has found. */
+export interface Diagnosis {
+  readonly findings: readonly Finding[];
+  /** The checks that it could not make. */
+  readonly unchecked: readonly string[];
+}
+
 export type KeyChange = "install" | "use" | "remove";
 
 /** A cluster that the page can show and control. Promises reject with a sentence for the user. */
@@ -179,7 +186,7 @@ export interface ClusterSource {
   /** What the checks of a service say that do not pass, by member. */
   checkOutputs?(service: string, signal: AbortSignal): Promise<ReadonlyMap<string, string>>;
   /** Looks for problems, which takes some seconds. A simulation does not have it. */
-  examine?(): Promise<readonly Finding[]>;
+  examine?(): Promise<Diagnosis>;
   listKeys(): Promise<KeyResult>;
   changeKey(change: KeyChange, key: string): Promise<KeyResult>;
 }

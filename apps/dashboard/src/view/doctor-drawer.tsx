@@ -2,10 +2,12 @@
 import type { ComponentChild } from "preact";
 import { useEffect, useState } from "preact/hooks";
 import { countText } from "../model/time-text.ts";
-import type { ClusterSource, Finding } from "../source/cluster-source.ts";
+import type { ClusterSource, Diagnosis } from "../source/cluster-source.ts";
 import { ActionNote } from "./action-note.tsx";
 import { useAction } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
+
+const NOTHING: Diagnosis = { findings: [], unchecked: [] };
 
 export interface DoctorDrawerProps {
   readonly source: ClusterSource;
@@ -13,14 +15,15 @@ export interface DoctorDrawerProps {
 }
 
 export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChild {
-  const [findings, setFindings] = useState<readonly Finding[]>([]);
+  const [{ findings, unchecked }, setDiagnosis] = useState(NOTHING);
   const [state, run] = useAction();
   const examine = (): void => {
-    setFindings([]);
+    setDiagnosis(NOTHING);
     void run(async () => {
-      const found = (await source.examine?.()) ?? [];
-      setFindings(found);
-      return found.length === 0 ? "No problems found." : `${countText(found.length, "problem")}:`;
+      const found = (await source.examine?.()) ?? NOTHING;
+      setDiagnosis(found);
+      if (found.findings.length > 0) return `${countText(found.findings.length, "problem")}:`;
+      return found.unchecked.length === 0 ? "No problems found." : "Some checks could not be made.";
     });
   };
   useEffect(examine, []);
@@ -42,6 +45,11 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
             What helps: <code>{fix}</code>
           </p>
         </section>
+      ))}
+      {unchecked.map((check) => (
+        <p key={check} class="soft">
+          Not checked: <bdi>{check}</bdi>
+        </p>
       ))}
       <button type="button" disabled={state.kind === "running"} onClick={examine}>
         Look again

@@ -9,7 +9,7 @@ import type {
   AgentFigures,
   AgentStatus,
   Answer,
-  Finding,
+  Diagnosis,
   Happening,
   KeyResult,
   MemberHappeningKind,
@@ -127,11 +127,13 @@ export function readAnswer(record: unknown): Answer | undefined {
   }
 }
 
-export function readFindings(answer: unknown): readonly Finding[] {
-  return listOf(fieldsOf(answer)["findings"]).map((item) => {
+export function readDiagnosis(answer: unknown): Diagnosis {
+  const fields = fieldsOf(answer);
+  const findings = listOf(fields["findings"]).map((item) => {
     const { problem, evidence, fix } = fieldsOf(item);
     return { problem: textOf(problem), evidence: textOf(evidence), fix: textOf(fix) };
   });
+  return { findings, unchecked: listOf(fields["unchecked"]).map(textOf) };
 }
 
 export function readKeyResult(answer: unknown): KeyResult {

@@ -8,7 +8,7 @@ import type {
   AgentStatus,
   Answer,
   ClusterSource,
-  Finding,
+  Diagnosis,
   KeyChange,
   KeyResult,
   Question,
@@ -19,8 +19,8 @@ import {
   fieldsOf,
   readAnswer,
   readCoordinates,
+  readDiagnosis,
   readFigures,
-  readFindings,
   readHappening,
   readKeyResult,
   readMembers,
@@ -156,9 +156,9 @@ export class HttpSource implements ClusterSource {
     return readOutputs(await this.#client.json("GET", path, { signal }));
   }
 
-  async examine(): Promise<readonly Finding[]> {
+  async examine(): Promise<Diagnosis> {
     const signal = AbortSignal.timeout(EXAMINATION_MS);
-    return readFindings(await this.#client.json("GET", "v1/doctor", { signal }));
+    return readDiagnosis(await this.#client.json("GET", "v1/doctor", { signal }));
   }
 
   listKeys(): Promise<KeyResult> {
