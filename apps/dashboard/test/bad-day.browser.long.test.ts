@@ -6,7 +6,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, freePort, type AgentProcess } from "../../../tools/interop/src/agent-process.ts";
+import {
+  AgentGroup,
+  freePort,
+  type AgentProcess,
+} from "../../../tools/interop/src/agent-process.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 import { buildDashboard } from "../build.mjs";
 import { PANEL, seriousFindings } from "./support/accessibility.ts";
@@ -32,12 +36,22 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
   const start = async (index: number, ...more: readonly string[]): Promise<AgentProcess> => {
     const { port } = service.address() as AddressInfo;
     const zone = `-tag=zone=eu-west-1${"abc"[index % 3]}`;
-    const flags = ["-profile=local", `-service=${SERVICES[index]}:${port}:/${index}`, zone, ...more];
+    const flags = [
+      "-profile=local",
+      `-service=${SERVICES[index]}:${port}:/${index}`,
+      zone,
+      ...more,
+    ];
     members[index] = await agents.start(ourProgram(), { node: hostName(index), flags });
     return members[index];
   };
   const startOwn = (): Promise<AgentProcess> =>
-    start(0, `-http-addr=${httpAddress}`, `-snapshot=${join(folder, "snapshot")}`, `-config-file=${join(folder, "tokens.json")}`);
+    start(
+      0,
+      `-http-addr=${httpAddress}`,
+      `-snapshot=${join(folder, "snapshot")}`,
+      `-config-file=${join(folder, "tokens.json")}`,
+    );
   const openWith = async (token: string): Promise<Page> => {
     const opened = await browser.open(`http://${httpAddress}/ui/`);
     await opened.getByLabel("Token").fill(token);
@@ -66,7 +80,6 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
   it("shows services first, and the map of one network only when it is asked for", async () => {
     await headline(page, "All 3 services are up. All 7 members are alive.");
     await page.getByRole("heading", { name: "web 3/3 usable" }).waitFor();
-    await takePicture(page, "dashboard-healthy.png");
 
     expect(await page.getByRole("application").count()).toBe(0);
     await page.keyboard.press("m");
@@ -79,14 +92,20 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await headline(page, "web runs on 2 of 3 instances. All 7 members are alive.");
 
     await page.getByRole("region", { name: "Services" }).getByText("500").waitFor();
-    await page.getByRole("region", { name: "Timeline" }).getByText("reports web is critical").waitFor();
+    await page
+      .getByRole("region", { name: "Timeline" })
+      .getByText("reports web is critical")
+      .waitFor();
     expect(await page.locator("b", { hasText: "database" }).count()).toBe(0);
     expect(await seriousFindings(page)).toEqual([]);
     await takePicture(page, "dashboard.png");
   });
 
   it("drains its own member, and ends the drain", async () => {
-    await page.getByRole("row").getByRole("button", { name: hostName(0) }).click();
+    await page
+      .getByRole("row")
+      .getByRole("button", { name: hostName(0) })
+      .click();
     await page.getByRole("button", { name: "Drain this member" }).click();
     await page.getByLabel("Reason").fill("new disk");
     expect(await seriousFindings(page, PANEL)).toEqual([]);
@@ -103,7 +122,10 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     const reader = await openWith("look");
     await headline(reader, "web runs on 2 of 3 instances.");
     await reader.getByRole("region", { name: "Services" }).getByText("500").waitFor();
-    await reader.getByRole("row").getByRole("button", { name: hostName(0) }).click();
+    await reader
+      .getByRole("row")
+      .getByRole("button", { name: hostName(0) })
+      .click();
     await reader.getByRole("dialog").getByRole("heading", { name: "Services" }).waitFor();
 
     const actions = reader.getByRole("navigation").getByRole("button");

@@ -47,7 +47,7 @@ const CHARTS: readonly Chart[] = [
   },
   {
     title: "Strain on this agent",
-    hint: "rises when it is slow or loses packets",
+    hint: "from lost pings",
     lines: [{ figure: "health", label: "strain", colour: "accent", text: strainText }],
   },
 ];

@@ -3,10 +3,8 @@ import { useEffect, useState } from "preact/hooks";
 import { hasOutput, type InstanceView } from "../model/services.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 
-/** Each fetch is a query to the cluster, so it is repeated rarely. */
-const AGAIN_MS = 30_000;
-/** A change of state is often followed by others. */
-const FIRST_MS = 300;
+/** Each fetch is a query to the cluster, so the pauses grow while nothing changes. */
+const PAUSE_MS = { first: 300, most: 30_000, growth: 5 };
 
 /** @returns a function that gives the output of an instance; `undefined` while it is not known. */
 export function useCheckOutputs(
@@ -32,9 +30,11 @@ export function useCheckOutputs(
         if (signal.aborted) return;
         if (found !== undefined) setOutputs((old) => new Map([...old, [service, found]]));
       }
-      timer = setTimeout(() => void fetchAll(), AGAIN_MS);
+      pauseMs = Math.min(PAUSE_MS.most, pauseMs * PAUSE_MS.growth);
+      timer = setTimeout(() => void fetchAll(), pauseMs);
     };
-    let timer = setTimeout(() => void fetchAll(), FIRST_MS);
+    let pauseMs = PAUSE_MS.first;
+    let timer = setTimeout(() => void fetchAll(), pauseMs);
     return () => {
       stop.abort();
       clearTimeout(timer);

@@ -113,7 +113,7 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
       onFocusIn={() => setRead(true)}
       onFocusOut={() => setRead(false)}
     >
-      <table aria-rowcount={sorted.length + 1} aria-label="Members">
+      <table aria-rowcount={sorted.length + 1} aria-label="Members" style={columnLengths(members)}>
         <thead>
           <tr>
             {COLUMNS.map(({ key, title }) => (
@@ -141,6 +141,13 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
       </table>
     </div>
   );
+}
+
+/** The length of the longest name and address, from which the style sheet makes their columns. */
+function columnLengths(members: readonly MemberView[]): Readonly<Record<string, number>> {
+  const longest = (field: "name" | "address"): number =>
+    members.reduce((most, member) => Math.max(most, member[field].length), 0);
+  return { "--name-length": longest("name"), "--address-length": longest("address") };
 }
 
 /** Stands for rows out of sight. It spans one column: more would bring back those that a phone hides. */
@@ -220,7 +227,6 @@ function Row(props: RowProps): ComponentChild {
         >
           <bdi>{name}</bdi>
         </button>
-        {isOwn && <span class="own"> this agent</span>}
       </td>
       <td class="column-status">
         <ConditionText condition={condition} />
@@ -233,6 +239,7 @@ function Row(props: RowProps): ComponentChild {
         {rttMs === undefined || isOwn ? <span class="soft">–</span> : rttText(rttMs)}
       </td>
       <td class="column-tags">
+        {isOwn && <span class="tag own">this agent</span>}
         {instancesOn(member).map((instance) => (
           <span class="tag tag-service" key={`service ${instance.service}`}>
             <InstanceState instance={instance} label={instance.service} />

@@ -87,7 +87,7 @@ export function Entry({ entry, nowMs, open }: EntryProps): ComponentChild {
       <span class="entry-mark" aria-hidden="true" />
       <div>
         {names.length === 1 && only !== undefined ? (
-          <button type="button" class="link" onClick={() => open(only)}>
+          <button type="button" class="link" title={only} onClick={() => open(only)}>
             <bdi>{subject}</bdi>
           </button>
         ) : (
@@ -96,15 +96,12 @@ export function Entry({ entry, nowMs, open }: EntryProps): ComponentChild {
         {verb}
         {names.length > 1 && (
           <p class="soft names">
-            {names.slice(0, NAMES_SHOWN).map((name, index) => (
-              <>
-                {index > 0 && ", "}
-                <button type="button" class="link" key={name} onClick={() => open(name)}>
-                  <bdi>{name}</bdi>
-                </button>
-              </>
+            {names.slice(0, NAMES_SHOWN).map((name) => (
+              <button type="button" class="link" key={name} onClick={() => open(name)}>
+                <bdi>{name}</bdi>
+              </button>
             ))}
-            {names.length > NAMES_SHOWN && ` and ${countText(names.length - NAMES_SHOWN, "other")}`}
+            {names.length > NAMES_SHOWN && `and ${countText(names.length - NAMES_SHOWN, "other")}`}
           </p>
         )}
         {"payload" in entry && entry.payload !== "" && (

@@ -101,10 +101,23 @@ describe("ClusterModel", () => {
       ]),
     );
     expect(model.members.get("m1")?.rttMs).toBeCloseTo(40);
-    expect(areSpreadOut(model.memberList)).toBe(true);
 
     model.happened({ kind: "member-failed", atMs: 2_000, names: ["m1"] }, false);
     expect(model.members.get("m1")?.rttMs).toBeUndefined();
+  });
+
+  it.each([
+    ["one network", [0, 0.2, 0.4, 0.9, 0.3], false],
+    ["one network with a busy machine", [0, 0.2, 0.4, 30, 0.3], false],
+    ["one network, seen by an agent that has just started", [0, 20, 20.3, 20.4, 21], false],
+    ["two data centres", [0, 0.2, 0.4, 30, 31], true],
+  ])("has a map that is worth its space, or not: %s", (_, places, isWorth) => {
+    const model = loaded(places.length);
+    const at = (ms: number) => ({ vector: [ms / 1_000], error: 0.1, adjustment: 0, height: 0 });
+    model.figuresRead({ agent: { name: "m0" } }, 1_000);
+    model.coordinatesKnown(new Map(places.map((ms, index) => [`m${index}`, at(ms)])));
+
+    expect(areSpreadOut(model.memberList)).toBe(isWorth);
   });
 
   it("shows a member that only the snapshot knows as missing, until it is back", () => {
