@@ -3,7 +3,8 @@
  *
  * Compiling is limited by its estimate, before it begins. Matching is limited by the processor time
  * that it has taken: its worst case is a thousand times its usual cost, so an estimate would refuse
- * ordinary requests in a large cluster.
+ * ordinary requests in a large cluster. Expensive requests also share one allowance, so that many of
+ * them in a row do not keep the process from answering pings.
  */
 import {
   compileRe2,
@@ -14,25 +15,67 @@ import {
 
 /** The most expressions in one request. */
 export const REQUEST_EXPRESSION_LIMIT = 256;
-/** The most processor time for matching them, in milliseconds. */
-export const REQUEST_MATCHING_LIMIT_MS = 500;
+/** A request may always take this much processor time, in milliseconds. The rest is shared: … */
+const FREE_MS = 20;
+/** … at most this much at once, … */
+const SHARED_MS = 500;
+/** … and this share of the time in the long run. */
+const SHARED_RATIO = 0.25;
+/** See `re2-cost.ts`. */
+const MS_PER_COST_UNIT = 0.01;
 
 /** The clock is read after this much work at worst, about 10 ms: instructions times characters. */
 const WORK_BETWEEN_READINGS = 100_000;
+
+/** The processor time that expensive requests share. */
+export class FilterAllowance {
+  readonly #nowMs: () => number;
+  #leftMs = SHARED_MS;
+  #refilledMs = 0;
+
+  constructor(nowMs: () => number = () => performance.now()) {
+    this.#nowMs = nowMs;
+  }
+
+  /** Adds what the time since the last call has earned. */
+  refill(): void {
+    const nowMs = this.#nowMs();
+    this.#leftMs = Math.min(SHARED_MS, this.#leftMs + (nowMs - this.#refilledMs) * SHARED_RATIO);
+    this.#refilledMs = nowMs;
+  }
+
+  /** @returns whether that much was left. */
+  take(ms: number): boolean {
+    const isEnough = ms <= this.#leftMs;
+    this.#leftMs = Math.max(0, this.#leftMs - ms);
+    return isEnough;
+  }
+}
+
+let allowanceOfProcess: FilterAllowance | undefined;
 
 /** Make one for each request, and use it without waiting in between. */
 export class RequestFilters {
   #count = 0;
   #costLeft = DEFAULT_EXPRESSION_COST_LIMIT;
   #workSinceReading = 0;
-  #firstReading: NodeJS.CpuUsage | undefined;
+  #lastReading: NodeJS.CpuUsage | undefined;
+  #freeMs = FREE_MS;
+  readonly #allowance: FilterAllowance;
+
+  /** @param allowance - default: one for the whole process. */
+  constructor(allowance: FilterAllowance = (allowanceOfProcess ??= new FilterAllowance())) {
+    this.#allowance = allowance;
+    allowance.refill();
+  }
 
   /**
    * As `compileRe2`.
    *
    * @returns whether the expression matches anywhere in a text. This throws a `Re2Error` when the
    *   time of the request is used up.
-   * @throws {Re2Error} also if the expressions so far are too many, or too large together.
+   * @throws {Re2Error} also if the expressions so far are too many or too large together, or if
+   *   other requests have used up the time.
    */
   compile(
     pattern: string,
@@ -47,6 +90,7 @@ export class RequestFilters {
       beforeCompile: (cost) => {
         this.#costLeft -= cost;
         if (this.#costLeft < 0) throw new Re2Error("the expressions are too large together");
+        this.#pay(cost * MS_PER_COST_UNIT);
       },
     });
     return (text) => {
@@ -59,10 +103,18 @@ export class RequestFilters {
     this.#workSinceReading += work;
     if (this.#workSinceReading < WORK_BETWEEN_READINGS) return;
     this.#workSinceReading = 0;
-    this.#firstReading ??= process.cpuUsage();
-    const { user, system } = process.cpuUsage(this.#firstReading);
-    if ((user + system) / 1_000 > REQUEST_MATCHING_LIMIT_MS) {
-      throw new Re2Error(`matching takes more than ${REQUEST_MATCHING_LIMIT_MS} ms`);
+    const last = this.#lastReading;
+    const { user, system } = (this.#lastReading = process.cpuUsage());
+    if (last !== undefined) this.#pay((user - last.user + system - last.system) / 1_000);
+  }
+
+  #pay(ms: number): void {
+    const sharedMs = ms - this.#freeMs;
+    this.#freeMs = Math.max(0, -sharedMs);
+    if (sharedMs > 0 && !this.#allowance.take(sharedMs)) {
+      throw new Re2Error(
+        "this filter and recent ones take too long: make it simpler, or try later",
+      );
     }
   }
 }

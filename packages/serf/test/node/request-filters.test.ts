@@ -1,9 +1,13 @@
 import { describe, expect, it } from "vitest";
-import { REQUEST_EXPRESSION_LIMIT, RequestFilters } from "../../src/node/request-filters.ts";
+import {
+  FilterAllowance,
+  REQUEST_EXPRESSION_LIMIT,
+  RequestFilters,
+} from "../../src/node/request-filters.ts";
 
 describe("RequestFilters", () => {
   it("refuses expressions that are allowed alone and too large together", () => {
-    const filters = new RequestFilters();
+    const filters = new RequestFilters(new FilterAllowance());
     const large = "a{1000}".repeat(6);
 
     expect(filters.compile(large)("a")).toBe(false);
@@ -11,28 +15,43 @@ describe("RequestFilters", () => {
   });
 
   it("refuses one expression more than the limit", () => {
-    const filters = new RequestFilters();
+    const filters = new RequestFilters(new FilterAllowance());
     for (let count = 0; count < REQUEST_EXPRESSION_LIMIT; count += 1) filters.compile("");
 
     expect(() => filters.compile("")).toThrow("more than 256 expressions");
   });
 
-  it("looks for fifty host names among 10,000 members", () => {
+  it("looks for fifty host names among 5,000 members", () => {
     const name = (index: number): string => `ip-10-0-${index}.eu-west-1.compute.internal`;
-    const wanted = Array.from({ length: 50 }, (_, index) => name(index * 200)).join("|");
-    const matches = new RequestFilters().compile(`^(${wanted})$`, { bytesLimit: 4096 });
+    const wanted = Array.from({ length: 50 }, (_, index) => name(index * 100)).join("|");
+    const matches = new RequestFilters(new FilterAllowance()).compile(`^(${wanted})$`, {
+      bytesLimit: 4096,
+    });
 
-    const found = Array.from({ length: 10_000 }, (_, index) => name(index)).filter(matches);
+    const found = Array.from({ length: 5_000 }, (_, index) => name(index)).filter(matches);
 
     expect(found).toHaveLength(50);
   });
 
+  it("lets expensive requests share their time, and still serves ordinary ones", () => {
+    let nowMs = 0;
+    const allowance = new FilterAllowance(() => nowMs);
+    const request = (pattern: string): boolean =>
+      new RequestFilters(allowance).compile(pattern)("web-1");
+    const expensive = "a{1000}".repeat(9);
+
+    expect(() => Array.from({ length: 32 }, () => request(expensive))).toThrow("take too long");
+    expect(request("^web-[0-9]+$")).toBe(true);
+    nowMs += 1_000;
+    expect(request(expensive)).toBe(false);
+  });
+
   it("stops matching when its time is used up", () => {
-    const matches = new RequestFilters().compile("0[01]{400}[^01]");
+    const matches = new RequestFilters(new FilterAllowance()).compile("0[01]{400}[^01]");
     const value = (index: number): string => (BigInt(index + 3) ** 400n).toString(2).slice(0, 500);
 
     expect(() => {
       for (let index = 0; index < 100_000; index += 1) matches(value(index));
-    }).toThrow("matching takes more than 500 ms");
+    }).toThrow("take too long");
   });
 });

@@ -54,7 +54,9 @@ describe("compileMembersFilter (RPC specification §5.1)", () => {
   it("adds up the cost of all expressions of a request", () => {
     const tags = Array.from({ length: 200 }, (_, index) => [`tag${index}`, "a{1000}"] as const);
 
-    expect(() => matches({ Tags: Object.fromEntries(tags) })).toThrow("too large together");
+    expect(() => matches({ Tags: Object.fromEntries(tags) })).toThrow(
+      /too large together|take too long/,
+    );
   });
 
   it("takes bytes that are not UTF-8 for U+FFFD, as Go does", () => {
