@@ -75,7 +75,7 @@ describe("the budget for finding the members that should answer", () => {
   const cluster = (role: (index: number) => string): SerfParts => {
     const member = new SerfParts();
     for (let index = 0; index < 500; index += 1) {
-      member.joined(`web-${index}`, { meta: encodeTags({ role: role(index) }) });
+      member.joined(`web-${index}`, { meta: encodeTags({ role: role(index) }, 5) });
     }
     return member;
   };
