@@ -174,6 +174,9 @@ export class LiveSerf implements StartedSerf {
 
   async updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
     checkOptions("updateTags", change, { set: argumentKinds.record, deleted: argumentKinds.texts });
+    if (change.set === undefined && change.deleted === undefined) {
+      throw new TypeError("updateTags has no change: give { set: tags } or { deleted: names }");
+    }
     const { deleted = [], set = {} } = change;
     const kept = Object.entries(this.localMember.tags).filter(([tag]) => !deleted.includes(tag));
     await this.setTags({ ...Object.fromEntries(kept), ...plainTags("set", set) }, options);

@@ -1,4 +1,7 @@
-import { expect, it } from "vitest";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
 import type { RunningSerf } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
 
@@ -59,4 +62,28 @@ it("heals after a partition without a new join", async () => {
   await network.until(() => statusOf(first, "web-3") === "alive");
 
   expect(statusOf(third, "web-1")).toBe("alive");
+});
+
+it("lets a crashed member find its cluster again through a real snapshot file", async () => {
+  const folder = mkdtempSync(join(tmpdir(), "test-network-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const options = { name: "web-2", snapshotPath: join(folder, "snapshot") };
+  await using network = createTestNetwork();
+  await network.start({ name: "web-1" });
+  await network.start({ ...options, join: "web-1" });
+  network.crash("web-2");
+  await network.advance(0);
+
+  const restarted = await network.start(options);
+
+  expect([statusOf(restarted, "web-1"), network.clock.nowMs()]).toEqual(["alive", 0]);
+});
+
+it("changes single tags, and refuses tags in place of a change", async () => {
+  const [serf] = await createTestNetwork().startCluster(["web-1"], { tags: { a: "1", b: "2" } });
+
+  await serf.updateTags({ set: { c: "3" }, deleted: ["a"] });
+
+  expect(serf.localMember.tags).toEqual({ b: "2", c: "3" });
+  await expect(serf.updateTags({ role: "web" } as object)).rejects.toThrow("give { set: tags }");
 });

@@ -47,3 +47,22 @@ it("tells its program of a lost name conflict", async () => {
   expect(twin.closeReason).toBe("name-conflict");
   expect(warned.mock.calls).toMatchObject([[expect.any(String), { code: "NAME_CONFLICT" }]]);
 });
+
+it("keeps 32 MiB of events for a blocked program, and then says how many it has dropped", async () => {
+  const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+  await using serf = await startSerfThread({ bind, userEventSizeLimit: 9_216 });
+  const payload = new Uint8Array(9_000);
+  let keptCount = 0;
+  let droppedCount = 0;
+  const events = serf.events();
+
+  for (let number = 0; number < 4_000; number += 1) serf.userEvent(`${number}`, payload);
+  for await (const event of events) {
+    if (event.kind === "user") keptCount += 1;
+    if (event.kind === "overflow") droppedCount += event.droppedCount;
+    if (keptCount + droppedCount === 4_000) break;
+  }
+
+  expect(keptCount * payload.length).toBeGreaterThan(30_000_000);
+  expect(warned.mock.calls[0]?.[0]).toContain(`${droppedCount} calls of onEvent were dropped`);
+});

@@ -1,5 +1,5 @@
 /** These tests need a build: the thread runs the built code. */
-import { afterEach, describe, expect, it, vi } from "vitest";
+import { describe, expect, it, vi } from "vitest";
 import { payloadText, SerfError, type SerfEvent } from "@x/serf";
 import { startSerf, type QueryAnswer, type StartSerfOptions } from "@x/serf/node";
 import { startSerfThread } from "@x/serf/thread";
@@ -17,8 +17,6 @@ async function all<Item>(items: AsyncIterable<Item>): Promise<Item[]> {
 const answering = (text: string): Pick<StartSerfOptions, "onEvent"> => ({
   onEvent: (event) => event.kind === "query" && event.respond(`${text} ${payloadText(event)}`),
 });
-
-afterEach(() => void vi.restoreAllMocks());
 
 describe("a member in a thread", () => {
   it("does all that one without a thread does", async () => {
@@ -132,24 +130,5 @@ describe("a member in a thread", () => {
     await expect(startSerfThread({ bind, vetoMembers: () => "no" } as object)).rejects.toThrow(
       "vetoMembers cannot be used in a thread",
     );
-  });
-
-  it("keeps 32 MiB of events for a blocked program, and then says how many it has dropped", async () => {
-    const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
-    await using serf = await startSerfThread({ bind, userEventSizeLimit: 9_216 });
-    const payload = new Uint8Array(9_000);
-    let keptCount = 0;
-    let droppedCount = 0;
-    const events = serf.events();
-
-    for (let number = 0; number < 4_000; number += 1) serf.userEvent(`${number}`, payload);
-    for await (const event of events) {
-      if (event.kind === "user") keptCount += 1;
-      if (event.kind === "overflow") droppedCount += event.droppedCount;
-      if (keptCount + droppedCount === 4_000) break;
-    }
-
-    expect(keptCount * payload.length).toBeGreaterThan(30_000_000);
-    expect(warned.mock.calls[0]?.[0]).toContain(`${droppedCount} calls of onEvent were dropped`);
   });
 });

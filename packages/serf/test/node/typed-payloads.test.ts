@@ -81,6 +81,19 @@ describe("a typed event", () => {
     ]);
   });
 
+  it("receives the deepest value that it sends", async () => {
+    const [serf] = await createTestNetwork().startCluster(["web-1"]);
+    const nested = (depth: number): unknown => (depth === 1 ? [] : [nested(depth - 1)]);
+    const tree = defineEvent("tree");
+    const received = tree.receive(serf);
+
+    tree.send(serf, nested(31));
+    expect(() => tree.send(serf, nested(32))).toThrow("Too deep");
+    await serf.close();
+
+    expect(await all(received)).toMatchObject([{ value: nested(31) }]);
+  });
+
   it("refuses to send what would arrive as something else", async () => {
     const [serf] = await createTestNetwork().startCluster(["web-1"]);
 

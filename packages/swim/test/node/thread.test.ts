@@ -1,8 +1,10 @@
-/** This test needs a build: the thread runs the built code. */
+/** These tests need a build: the thread runs the built code. */
+import { threadCode } from "#thread-code";
 import { expect, it } from "vitest";
 import { Keyring, KeyringError, payloadText, SwimError } from "@x/swim";
 import { startSwim } from "@x/swim/node";
 import { startSwimThread } from "@x/swim/thread";
+import { MemberThread } from "@x/swim/thread-bridge";
 
 const bind = "127.0.0.1:0";
 const key = new Uint8Array(16).fill(1);
@@ -34,4 +36,16 @@ it("does in a thread all that a member does without one", async () => {
   expect(swim).toMatchObject({ isClosed: true, localMember: { state: "left" } });
   expect(payloadText(swim.localMember.meta)).toBe("zone=a");
   await expect(swim.ping("plain")).rejects.toMatchObject({ code: "shut-down" });
+});
+
+it("does not let its program wait for a thread that has died", async () => {
+  const code = `${threadCode};process.nextTick(() => { throw new Error("a bug"); });`;
+  const thread = new MemberThread({ code, closedError: () => new Error("closed") });
+  const waiting = thread.request("run", [], { bind });
+  const startMs = performance.now();
+
+  expect(() => thread.call("hasKeyring")).toThrow("closed");
+
+  expect(performance.now() - startMs).toBeLessThan(25_000);
+  await expect(waiting).rejects.toMatchObject({ message: "closed", cause: expect.any(Error) });
 });

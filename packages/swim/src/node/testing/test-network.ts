@@ -160,7 +160,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
 
   /**
    * Lets time pass until a condition holds or a promise has settled. Calls that wait for gossip, such as
-   * `leave`, need this. The promise must not wait for anything real, such as a file.
+   * `leave`, need this. Time waits for files, but not for real sockets or timers.
    *
    * @param options.withinMs - default ten minutes.
    * @returns the value of the promise.

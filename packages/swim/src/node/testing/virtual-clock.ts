@@ -5,7 +5,9 @@ import type { Clock } from "../clock.ts";
 import type { LongTimer } from "../long-timer.ts";
 
 /** Taken at once, so that the fake timers of a test runner do not stop the network. */
-const { setImmediate } = timers;
+const { setImmediate, setTimeout } = timers;
+
+const FILE_REQUEST = /^(FSReq|CloseReq)/;
 
 /** See the head of this file. */
 export class VirtualClock implements Clock {
@@ -25,7 +27,7 @@ export class VirtualClock implements Clock {
   }
 
   /**
-   * Moves from timer to timer. At each moment, promises and everything that is due come to their end
+   * Moves from timer to timer. At each moment, promises, work on files and everything that is due come to their end
    * before the time moves on.
    *
    * @returns true as soon as `isDone` says so; false at `endMs`.
@@ -33,6 +35,7 @@ export class VirtualClock implements Clock {
   async runUntil(endMs: number, isDone: () => boolean): Promise<boolean> {
     for (;;) {
       await new Promise((resolve) => setImmediate(resolve));
+      while (isWorkingOnFiles()) await new Promise((resolve) => setTimeout(resolve, 1));
       const dueMs = this.#timers.nextDueMs;
       if (dueMs > this.#nowMs) {
         if (isDone()) return true;
@@ -55,4 +58,11 @@ export class VirtualClock implements Clock {
       }
     });
   }
+}
+
+/** A member waits for its snapshot and keyring files, which must not cost it hours of virtual time. */
+function isWorkingOnFiles(): boolean {
+  // Not every runtime can tell.
+  const resources = (process as Partial<NodeJS.Process>).getActiveResourcesInfo?.() ?? [];
+  return resources.some((resource) => FILE_REQUEST.test(resource));
 }

@@ -12,6 +12,7 @@ import { KeyringError } from "../../keyring.ts";
 import { PendingCalls } from "../pending-calls.ts";
 import {
   Backlog,
+  CallState,
   Cell,
   errorOf,
   resultOf,
@@ -58,8 +59,9 @@ const SHORTEST_BLOCKED_LIMIT_MS = 100;
 const LONGEST_BLOCKED_LIMIT_MS = 86_400_000;
 /** How often the program shows that it runs, within `blockedLimitMs`. */
 const BEATS_PER_LIMIT = 8;
-/** A thread that does not answer for this long has died, for example for lack of memory. */
-const ANSWER_LIMIT_MS = 30_000;
+/** A thread that does not answer within so many waits has died, for example for lack of memory. */
+const ANSWER_WAIT_LIMIT = 30;
+const ANSWER_WAIT_MS = 1_000;
 
 /** See the head of this file. */
 export class MemberThread {
@@ -107,20 +109,18 @@ export class MemberThread {
   /** Reads a property or calls a method, and waits for the result. @throws its error. */
   call<Value>(name: string, ...words: readonly unknown[]): Value {
     if (this.isEnded) throw this.#parts.closedError();
-    Atomics.store(this.#cells, Cell.hasResult, 0);
+    const cells = this.#cells;
+    Atomics.compareExchange(cells, Cell.call, CallState.done, CallState.running);
     this.#post({ kind: "now", name, words });
-    // The wake-up that belongs to the last call may come late, so only the cell counts.
-    while (Atomics.load(this.#cells, Cell.hasResult) === 0) {
+    // Waits are counted and not timed, since this whole process may be stopped for a while.
+    for (let count = 0; count < ANSWER_WAIT_LIMIT; count += 1) {
       this.#beat();
-      if (Atomics.wait(this.#cells, Cell.hasResult, 0, ANSWER_LIMIT_MS) !== "timed-out") continue;
-      // This whole process may have been stopped, and the thread with it.
-      this.#beat();
-      if (Atomics.wait(this.#cells, Cell.hasResult, 0, ANSWER_LIMIT_MS / 10) !== "timed-out")
-        continue;
-      void this.#end(new Error(`the thread did not answer within ${ANSWER_LIMIT_MS} ms`));
-      throw this.#parts.closedError();
+      if (Atomics.wait(cells, Cell.call, CallState.running, ANSWER_WAIT_MS) === "not-equal") break;
     }
-    return this.#valueOf(receiveMessageOnPort(this.#results.port1)?.message as Result);
+    const result = receiveMessageOnPort(this.#results.port1)?.message as Result | undefined;
+    if (result !== undefined) return this.#valueOf(result);
+    void this.#end(new Error("the thread does not answer"));
+    throw this.#parts.closedError();
   }
 
   /** As `call`, for what can still be read after the end: then it returns its last value. */

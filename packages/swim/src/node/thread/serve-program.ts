@@ -6,6 +6,7 @@
 import { parentPort, workerData } from "node:worker_threads";
 import {
   Backlog,
+  CallState,
   Cell,
   errorData,
   errorOf,
@@ -65,6 +66,10 @@ export function serveProgram(root: object): void {
     tell({ kind: "result", id, result });
   };
 
+  const wakeProgram = (state: number): void => {
+    Atomics.store(cells, Cell.call, state);
+    Atomics.notify(cells, Cell.call);
+  };
   parentPort?.on("message", (call: Call) => {
     if (call.kind === "abort") return running.get(call.id)?.abort();
     if (call.kind === "answer") return questions.get(call.questionId)?.(call.result);
@@ -74,9 +79,9 @@ export function serveProgram(root: object): void {
     } catch (error) {
       results.postMessage({ error: errorData(error) } satisfies Result);
     }
-    Atomics.store(cells, Cell.hasResult, 1);
-    Atomics.notify(cells, Cell.hasResult);
+    wakeProgram(CallState.done);
   });
+  process.on("exit", () => wakeProgram(CallState.threadEnded));
 }
 
 function tell(notice: Notice): void {

@@ -16,8 +16,11 @@ export interface ThreadData {
   readonly blockedLimitMs: number;
 }
 
-/** Places in `ThreadData.cells`. `hasResult` wakes the program. `beat` changes while the program runs. */
-export const Cell = { hasResult: 0, beat: 1 } as const;
+/** Places in `ThreadData.cells`. `call` holds a `CallState`. `beat` changes while the program runs. */
+export const Cell = { call: 0, beat: 1 } as const;
+
+/** What has become of the last call that the program waits for. `threadEnded` never changes again. */
+export const CallState = { done: 0, running: 1, threadEnded: 2 } as const;
 
 /**
  * Places in the shared memory of one callback: the size of its notices that the program has not read,
