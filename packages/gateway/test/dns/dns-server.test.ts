@@ -251,6 +251,30 @@ describe("the DNS server", () => {
     expect(rcode).toBe("SERVFAIL");
   });
 
+  it("answers a client that has ended its side, and closes on a question that is too long", async () => {
+    const exchange = async (bytes: Buffer): Promise<Buffer> => {
+      const socket = connect(Number(server.address.split(":").at(-1)), "127.0.0.1").end(bytes);
+      return Buffer.concat(await socket.toArray());
+    };
+    const packet = question("web-1.node.serf", "A");
+
+    const answer = await exchange(Buffer.concat([Buffer.of(0, packet.length), packet]));
+
+    expect(dataOf(decode(answer.subarray(2)).answers)).toEqual(["10.0.0.1"]);
+    expect(await exchange(Buffer.of(0xff, 0xff))).toHaveLength(0);
+  });
+
+  it("answers with the last list while the agent is not ready", async () => {
+    const { list, link } = agent;
+    await client.ask("serf", "SOA");
+    Object.assign(agent, { list: [], link: { isReady: false, fault: "it has met nobody" } });
+
+    const { answers } = await client.ask("web.service.serf", "A");
+    Object.assign(agent, { list, link });
+
+    expect(dataOf(answers)).toEqual(["10.0.0.1"]);
+  });
+
   it("refuses a domain and a time to live that cannot be", async () => {
     const options = { agent, listen: parseListenAddress("127.0.0.1:0", 1), onFault: () => {} };
 

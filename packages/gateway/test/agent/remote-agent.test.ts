@@ -1,0 +1,146 @@
+/** `RemoteAgent` beside real agents on a bad day. */
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { startRpcServer } from "@x/agent";
+import { afterEach, describe, expect, it } from "vitest";
+import { freePort, RunningAgents } from "../../../agent/test/support/running-agents.ts";
+import {
+  member as agentMember,
+  ScriptedBackend,
+} from "../../../agent/test/support/scripted-backend.ts";
+import { filterMembers } from "../../src/agent/member-filter.ts";
+import { RemoteAgent } from "../../src/agent/remote-agent.ts";
+import { member } from "../support/members.ts";
+
+const patience = { timeout: 30_000 };
+const agents = new RunningAgents();
+const closers: (() => unknown)[] = [];
+afterEach(async () => {
+  for (const close of closers.splice(0).reverse()) await close();
+  await agents.close();
+});
+
+async function open(port: number | undefined, told: string[] = []): Promise<RemoteAgent> {
+  const onChange = (text: string): void => void told.push(text);
+  const remote = await RemoteAgent.open({ address: `127.0.0.1:${port}`, authKey: "", onChange });
+  closers.push(() => remote.close());
+  return remote;
+}
+
+async function scripted(): Promise<{ backend: ScriptedBackend; port: number }> {
+  const backend = new ScriptedBackend();
+  backend.memberList = [agentMember("a"), agentMember("b")];
+  const server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
+  closers.push(() => server.close());
+  return { backend, port: server.address.port };
+}
+
+/** Passes connections on to a port. While it is paused it accepts them, as the system does for a paused process. */
+async function pausable(port: number): Promise<{ port: number; pause(): void; resume(): void }> {
+  const sockets: Socket[] = [];
+  let isPaused = false;
+  const server = createServer((client) => {
+    const agent = connect(port, "127.0.0.1");
+    for (const socket of [client, agent]) socket.on("error", () => {});
+    client.pipe(agent).pipe(client);
+    if (isPaused) client.pause();
+    sockets.push(client);
+  });
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  closers.push(() => [server.close(), ...sockets.map((socket) => socket.destroy())]);
+  return {
+    port: (server.address() as AddressInfo).port,
+    pause() {
+      isPaused = true;
+      for (const socket of sockets) socket.pause();
+    },
+    resume() {
+      isPaused = false;
+      for (const socket of sockets) socket.resume();
+    },
+  };
+}
+
+describe("RemoteAgent", () => {
+  it("answers with what it knew while the agent hangs, and notices its return", async () => {
+    const { backend, port } = await scripted();
+    const relay = await pausable(port);
+    const told: string[] = [];
+    const remote = await open(relay.port, told);
+    const list = await remote.trusted();
+
+    relay.pause();
+    const outcomes = await Promise.allSettled([
+      remote.trusted(0),
+      remote.members(0),
+      remote.stats(),
+      remote.updateTags({ set: {}, deleted: [] }),
+      remote.userEvent("deploy", new Uint8Array(), { coalesce: false }),
+    ]);
+
+    expect(outcomes).toMatchObject([
+      { value: list },
+      { value: list.members },
+      { status: "fulfilled" },
+      { reason: { code: "dial-failed" } },
+      { reason: { code: "dial-failed" } },
+    ]);
+    expect(remote.link).toEqual({
+      isReady: false,
+      isAnswering: false,
+      fault: "the agent has not answered for 2 s",
+    });
+    backend.memberList = [agentMember("a"), agentMember("c")];
+    relay.resume();
+    await expect.poll(() => told.at(-1), patience).toMatch(/^Connected/);
+    expect((await remote.trusted()).members.map(({ name }) => name)).toEqual(["a", "c"]);
+  });
+
+  it("has no list until our agent has met the member that it was told to join", async () => {
+    const seedPort = await freePort();
+    const { agent } = await agents.start("own", { retryJoin: [`127.0.0.1:${seedPort}`] });
+    await agent.startRpc("");
+    const remote = await open(agent.rpcPort);
+
+    expect(remote.link).toMatchObject({ isReady: false, isAnswering: true });
+    await expect(remote.trusted()).rejects.toThrow("has not met another member");
+    await agents.start("seed", {}, seedPort);
+
+    await expect.poll(() => remote.link.isReady, patience).toBe(true);
+    expect((await remote.trusted()).members).toHaveLength(2);
+  });
+
+  it("gives the same list if the agent gives the same members in another order", async () => {
+    const { backend, port } = await scripted();
+    const remote = await open(port);
+    const before = await remote.members(0);
+
+    backend.memberList = backend.memberList.toReversed();
+
+    expect(await remote.members(-1)).toBe(before);
+  });
+});
+
+describe("filterMembers", () => {
+  it("refuses expressions that cost too much together", () => {
+    const tags = Array.from(
+      { length: 200 },
+      (_, index) => [`t${index}`, "(?i)[B-\\x{1E943}]".repeat(20)] as const,
+    );
+
+    expect(() => filterMembers([member("a")], { tags })).toThrow(/too large/);
+  });
+
+  it("applies every expression of a tag that is named twice", () => {
+    const members = ["ab", "ac", "cb"].map((name) => member(name, { x: name }));
+
+    const found = filterMembers(members, {
+      tags: [
+        ["x", "a."],
+        ["x", ".b"],
+      ],
+    });
+
+    expect(found.map(({ name }) => name)).toEqual(["ab"]);
+  });
+});
