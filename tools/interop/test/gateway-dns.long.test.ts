@@ -59,11 +59,11 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
         '"port=80"',
         '"role=web"',
       ]);
-      expect(await dig("_web._tcp.service.serf", "SRV")).toEqual(["1 1 80 Web\\.1.node.serf."]);
+      expect(await dig("_web._tcp.service.serf", "SRV")).toEqual(["1 1 80 Web.1.node.serf."]);
       expect(await dig("web.service.serf", "A")).toEqual(["127.0.0.1"]);
       expect(await dig("80.port.tag.serf", "A")).toEqual(["127.0.0.1"]);
       expect((await dig("-x", "127.0.0.1")).toSorted()).toEqual([
-        "Web\\.1.node.serf.",
+        "Web.1.node.serf.",
         "other.node.serf.",
       ]);
       expect(await dig("serf", "NS")).toEqual(["ns.serf."]);

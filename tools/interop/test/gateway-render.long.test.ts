@@ -13,6 +13,7 @@ import { join } from "node:path";
 import { startSerf } from "@x/serf/node";
 import { afterAll, beforeAll, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess, runCommand, until } from "../src/agent-process.ts";
+import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
 import { RunningProgram } from "../src/running-program.ts";
 import { ourProgram } from "../src/programs.ts";
 
@@ -68,6 +69,8 @@ it("reloads once when ten members fail at the same moment", async () => {
 });
 
 it("keeps the old file when the check fails, and its mode when it does not", async () => {
+  const source = join(folder, "count.liquid");
+  writeFileSync(source, "{% if members.size == 0 %}nobody{% endif %}");
   writeFileSync(target, "old\n");
   chmodSync(target, 0o640);
   const render = (check: string): Promise<{ exitCode: number; stderr: string }> =>
@@ -86,3 +89,54 @@ it("keeps the old file when the check fails, and its mode when it does not", asy
   expect((await render("test -f {}")).exitCode).toBe(0);
   expect([text(target), statSync(target).mode & 0o777]).toEqual(["", 0o640]);
 });
+
+it("reads its template again at SIGHUP, and ends its command at SIGTERM", async () => {
+  const [edited, pid] = [join(folder, "edited.liquid"), join(folder, "pid")];
+  writeFileSync(edited, "one");
+  const command = `grep -q one ${target} || { trap '' TERM; sleep 600 & echo $! >${pid}; wait; }`;
+  const template = `-template=${edited}:${target}:${command}`;
+  const render = RunningProgram.serf(ours, ["render", template, `-rpc-addr=${own.rpc}`]);
+  await render.sees("Following");
+
+  writeFileSync(edited, "two");
+  render.signal("SIGHUP");
+  await until("the command runs", () => text(pid).endsWith("\n"));
+  const status = `/proc/${text(pid).trim()}/status`;
+
+  expect([text(target), await render.kill("SIGTERM")]).toEqual(["two", 0]);
+  await until("its child has ended", () => !/State:\s+[RS]/.test(text(status)));
+});
+
+it("leaves a server running that prints after the command has ended", async () => {
+  const [go, survived] = [join(folder, "go"), join(folder, "survived")];
+  const wait = `for _ in $(seq 900); do test -e ${go} && break; sleep 0.05; done`;
+  const server = `(${wait}; for _ in 1 2 3; do echo line; sleep 0.05; done; echo >${survived}) &`;
+  const template = `-template=${source}:${join(folder, "served")}:${server}`;
+
+  const { exitCode } = await own.command(ours, ["render", "-once", template]);
+  writeFileSync(go, "");
+
+  expect(exitCode).toBe(0);
+  await until("the server has printed", () => existsSync(survived));
+});
+
+it.skipIf(!canMakeNetworks())(
+  "checks and writes a file that is mounted into a read-only folder",
+  async () => {
+    const network = await PrivateNetwork.open();
+    try {
+      const serf = [ours.executable, ...ours.words];
+      const flags = ["-node=inside", "-bind=127.0.0.1", "-tag=role=web"];
+      await network.start(...serf, "agent", ...flags).sees("Log data will now stream in");
+      await network.shell(`cd ${folder}; mkdir etc; touch real etc/hosts
+      mount --bind etc etc; mount -o remount,ro,bind etc; mount --bind real etc/hosts`);
+
+      const template = `-template=${source}:${join(folder, "etc", "hosts")}`;
+      await network.run(...serf, "render", "-once", template, "-check=test -s {}");
+
+      expect(text(join(folder, "real"))).toBe("server inside;\n");
+    } finally {
+      await network.close();
+    }
+  },
+);

@@ -4,6 +4,7 @@ import { DurationError, parseDuration, valueFlag } from "@x/agent/flags";
 import type { GatewayAgent, RemoteAgent, TemplateJob, TemplateRunnerOptions } from "@x/gateway";
 import { connectionFlags, errorText, fail } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, textFlag } from "../command.ts";
+import { shownText } from "../format/shown-text.ts";
 import { untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
 import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
@@ -108,7 +109,9 @@ async function printAll(
 ): Promise<number> {
   if (!agent.link.isReady) return refuse(terminal, agent);
   const list = await agent.trusted();
-  for (const job of jobs) terminal.writeOut(`> ${job.spec.target}\n${job.render(list)}\n`);
+  for (const job of jobs) {
+    terminal.writeOut(`> ${job.spec.target}\n${shownText(terminal, job.render(list))}\n`);
+  }
   return 0;
 }
 

@@ -236,7 +236,7 @@ export class RemoteAgent implements GatewayAgent {
       // The last known list must be recent also if nobody has asked for a long time.
       if ("members" in event && !namedKinds.has(event.kind)) void this.#refresh();
       return eventRecord(event);
-    }).catch((error: unknown) => this.#link.drop(String(error)));
+    }).catch(this.#noteFailure);
     this.#members.expire();
     await Promise.all([this.#members.within(0), this.stats()]);
   }
@@ -260,14 +260,18 @@ export class RemoteAgent implements GatewayAgent {
   #beat(): void {
     if (this.#connection?.waitedMs !== 0) return;
     if (this.#toldFault !== "" || this.#trust.link.doubt !== undefined) void this.#refresh();
-    // A failure shows in `link`.
-    else this.stats().catch(() => {});
+    else this.stats().catch(this.#noteFailure);
   }
 
-  /** Never rejects: the last list stays, and a lost connection shows in `link`. */
+  /** Never rejects: the last list stays, and `link` has the reason. */
   async #refresh(): Promise<void> {
-    await this.#members.within(0).catch(() => {});
+    await this.#members.within(0).catch(this.#noteFailure);
   }
+
+  /** A silent agent and a lost connection show in `link` by themselves. */
+  readonly #noteFailure = (error: unknown): void => {
+    if (!(error instanceof RpcError) || error.code === "remote") this.#link.drop(String(error));
+  };
 
   /** Tells the operator of each fault once, and of its end. */
   #tell(fault: string): void {

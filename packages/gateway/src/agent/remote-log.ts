@@ -12,13 +12,15 @@ export async function followRemoteLog(
   feed: RecordFeed,
 ): Promise<LogSource> {
   let hasBeenOpen = false;
-  const link = new RemoteLink(remote, {
+  const link: RemoteLink = new RemoteLink(remote, {
     onOpen: async (client) => {
       const lines = client.monitor(level);
       await lines.ready;
       if (hasBeenOpen) feed.pushGap("agent-connection-lost");
       hasBeenOpen = true;
-      void copyStream(lines, feed, (line) => logRecord(line));
+      copyStream(lines, feed, (line) => logRecord(line)).catch((error: unknown) =>
+        link.drop(String(error)),
+      );
     },
     onLost: () => {},
   });

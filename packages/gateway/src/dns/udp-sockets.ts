@@ -13,8 +13,8 @@ import { isLoopback, type OwnNetworks } from "./own-networks.ts";
 
 /** How often the addresses of this machine are read, in milliseconds. */
 const SCAN_MS = 5_000;
-/** How often a datagram may cause a search for the address that it was sent to, in milliseconds. */
-const SEARCH_MS = 100;
+/** How many datagrams between two scans may cause a search for the address that they were sent to. */
+const SEARCH_LIMIT = 100;
 /** How many addresses get a socket of their own. */
 export const ADDRESS_LIMIT = 256;
 
@@ -34,7 +34,7 @@ export class UdpSockets {
   /** By address, including that of the options. */
   readonly #sockets = new Map<string, Socket>();
   #timer: NodeJS.Timeout | undefined;
-  #searchedMs = Number.NEGATIVE_INFINITY;
+  #searchCount = 0;
   #isClosed = false;
 
   private constructor(options: UdpOptions) {
@@ -48,7 +48,10 @@ export class UdpSockets {
     await sockets.#bind(options.address);
     if (sockets.#isWildcard) {
       await sockets.#scan();
-      sockets.#timer = setInterval(() => void sockets.#scan(), SCAN_MS).unref();
+      sockets.#timer = setInterval(() => {
+        sockets.#searchCount = 0;
+        sockets.#scan().catch(options.onError);
+      }, SCAN_MS).unref();
     }
     return sockets;
   }
@@ -101,18 +104,19 @@ export class UdpSockets {
 
   /** Opens a socket for the address that the client has probably asked, if that can be found. */
   async #searchAsked({ address, port }: RemoteInfo): Promise<Socket | undefined> {
-    if (performance.now() - this.#searchedMs < SEARCH_MS) return undefined;
-    this.#searchedMs = performance.now();
-    const added = isLoopback(address)
-      ? await this.#add(await loopbackPeers(port, this.#options.port))
-      : await this.#scan();
+    this.#searchCount += 1;
+    if (this.#searchCount > SEARCH_LIMIT) return undefined;
+    const likely = await (isLoopback(address)
+      ? loopbackPeers(port, this.#options.port)
+      : this.#scan());
+    await this.#add(likely);
     const isIp6 = unmapped(address).includes(":");
-    const [only, ...others] = added.filter((each) => each.includes(":") === isIp6);
+    const [only, ...others] = likely.filter((each) => each.includes(":") === isIp6);
     return only === undefined || others.length > 0 ? undefined : this.#sockets.get(only);
   }
 
   /** Follows the addresses of this machine. @returns those that are new. */
-  #scan(): Promise<readonly string[]> {
+  async #scan(): Promise<readonly string[]> {
     const { address: wildcard, networks } = this.#options;
     const own = networks.readAddresses().filter((each) => wildcard === "::" || !each.includes(":"));
     for (const [address, socket] of this.#sockets) {

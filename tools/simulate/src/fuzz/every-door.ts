@@ -1,5 +1,6 @@
 /** All doors, the share of test cases that each gets, and the recorded inputs that are changed at random. */
 import { datagramDoor, sealedDatagramDoor, sealedStreamDoor, streamDoor } from "./core-doors.ts";
+import { dnsDoor, dnsQuestions } from "./dns-door.ts";
 import type { Door } from "./door.ts";
 import { configDoor, keyringDoor, mdnsDoor, snapshotDoor, tagsFileDoor } from "./file-doors.ts";
 import {
@@ -26,13 +27,14 @@ const DOORS = {
   "sealed-datagram": { make: sealedDatagramDoor, percent: 13, recorded: datagrams },
   stream: { make: streamDoor, percent: 16, recorded: streams },
   "sealed-stream": { make: sealedStreamDoor, percent: 9, recorded: streams },
-  mdns: { make: () => mdnsDoor, percent: 5, recorded: mdnsPackets },
+  mdns: { make: () => mdnsDoor, percent: 3, recorded: mdnsPackets },
+  dns: { make: dnsDoor, percent: 3, recorded: dnsQuestions },
   "rpc-request": { make: rpcRequestDoor, percent: 12, recorded: () => rpcBytes("client") },
   "rpc-answer": { make: rpcAnswerDoor, percent: 8, recorded: () => rpcBytes("server") },
   snapshot: { make: () => snapshotDoor, percent: 6, recorded: snapshots },
   "tags-file": { make: () => tagsFileDoor, percent: 3, recorded: () => TAGS_FILES },
   keyring: { make: () => keyringDoor, percent: 3, recorded: () => KEYRINGS },
-  config: { make: () => configDoor, percent: 5, recorded: () => CONFIGS },
+  config: { make: () => configDoor, percent: 4, recorded: () => CONFIGS },
 } as const satisfies Readonly<Record<string, DoorPlan>>;
 
 export type DoorName = keyof typeof DOORS;

@@ -4,6 +4,7 @@ import { findsNothingAt } from "./campaign.ts";
 describe("hostile bytes from neighbours, clients and disks", () => {
   it.each([
     "mdns",
+    "dns",
     "rpc-request",
     "rpc-answer",
     "snapshot",

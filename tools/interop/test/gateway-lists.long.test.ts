@@ -1,0 +1,154 @@
+/** DNS and files on a bad day: services change, and agents restart, hang or lose all others. */
+import { Resolver } from "node:dns/promises";
+import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { AgentGroup, type AgentProcess, freePort, until } from "../src/agent-process.ts";
+import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
+import { RunningProgram } from "../src/running-program.ts";
+
+const ours = ourProgram();
+const reference = referenceProgram();
+const group = new AgentGroup();
+const folder = mkdtempSync(join(tmpdir(), "serf-lists-"));
+const source = join(folder, "web.liquid");
+const followers: RunningProgram[] = [];
+const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
+writeFileSync(source, "[{% for s in services.web %}{{ s.port }}{% endfor %}]");
+
+afterEach(async () => {
+  await Promise.all(followers.splice(0).map((program) => program.kill()));
+  await group.close();
+});
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const text = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
+
+function web(number: number, ...flags: readonly string[]): Promise<AgentProcess> {
+  const tag = `-tag=service.web=${number}:passing`;
+  return group.start(ours, { node: `${number}.${HOST}`, flags: ["-profile=local", tag, ...flags] });
+}
+
+/** The ports of the service, as the template writes them; or the resolver's error. */
+async function lookUp(port: number): Promise<string> {
+  const resolver = new Resolver({ timeout: 5_000, tries: 1 });
+  resolver.setServers([`127.0.0.1:${port}`]);
+  return resolver.resolveSrv("_web._tcp.service.serf").then(
+    (records) =>
+      `[${records
+        .map((record) => record.port)
+        .toSorted()
+        .join("")}]`,
+    (error: NodeJS.ErrnoException) => error.code ?? "",
+  );
+}
+
+/** Starts `serf dns` and `serf render` beside an agent. */
+async function follow(agent: AgentProcess) {
+  const port = await freePort();
+  const [target, loaded] = [join(folder, `${port}.conf`), join(folder, `${port}.loaded`)];
+  const rpc = `-rpc-addr=${agent.rpc}`;
+  const template = `-template=${source}:${target}:cat ${target} >>${loaded}`;
+  const dns = RunningProgram.serf(ours, ["dns", rpc, `-dns-addr=127.0.0.1:${port}`]);
+  const render = RunningProgram.serf(ours, ["render", rpc, template, "-wait=50ms"]);
+  followers.push(dns, render);
+  return {
+    dns,
+    render,
+    answer: () => lookUp(port),
+    loaded: () => text(loaded),
+    show: (list: string) =>
+      until(
+        `both show ${list}`,
+        async () => text(loaded).endsWith(list) && (await lookUp(port)) === list,
+      ),
+  };
+}
+
+describe.each([ours, reference].filter((program) => program !== undefined))(
+  "beside an agent of $name",
+  (program: Program) => {
+    it("lists follow checks and drains, and stay while it hangs, restarts or is cut off", async () => {
+      const one = await web(1);
+      const two = await web(2, `-join=${one.bind}`);
+      const balancer = await group.start(program, {
+        node: "balancer",
+        flags: ["-profile=local", `-join=${one.bind}`],
+      });
+      const lists = await follow(balancer);
+      await lists.show("[12]");
+
+      await one.command(ours, ["tags", "-set", "service.web=1:critical"]);
+      await lists.show("[2]");
+      await one.command(ours, ["tags", "-set", "service.web=1:warning"]);
+      await two.command(ours, ["drain", "-wait=0s"]);
+      await lists.show("[1]");
+
+      balancer.signal("SIGSTOP");
+      expect(await lists.answer()).toBe("[1]");
+      await lists.render.sees("has not answered for 2 s");
+      expect(await lists.answer()).toBe("[1]");
+
+      await balancer.kill();
+      const { rpcPort } = balancer;
+      const flags = ["-profile=local", `-retry-join=127.0.0.1:${await freePort()}`];
+      const restarted = await group.start(program, { node: "restarted", flags, rpcPort });
+      await Promise.all([lists.render.sees("is not ready"), lists.dns.sees("is not ready")]);
+      expect(await lists.answer()).toBe("[1]");
+
+      await restarted.command(ours, ["join", one.bind]);
+      await until("it is trusted again", () => lists.render.output.includes("Connected"));
+      await Promise.all([one.kill(), two.kill()]);
+      await Promise.all([lists.render.sees("may be cut off"), lists.dns.sees("may be cut off")]);
+      expect(await lists.answer()).toBe("[1]");
+      expect(lists.loaded()).not.toContain("[]");
+    });
+  },
+);
+
+describe("our agent", () => {
+  it("fails questions until it has met another member", async () => {
+    const [port, bindPort] = [await freePort(), await freePort()];
+    const seeds = [`-retry-join=127.0.0.1:${bindPort}`, "-retry-interval=1s"];
+    await web(1, ...seeds, `-dns-addr=127.0.0.1:${port}`);
+
+    await until("it fails", async () => (await lookUp(port)) === "ESERVFAIL");
+    await group.start(ours, { node: "seed", bindPort });
+
+    await until("it answers", async () => (await lookUp(port)) === "[1]");
+  });
+
+  it("answers after ready_timeout, but files stay while an address does not answer", async () => {
+    const port = await freePort();
+    const [config, old] = [join(folder, "agent.json"), join(folder, "old.conf")];
+    writeFileSync(config, JSON.stringify({ ready_timeout: "1s" }));
+    writeFileSync(old, "[7]");
+    const flags = [`-config-file=${config}`, `-retry-join=127.0.0.1:${await freePort()}`];
+    const agent = await web(1, ...flags, `-dns-addr=127.0.0.1:${port}`);
+
+    await until("it answers", async () => (await lookUp(port)) === "[1]");
+    const { exitCode, stderr } = await agent.command(ours, [
+      "render",
+      "-once",
+      `-template=${source}:${old}`,
+    ]);
+
+    expect([exitCode, text(old)]).toEqual([1, "[7]"]);
+    expect(stderr).toContain("stays as it was");
+  });
+
+  it("leaves a member out of DNS as soon as it suspects it", async () => {
+    const port = await freePort();
+    const one = await web(1, `-dns-addr=127.0.0.1:${port}`, "-profile=wan");
+    const two = await web(2, `-join=${one.bind}`);
+    await until("both are listed", async () => (await lookUp(port)) === "[12]");
+
+    two.signal("SIGSTOP");
+    await until("one is listed", async () => (await lookUp(port)) === "[1]");
+
+    expect((await one.members()).get(two.node)).toBe("alive");
+    two.signal("SIGCONT");
+    await until("both are listed again", async () => (await lookUp(port)) === "[12]");
+  });
+});
