@@ -231,6 +231,28 @@ export class TransmitLimitedQueue {
   }
 
   /**
+   * Counts the rumour with this key as sent, because its owner has sent it without `take`. O(log n).
+   *
+   * @param copies - how many members have got it, a whole number >= 1; default 1.
+   * @returns whether there was such a rumour.
+   * @throws {RangeError} if `copies` is not a whole number >= 1.
+   */
+  countAsSent(key: string, copies: number = 1): boolean {
+    if (!Number.isSafeInteger(copies) || copies < 1) {
+      throw new RangeError(`copies must be a whole number >= 1, got ${copies}`);
+    }
+    const item = this.#named.get(key);
+    if (item === undefined) return false;
+    const limit = retransmitLimit(this.#multiplier, this.#memberCount());
+    this.#tiers[item.transmits]?.remove(item);
+    item.credit += copies;
+    const stays = this.#settleCredit(item, limit);
+    this.#dropEmptyTiers();
+    if (!stays) notifyAll({ items: [item], reason: "transmitted" });
+    return true;
+  }
+
+  /**
    * Call it when another member has repeated the rumour with this key. We then send it less often, because
    * many members know it already. The rumour stays in the queue until its next turn, even if it was sent
    * often enough. O(1) expected.

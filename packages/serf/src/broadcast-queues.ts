@@ -11,15 +11,16 @@
  * seconds; a newer intent about a member replaces an older one; the retransmit limit counts only
  * members that can hear; nothing is queued while there is no other member.
  *
- * Deviation: with eager gossip, a copy of an event or query that comes back from another member
- * counts as one transmission of our own, except the first copy. News goes along a ring that reaches
- * every member, so a copy that comes back shows that the news is spreading. Where packets are lost,
- * few copies come back, and this member sends all of its own. Copies of a join count likewise.
+ * Deviation: with eager gossip, a copy of a join that comes back from another member counts as one
+ * transmission of our own. `ordered-queue.ts` has a similar rule for events and queries.
  *
  * Source: Serf specification §7, §8.3, §15; its weaknesses 10 to 12.
  */
-import { TransmitLimitedQueue, type FinishReason } from "@x/gossip-broadcast";
+import { TransmitLimitedQueue } from "@x/gossip-broadcast";
+import type { NewsVerdict } from "@x/swim";
 import type { SerfQuantity } from "./core/measure.ts";
+import { ownedBytes } from "./core/owned-bytes.ts";
+import { OrderedQueue } from "./ordered-queue.ts";
 import type { QueueName, SerfReport } from "./serf-report.ts";
 
 /** What the queues need to know about their member. */
@@ -37,7 +38,7 @@ export interface BroadcastQueuesOptions {
   /** The time of the current call. */
   readonly nowMs: () => number;
   readonly report: (report: SerfReport) => void;
-  /** Receives the length of each queue at every regular check. */
+  /** Receives the length of each queue at every regular check, and that of each forwarded message. */
   readonly measure?: (quantity: SerfQuantity, value: number) => void;
 }
 
@@ -51,12 +52,9 @@ export interface IntentSubject {
 /** Own intents that a caller waits for: one leave, and force-leaves typed by people. */
 const URGENT_LIMIT = 1_024;
 
-/** Remembered keys of repeated news. Beyond it all are forgotten, and one more copy is sent. */
-export const OVERHEARD_LIMIT = 1_024;
-
-/** A queue has a *backlog* if this many messages in it have waited to be repeated, for this long. */
-const BACKLOG_COUNT = 64;
-const BACKLOG_MS = 2_000;
+/** The verdict on a message that SWIM must not forward. */
+export const NOT_FORWARDED: NewsVerdict = { kind: "refused" };
+const DUPLICATE: NewsVerdict = { kind: "duplicate" };
 
 const WAITING = {
   intent: "intents-waiting",
@@ -68,41 +66,28 @@ const WAITING = {
 export class BroadcastQueues {
   readonly #options: BroadcastQueuesOptions;
   readonly #urgent: TransmitLimitedQueue;
-  readonly #queues: Readonly<Record<QueueName, TransmitLimitedQueue>>;
+  readonly #queues: {
+    readonly intent: TransmitLimitedQueue;
+    readonly query: OrderedQueue;
+    readonly event: OrderedQueue;
+  };
   /** In the reference's order. The leader changes with every packet. */
-  readonly #turns: readonly TransmitLimitedQueue[];
+  readonly #turns: readonly (TransmitLimitedQueue | OrderedQueue)[];
   #lead = 0;
   #newsCount = 0;
   #hasNewJoin = false;
-  /** Keys of waiting events and queries of which a copy came back. */
-  readonly #overheard = { event: new Set<string>(), query: new Set<string>() };
-  /** When each queue last had few messages to repeat. */
-  readonly #shortMs = { event: 0, query: 0 };
   readonly #pruned: Record<QueueName, number> = { intent: 0, event: 0, query: 0 };
-  /** One callback for all messages of a queue, since there are tens of thousands a second. */
-  readonly #finished: Readonly<Record<QueueName, (reason: FinishReason) => void>>;
 
   constructor(options: BroadcastQueuesOptions) {
+    const { memberCount, payloadBytesLimit, retransmitMultiplier } = options;
+    const shared = { retransmitMultiplier, memberCount, maxPayloadBytes: payloadBytesLimit };
     this.#options = options;
-    const create = (limit?: number): TransmitLimitedQueue =>
-      new TransmitLimitedQueue({
-        retransmitMultiplier: options.retransmitMultiplier,
-        memberCount: options.memberCount,
-        maxPayloadBytes: options.payloadBytesLimit,
-        ...(limit === undefined ? {} : { limit }),
-      });
-    const counting =
-      (name: QueueName) =>
-      (reason: FinishReason): void => {
-        if (reason === "pruned") this.#pruned[name] += 1;
-      };
-    this.#finished = {
-      intent: counting("intent"),
-      query: counting("query"),
-      event: counting("event"),
+    this.#urgent = new TransmitLimitedQueue({ ...shared, limit: URGENT_LIMIT });
+    this.#queues = {
+      intent: new TransmitLimitedQueue(shared),
+      query: new OrderedQueue(shared),
+      event: new OrderedQueue(shared),
     };
-    this.#urgent = create(URGENT_LIMIT);
-    this.#queues = { intent: create(), query: create(), event: create() };
     this.#turns = [this.#queues.intent, this.#queues.query, this.#queues.event];
   }
 
@@ -126,7 +111,12 @@ export class BroadcastQueues {
     return this.#urgent.freshSize + event.freshSize + intent.freshSize + query.freshSize > 0;
   }
 
-  /** @returns the number of messages queued since the last call. If any, gossip at once. */
+  /** How much of the queue for events is taken by those that were in no packet yet; 0 to 1. */
+  get unsentEventShare(): number {
+    return this.#queues.event.freshSize / this.#options.depthLimit();
+  }
+
+  /** @returns the number of own messages queued since the last call. If any, gossip at once. */
   takeNewsCount(): number {
     const newsCount = this.#newsCount;
     this.#newsCount = 0;
@@ -147,49 +137,44 @@ export class BroadcastQueues {
       return;
     }
     this.#newsCount += 1;
-    const key = keyOf(intent);
+    const key = intentKey(intent);
     this.#queues.intent.remove(key);
     this.#urgent.enqueue({ key, payload, finished: () => finished() });
   }
 
   queueIntent(intent: IntentSubject, payload: Uint8Array): void {
-    this.queueNews("intent", payload, keyOf(intent));
+    this.queueNews("intent", payload, intentKey(intent));
   }
 
   /** Queues a join intent. It is not urgent: SWIM spreads the same member's arrival quickly. */
   queueJoin(intent: IntentSubject, payload: Uint8Array): void {
-    if (this.#queue("intent", payload, keyOf(intent))) this.#hasNewJoin = true;
+    if (this.#queue("intent", payload, intentKey(intent))) this.#hasNewJoin = true;
   }
 
-  /** @param key - identifies this event or query. */
+  /** Queues news of this member. @param key - identifies the message. */
   queueNews(queue: QueueName, payload: Uint8Array, key: string): void {
-    if (!this.#queue(queue, payload, key)) return;
-    this.#newsCount += 1;
-    if (queue !== "intent" && this.#options.isOverhearing) this.#limitBacklog(queue);
+    if (this.#queue(queue, payload, key)) this.#newsCount += 1;
   }
 
-  /** Whether `overhear` would have an effect. O(1). */
-  mayOverhear(queue: "event" | "query"): boolean {
-    return this.#options.isOverhearing && this.#queues[queue].size > 0;
+  /** Queues a copy of news that another member has sent us. @returns the verdict for SWIM. */
+  forward(queue: QueueName, received: Uint8Array, key: string): NewsVerdict {
+    if (!this.#queue(queue, ownedBytes(received), key)) return NOT_FORWARDED;
+    const countAsSent = (): void => {
+      this.#options.measure?.("message-sent-bytes", received.length);
+      this.#queues[queue].countAsSent(key);
+    };
+    return { kind: "new", countAsSent };
   }
 
-  /** Another member sent us a copy of this event or query. Ignored unless it still waits here. */
-  overhear(queue: "event" | "query", key: string): void {
-    const overheard = this.#overheard[queue];
-    // The first copy does not count, since it may be the only one that arrived. Nor does a copy of
-    // news that we have not sent yet: it still has to go along the ring.
-    const worth = overheard.has(key) ? 1 : 0;
-    if (!this.mayOverhear(queue) || !this.#queues[queue].overhear(key, worth, 1)) {
-      overheard.delete(key);
-      return;
-    }
-    if (overheard.size >= OVERHEARD_LIMIT) overheard.clear();
-    overheard.add(key);
+  /** Another member sent us a copy of this event or query. @returns the verdict for SWIM. */
+  overhear(queue: "event" | "query", key: string): NewsVerdict {
+    if (this.#options.isOverhearing) this.#queues[queue].overhear(key);
+    return DUPLICATE;
   }
 
   /** Another member sent us a copy of the newest intent about this member, which is a join. */
   overhearJoin(intent: IntentSubject): void {
-    if (this.#options.isOverhearing) this.#queues.intent.overhear(keyOf(intent), 1, 1);
+    if (this.#options.isOverhearing) this.#queues.intent.overhear(intentKey(intent), 1, 1);
   }
 
   /** Fills one packet. The head of this file describes the order. */
@@ -214,14 +199,12 @@ export class BroadcastQueues {
     return taken;
   }
 
-  /** As `take`, but only events and queries that were in no packet yet. They count as sent `handOuts` times. */
-  takeFresh(overheadBytes: number, limitBytes: number, handOuts: number): Uint8Array[] {
-    const choice = { isOverheard: false, handOuts };
+  /** As `take`, but only events and queries that were in no packet yet. They count as sent `copies` times. */
+  takeFresh(overheadBytes: number, limitBytes: number, copies: number): Uint8Array[] {
     const { event, query } = this.#queues;
-    if (query.freshSize === 0) return event.takeFresh(choice, overheadBytes, limitBytes);
-    const queries = query.takeFresh(choice, overheadBytes, limitBytes);
+    const queries = query.takeFresh(overheadBytes, limitBytes, copies);
     const freeBytes = limitBytes - bytesWith(queries, overheadBytes);
-    return [...queries, ...event.takeFresh(choice, overheadBytes, freeBytes)];
+    return [...queries, ...event.takeFresh(overheadBytes, freeBytes, copies)];
   }
 
   /** Reports long queues and dropped messages; empties all queues if no other member is left. */
@@ -238,10 +221,6 @@ export class BroadcastQueues {
         this.#options.report({ kind: "queue-pruned", queue: name, droppedCount });
       }
     }
-    // Copies of news that has left the queue no longer matter.
-    for (const name of ["event", "query"] as const) {
-      if (this.#queues[name].size === 0) this.#overheard[name].clear();
-    }
     if (this.isAlone) this.clear();
   }
 
@@ -249,7 +228,6 @@ export class BroadcastQueues {
   clear(): void {
     this.#urgent.reset();
     for (const queue of this.#turns) queue.reset();
-    for (const keys of Object.values(this.#overheard)) keys.clear();
   }
 
   /** @returns whether it was queued. */
@@ -261,24 +239,16 @@ export class BroadcastQueues {
       return false;
     }
     const queue = this.#queues[name];
-    queue.enqueue({ key, payload, finished: this.#finished[name] });
+    if (queue instanceof OrderedQueue) {
+      queue.add(key, payload);
+      if (this.#options.isOverhearing) queue.limitBacklog(this.#options.nowMs());
+    } else queue.enqueue({ key, payload });
     const limit = this.#options.depthLimit();
-    if (queue.size > limit) queue.prune(limit);
+    if (queue.size > limit) {
+      this.#pruned[name] += queue.size - limit;
+      queue.prune(limit);
+    }
     return true;
-  }
-
-  /**
-   * In a lasting stream, the ring brings news faster than it can be repeated. Old messages would fill the queue
-   * and never get their turn. So each new one then takes the place of the one that was sent most often.
-   */
-  #limitBacklog(name: "event" | "query"): void {
-    const queue = this.#queues[name];
-    const nowMs = this.#options.nowMs();
-    if (queue.size - queue.freshSize < BACKLOG_COUNT) this.#shortMs[name] = nowMs;
-    if (nowMs - this.#shortMs[name] <= BACKLOG_MS) return;
-    queue.prune(queue.size - 1);
-    // It was sent, so it is not reported as dropped.
-    this.#pruned[name] -= 1;
   }
 
   /** Whether there is no other member. */
@@ -287,7 +257,8 @@ export class BroadcastQueues {
   }
 }
 
-function keyOf({ node, prune }: IntentSubject): string {
+/** The key of an intent in its queue. */
+export function intentKey({ node, prune }: IntentSubject): string {
   return prune === true ? `${node}\n` : node;
 }
 

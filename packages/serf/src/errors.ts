@@ -14,6 +14,8 @@ export type SerfErrorCode =
   | "tags-too-large"
   /** A user event exceeds a limit or fits into no packet. */
   | "event-too-large"
+  /** Too many own user events wait for their turn. Wait for room before sending more. */
+  | "event-limit"
   /** A query exceeds a limit or fits into no packet. */
   | "query-too-large"
   /** Protocol versions below 4 may not ask queries. */

@@ -12,6 +12,7 @@
 export { payloadText } from "@x/swim";
 export type { Payload, TagsInput } from "./core/arguments.ts";
 export { decodeBase64, encodeBase64, Base64Error } from "./keys/base64.ts";
+export { eventBytes } from "./core/event-bytes.ts";
 export type { MeasureListener, SerfQuantity } from "./core/measure.ts";
 export { SerfError, type SerfErrorCode } from "./errors.ts";
 export type { KeyOutcome, KeyQueryOptions } from "./keys/key-manager.ts";
@@ -54,6 +55,7 @@ export {
 } from "./serf-options.ts";
 export {
   serfReportLevel,
+  type LossCause,
   type MemberChange,
   type QueueName,
   type ReceivedKind,

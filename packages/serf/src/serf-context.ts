@@ -19,7 +19,12 @@ import type { SerfQuantity } from "./core/measure.ts";
 import { MemberRegistry } from "./members/member-registry.ts";
 import type { LamportTime, SerfEvent } from "./serf-event.ts";
 import type { ResolvedSerfOptions } from "./serf-options.ts";
-import { provokedReports, serfReportLevel, type SerfReport } from "./serf-report.ts";
+import {
+  provokedReports,
+  serfReportLevel,
+  type LossCause,
+  type SerfReport,
+} from "./serf-report.ts";
 
 /** The information that the snapshot keeps about a query. */
 export interface QuerySighting {
@@ -169,9 +174,9 @@ export class SerfContext {
     return false;
   }
 
-  /** Whether a user event or query is new. Reports one that is too old, or beyond the memory. */
+  /** Whether a query is new. Reports one that is too old, or beyond the memory. */
   admit<Item>(
-    clock: "event" | "query",
+    clock: "query",
     window: DedupWindow<Item>,
     { lamportTime, name }: { readonly lamportTime: LamportTime; readonly name: string },
     item: Item,
@@ -184,10 +189,16 @@ export class SerfContext {
       this.report({ kind: "message-rejected", code: "window-full", message });
     }
     if (verdict === "too-old") {
-      const messageKind = clock === "event" ? "user-event" : clock;
-      this.report({ kind: "message-outdated", messageKind, name, lamportTime, currentTime });
+      this.report({ kind: "message-outdated", messageKind: clock, name, lamportTime, currentTime });
     }
     return verdict;
+  }
+
+  /** Counts and reports user events that are lost, unless `count` is 0. */
+  reportLostEvents(cause: LossCause, count: number): void {
+    if (count === 0) return;
+    this.measure("events-lost", count);
+    this.report({ kind: "events-lost", cause, count });
   }
 
   /** Reports that other members can cause are limited per second. Suppressed ones are counted. */

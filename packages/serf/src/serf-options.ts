@@ -56,11 +56,14 @@ export interface SerfOptions {
   /** When a member that announced a leave but stays is alive again. Default 60 s; 0 = never. */
   readonly stuckLeavingMs: number;
 
-  /** How many Lamport times of user events are remembered, 1 to 65,536. Default 512. */
+  /**
+   * How many Lamport times of user events a push/pull carries, 1 to 65,536. They are remembered for as long as
+   * they are the last ones, and older events for a minute. Default 512.
+   */
   readonly eventBufferSlots: number;
   /** How many Lamport times of queries are remembered, 1 to 65,536. Default 512. */
   readonly queryBufferSlots: number;
-  /** Limit for the bytes of all remembered user events. Default 8 MiB. */
+  /** Limit for the memory of all remembered user events (`eventBytes`). Default 32 MiB. */
   readonly eventBufferBytesLimit: number;
   /** Limit for the number of all remembered queries. Default 262,144. */
   readonly queryBufferLimit: number;
@@ -167,7 +170,7 @@ const NUMBERS = {
   stuckLeavingMs: [60_000, 0, Infinity],
   eventBufferSlots: [512, 1, 65_536],
   queryBufferSlots: [512, 1, 65_536],
-  eventBufferBytesLimit: [8 * 1_048_576, 1, 1 << 30],
+  eventBufferBytesLimit: [32 * 1_048_576, 1, 1 << 30],
   queryBufferLimit: [262_144, 1, 1 << 24],
   querySizeLimit: [1_024, 1, 1 << 20],
   queryResponseSizeLimit: [1_024, 1, 1 << 20],

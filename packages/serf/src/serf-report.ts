@@ -20,6 +20,14 @@ export type MemberChange = "join" | "leave" | "failed" | "update" | "reap";
 /** Kinds of messages that arrive from other members. */
 export type ReceivedKind = "leave" | "join" | "user-event" | "query" | "query-response" | "relay";
 
+/**
+ * Why user events are lost.
+ *
+ * - `missed`: events of others have not arrived, and no member that was asked has them any more.
+ * - `unsent`: this member shut down while own events waited to be sent.
+ */
+export type LossCause = "missed" | "unsent";
+
 /** All reports of a Serf. `serfReportLevel` returns the log level. */
 export type SerfReport = Readonly<
   /** "EventMemberJoin: bar 127.0.0.1". `forced`: caused by a force-leave. */
@@ -113,6 +121,8 @@ export type SerfReport = Readonly<
   | { kind: "name-rival-silent"; other: Endpoint }
   /** The vote about the own name is over. If this member has lost, it shuts down. */
   | { kind: "name-conflict-voted"; agreeingCount: number; voteCount: number; hasWon: boolean }
+  /** User events are lost. If they were missed, `count` is that of their Lamport times, so it may be too low. */
+  | { kind: "events-lost"; cause: LossCause; count: number }
   | { kind: "queue-deep"; queue: QueueName; depth: number }
   | { kind: "queue-pruned"; queue: QueueName; droppedCount: number }
   /** A broadcast that fits into no packet of this member. */
@@ -173,6 +183,7 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
   "name-conflict": "warn",
   "name-rival-silent": "info",
   "name-conflict-voted": "info",
+  "events-lost": "error",
   "queue-deep": "warn",
   "queue-pruned": "warn",
   "broadcast-too-large": "error",
@@ -196,6 +207,7 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
 export const provokedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "message-rejected",
   "message-outdated",
+  "events-lost",
   "query-filter-unreadable",
   "remote-state-rejected",
   "clusters-merged",

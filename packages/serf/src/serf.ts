@@ -105,9 +105,11 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     });
     this.#membership = membership;
     this.#userEvents = new UserEvents(context, chain);
-    this.#queries = new Queries(context, (message, encoded, nowMs) =>
-      this.#responder.handle(message, encoded, nowMs),
-    );
+    this.#queries = new Queries(context, (message, encoded, nowMs) => {
+      if (this.#responder.handle(message, encoded, nowMs).kind === "new") {
+        this.#swim.requestGossip(nowMs);
+      }
+    });
     const courier = new AnswerCourier(context, (message, nowMs) =>
       this.#queries.handleResponse(message, nowMs),
     );
@@ -131,6 +133,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
         queries: this.#queries,
         courier,
       }),
+      userEvents: this.#userEvents,
       joins: this.#joins,
       conflicts: new NameConflicts(context, this.#queries, (nowMs) => this.#loseName(nowMs)),
       pushPull: new PushPullState(context, membership, this.#userEvents),
@@ -174,7 +177,12 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     settled: (outcome: JoinOutcome) => void,
   ): void {
     this.#enter(nowMs);
-    this.#joins.join(targets, options, nowMs, settled);
+    if (!options.ignoreOldEvents) return this.#joins.join(targets, options, nowMs, settled);
+    this.#joins.join(targets, options, nowMs, (outcome) => {
+      this.#userEvents.noteSkippingJoin(-1);
+      settled(outcome);
+    });
+    this.#userEvents.noteSkippingJoin(1);
   }
 
   /** @throws {SerfError} `leave-in-progress`, `not-alive` after shutdown. */
@@ -204,7 +212,11 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#swim.updateMeta(meta, { timeoutMs: options.broadcastTimeoutMs }, nowMs, settled);
   }
 
-  /** @throws {SerfError} `event-too-large`. */
+  /**
+   * Sends an event to all members. Above the rate that the cluster can carry, it waits for its turn.
+   *
+   * @throws {SerfError} `event-too-large`; `event-limit` if 32 MiB of events wait already.
+   */
   userEvent(
     name: string,
     payload: Payload | undefined,
@@ -213,6 +225,17 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   ): void {
     this.#enter(nowMs);
     this.#userEvents.send(name, payload, options.coalesce, nowMs);
+  }
+
+  /** Whether few own events wait for their turn. If not, a sender should wait for room. */
+  get hasRoomForEvent(): boolean {
+    return this.#userEvents.pace.hasRoom;
+  }
+
+  /** @param settled - called once: as soon as `hasRoomForEvent` is true, or on shutdown. */
+  waitForEventRoom(nowMs: number, settled: () => void): void {
+    this.#enter(nowMs);
+    this.#userEvents.pace.waitForRoom(settled);
   }
 
   /** @throws {SerfError} `query-unsupported`, `query-too-large`, `query-limit`. */
@@ -397,6 +420,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     if (state === "shutdown") return;
     if (state !== "left") outbox.report({ kind: "shutdown-without-leave" });
     this.#context.state = "shutdown";
+    this.#userEvents.stop(nowMs);
     this.#chain.flush();
     this.#queries.endAll();
     this.#departure.abandon();

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { BroadcastQueues, OVERHEARD_LIMIT } from "../src/broadcast-queues.ts";
+import { BroadcastQueues } from "../src/broadcast-queues.ts";
 import type { SerfReport } from "../src/serf-report.ts";
 
 function queuesOf(
@@ -114,43 +114,6 @@ describe("BroadcastQueues, hearing its own news from others", () => {
     expect(packetsUntilSilent(queues)).toBe(8 - 1 - 1);
   });
 
-  it("forgets returned copies at the limit, which costs one more transmission each", () => {
-    const { queues } = queuesOf();
-    // Three fill a packet: each is told once before any is told twice.
-    const keys = Array.from({ length: OVERHEARD_LIMIT + 2 }, (_, index) => `e${index}`);
-    for (const [index, key] of keys.entries()) queues.queueNews("event", message("e", index), key);
-    for (let told = 0; told < keys.length;) told += queues.take(3, 1_395).length;
-    for (const key of keys) queues.overhear("event", key);
-    // The last two came when there was no room; the others are forgotten, and begin anew.
-    for (const key of ["e0", keys.at(-1) ?? ""]) queues.overhear("event", key);
-
-    const counts = new Map<number, number>();
-    for (let packet = queues.take(3, 1_395); packet.length > 0; packet = queues.take(3, 1_395)) {
-      for (const bytes of packet) {
-        const number = (bytes[1] ?? 0) + 256 * (bytes[2] ?? 0);
-        counts.set(number, (counts.get(number) ?? 0) + 1);
-      }
-    }
-
-    expect(counts.get(0)).toBe(7);
-    expect(counts.get(OVERHEARD_LIMIT + 1)).toBe(6);
-  });
-
-  it("forgets returned copies at the regular check if the queue is empty", () => {
-    const { queues } = queuesOf();
-    const packetsAfterOneCopy = (): number => {
-      queues.queueNews("event", message("e", 1), "e1");
-      queues.take(3, 1_395);
-      queues.overhear("event", "e1");
-      return packetsUntilSilent(queues);
-    };
-
-    expect(packetsAfterOneCopy()).toBe(7);
-    expect(packetsAfterOneCopy()).toBe(6);
-    queues.check();
-    expect(packetsAfterOneCopy()).toBe(7);
-  });
-
   it("does not shorten news that it has not sent yet, or that has not come back", () => {
     const { queues } = queuesOf();
     queues.queueNews("event", message("e", 1), "e1");
@@ -167,7 +130,6 @@ describe("BroadcastQueues, hearing its own news from others", () => {
     queues.take(3, 1_395);
     for (let copy = 0; copy < 3; copy += 1) queues.overhear("event", "e1");
 
-    expect(queues.mayOverhear("event")).toBe(false);
     expect(packetsUntilSilent(queues)).toBe(7);
   });
 });

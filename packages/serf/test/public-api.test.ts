@@ -14,6 +14,7 @@ it("exports exactly what the README promises, from the core", () => {
     "compileRe2",
     "decodeBase64",
     "encodeBase64",
+    "eventBytes",
     "payloadText",
     "resolveSerfOptions",
     "serfReportLevel",

@@ -37,7 +37,7 @@ export type { PingOutcome, Recipient } from "./calls/direct-messages.ts";
 export { MemberRecordPool } from "./members/member-record.ts";
 export { NetworkList } from "./network-list.ts";
 export { Swim } from "./swim.ts";
-export type { SwimDelegate } from "./swim-delegate.ts";
+export type { NewsVerdict, SwimDelegate } from "./swim-delegate.ts";
 export type { SwimEvent } from "./swim-event.ts";
 export { resolveSwimOptions } from "./option-defaults.ts";
 export type { SwimOptions, SwimOptionsInput, SwimProfile } from "./swim-options.ts";

@@ -42,7 +42,7 @@ const NUMBERS: Readonly<
   delegateProtocolVersion: [0, 0, 255],
   awarenessMaxMultiplier: [8, 1, 256],
   suspicionMaxTimeoutMultiplier: [6, 1, 1_000],
-  eagerGossipPerSecond: [1_000, 1, 100_000],
+  eagerGossipPerSecond: [2_000, 1, 100_000],
   userBroadcastShare: [0.25, 0, 0.5],
   joinParallelism: [8, 1, 255],
   lostMemberLimit: [256, 0, 65_536],

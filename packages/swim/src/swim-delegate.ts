@@ -9,13 +9,27 @@
 import type { Member } from "./member.ts";
 import type { SwimEvent } from "./swim-event.ts";
 
+/** What the layer above says about a user message. */
+export type NewsVerdict =
+  /** It has queued the message for gossip. If SWIM forwards the packet, it calls `countAsSent` once. */
+  | { readonly kind: "new"; countAsSent(): void }
+  /** It is news that the layer above had already. */
+  | { readonly kind: "duplicate" }
+  /** It must not be forwarded: it is invalid, too old, for this member alone, or can wait for a round. */
+  | { readonly kind: "refused" };
+
 export interface SwimDelegate {
   /** Each user message, from a datagram or a stream. */
   handleUserMessage?(payload: Uint8Array, nowMs: number): void;
   /**
+   * Called in place of `handleUserMessage`. With its answer, SWIM forwards a packet of news unchanged, and only
+   * to those members that its sender has left to us. Do not call `requestGossip` for a new message.
+   */
+  judgeUserMessage?(payload: Uint8Array, nowMs: number): NewsVerdict;
+  /**
    * Called for each user message of a compound packet, which lies in `packet` from `start` to before `end`.
    *
-   * @returns true if it repeats an earlier one. Then it is neither passed to `handleUserMessage` nor emitted.
+   * @returns true if it repeats an earlier one. Then it is neither handled, forwarded nor emitted.
    */
   skipsUserMessage?(packet: Uint8Array, start: number, end: number): boolean;
   /**
@@ -54,6 +68,11 @@ export interface SwimDelegate {
   vetoAlive?(member: Member): string | undefined;
   /** Bytes to send with the ack of each direct UDP ping. */
   ackPayload?(): Uint8Array | undefined;
+  /**
+   * A user message to send with the ack of a ping from a prompt member (`gossip/prompt-members.ts`). Members of
+   * the reference never get it. It is left out if it does not fit into the packet.
+   */
+  messageForPromptMember?(nowMs: number): Uint8Array | undefined;
   /** A direct UDP ping was answered. */
   handlePingCompleted?(member: Member, rttMs: number, payload: Uint8Array, nowMs: number): void;
 }

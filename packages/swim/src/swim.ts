@@ -53,9 +53,9 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     const order = new ProbeOrder(context.random);
     this.#context = context;
     this.#dissemination = createGossip(context, (nowMs) => this.#pushPull.catchUpSoon(nowMs));
-    const { spread } = this.#dissemination;
-    this.#acks = new AckTable(context, spread.pingMark);
-    const answers = new PingAnswers(context, this.#dissemination, this.#acks, spread);
+    const { prompt, spread } = this.#dissemination;
+    this.#acks = new AckTable(context, prompt.pingMark);
+    const answers = new PingAnswers(context, this.#dissemination, this.#acks);
     this.#membership = new Membership(
       context,
       this.#dissemination,
@@ -83,7 +83,12 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#reaper = new Reaper(context, this.#membership, this.#pushPull);
     this.#own = new OwnAnnouncements(context, this.#membership);
     this.#direct = new DirectMessages(context, this.#dissemination, this.#acks, this.#streams);
-    this.#inbound = new InboundDatagrams(context, this.#membership, answers, this.#acks);
+    this.#inbound = new InboundDatagrams(context, {
+      membership: this.#membership,
+      answers,
+      acks: this.#acks,
+      dissemination: this.#dissemination,
+    });
   }
 
   /** Adds this member to its own table and starts the timers. @throws {SwimError} `not-started` if it did. */
@@ -149,7 +154,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#direct.sendBestEffort(target, payload);
   }
 
-  /** Sends over TCP. Nothing confirms that the receiver handled it. @throws {SwimError} as above. */
+  /** Sends over TCP, in its turn. Nothing confirms that the receiver handled it. @throws {SwimError} as above. */
   sendReliable(...message: Parameters<DirectMessages["sendReliable"]>): void {
     this.#requireRunning();
     this.#direct.sendReliable(...message);
@@ -163,14 +168,19 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
 
   /** Whether every live member is known to forward news at once. O(n). */
   get isEveryonePrompt(): boolean {
-    return this.#dissemination.spread.isEveryonePrompt;
+    return this.#dissemination.prompt.isEverybody;
+  }
+
+  /** A random alive member that is known to forward news at once; none if this one does not. */
+  choosePromptMember(): Member | undefined {
+    const { prompt } = this.#dissemination;
+    const row = prompt.isSelf ? prompt.choose() : undefined;
+    return row === undefined ? undefined : this.#context.table.member(row);
   }
 
   /** The layer above has news, `count` pieces. It is sent at once, or in the next round if it `canWait`. */
   requestGossip(nowMs: number, canWait: boolean = false, count: number = 1): void {
-    if (this.#phase !== "running") return;
-    const received = canWait ? "next-round" : this.#inbound.takeReceived();
-    this.#dissemination.requestGossip(received, count, nowMs);
+    if (this.#phase === "running") this.#dissemination.requestGossip(canWait ? 0 : count, nowMs);
   }
 
   /** The layer above has missed something: exchanges state soon, at most three times per regular interval. */
@@ -183,6 +193,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     if (this.#phase === "shut-down") return;
     const { outbox, timers } = this.#context;
     this.#phase = "shut-down";
+    this.#direct.abandon();
     this.#streams.resetAll(nowMs);
     outbox.close();
     this.#dissemination.stop();
@@ -281,8 +292,6 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   }
 
   takeDirectives(): readonly Directive<SwimEvent, SwimReport>[] {
-    const received = this.#inbound.takeReceived();
-    if (received !== undefined) this.#dissemination.spread.userNewsRepeated(received);
     return this.#context.outbox.take();
   }
 

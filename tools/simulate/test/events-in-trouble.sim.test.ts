@@ -3,7 +3,6 @@ import { describe, expect, it } from "vitest";
 import { TalkingCluster } from "./support/talking-cluster.ts";
 
 describe("events that the ring has missed", () => {
-  // A gap may be watched for 3.2 s, and the repair waits for up to 2 s more.
   it.each([1, 10])("pass crashed members within 6 s: %i per second", (perSecond) => {
     const talking = new TalkingCluster(16, 1);
     talking.talk(perSecond, 2, ["m0"]);
@@ -15,19 +14,6 @@ describe("events that the ring has missed", () => {
     const longestMs = talking.timesToAll(talking.names.slice(0, 13)).at(-1);
     expect(longestMs).toBeGreaterThan(20);
     expect(longestMs).toBeLessThan(6_000);
-  });
-
-  it("get regular rounds while pings are lost, and not afterwards", () => {
-    const talking = new TalkingCluster(16, 1);
-    const { names } = talking;
-    const { simulation } = talking.cluster;
-
-    simulation.impair({ from: names, to: names, lossRatio: 0.15 }).forMs(15_000);
-    simulation.runFor(15_000);
-
-    expect(talking.talk(1, 5)).toBeGreaterThan(350);
-    simulation.runFor(20_000);
-    expect(talking.talk(1, 5)).toBeLessThan(250);
   });
 
   it("reach a member that hears, but counts as dead", () => {

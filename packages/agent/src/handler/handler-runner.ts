@@ -7,7 +7,7 @@
  * Deviation: the reference runs all scripts one after the other, so a script that hangs blocks all
  * events (agent specification §14).
  */
-import type { Member } from "@x/serf";
+import { eventBytes, type Member } from "@x/serf";
 import type { AgentEvent } from "../agent-event.ts";
 import { matchesFilter } from "../event-filter.ts";
 import { shownName } from "../log/log-line.ts";
@@ -20,6 +20,8 @@ import { runScript, type ScriptOutcome, SCRIPT_OUTPUT_LIMIT } from "./script-run
 
 /** How many events may wait for one script. Further ones are dropped and counted. */
 export const HANDLER_QUEUE_LIMIT = 1024;
+/** The same for their bytes. */
+export const HANDLER_QUEUE_BYTES_LIMIT: number = 8 * 1_048_576;
 
 /** What the runner needs from the agent. */
 export interface HandlerRunnerOptions {
@@ -43,6 +45,7 @@ interface WaitingEvent {
 
 interface ScriptQueue {
   readonly waiting: WaitingEvent[];
+  waitingBytes: number;
   running: boolean;
   droppedCount: number;
 }
@@ -88,21 +91,23 @@ export class HandlerRunner {
   #enqueue(script: string, waiting: WaitingEvent): void {
     let queue = this.#queues.get(script);
     if (queue === undefined) {
-      queue = { waiting: [], running: false, droppedCount: 0 };
+      queue = { waiting: [], waitingBytes: 0, running: false, droppedCount: 0 };
       this.#queues.set(script, queue);
     }
-    if (queue.waiting.length >= HANDLER_QUEUE_LIMIT) {
+    const waitingBytes = queue.waitingBytes + eventBytes(waiting.event);
+    if (queue.waiting.length >= HANDLER_QUEUE_LIMIT || waitingBytes > HANDLER_QUEUE_BYTES_LIMIT) {
       queue.droppedCount += 1;
       waiting.turn?.end();
       if (queue.droppedCount === 1) {
         this.#options.log(
           "WARN",
-          `Script '${script}' is too slow, dropping events for it (${HANDLER_QUEUE_LIMIT} are waiting)`,
+          `Script '${script}' is too slow, dropping events for it (${queue.waiting.length} are waiting)`,
         );
       }
       return;
     }
     queue.waiting.push(waiting);
+    queue.waitingBytes = waitingBytes;
     if (!queue.running) void this.#drain(script, queue);
   }
 
@@ -111,6 +116,7 @@ export class HandlerRunner {
     for (;;) {
       const next = queue.waiting.shift();
       if (next === undefined || this.#closed) break;
+      queue.waitingBytes -= eventBytes(next.event);
       await this.#run(script, next);
     }
     queue.running = false;

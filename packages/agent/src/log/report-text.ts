@@ -175,6 +175,10 @@ const SERF_TEXTS: Texts<SerfReport> = {
     report.hasWon
       ? `majority in name conflict resolution [${report.agreeingCount} / ${report.voteCount}]`
       : `minority in name conflict resolution, quitting [${report.agreeingCount} / ${report.voteCount}]`,
+  "events-lost": ({ cause, count }) =>
+    cause === "missed"
+      ? `Lost user events: at least ${count} did not arrive, and other members no longer have them`
+      : `Lost user events: ${count} still waited to be sent when this member stopped`,
   "queue-deep": (report) => `${QUEUE_WORDS[report.queue]} queue depth: ${report.depth}`,
   "queue-pruned": (report) =>
     `${QUEUE_WORDS[report.queue]} queue full, dropped ${report.droppedCount} messages`,

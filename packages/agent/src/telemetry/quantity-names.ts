@@ -45,6 +45,7 @@ export const quantityMetrics: Readonly<Record<NamedQuantity, Metric>> = {
   "member-news-waiting": sample("memberlist", "queue", "broadcasts"),
   "message-received-bytes": sample("serf", "msgs", "received"),
   "message-sent-bytes": sample("serf", "msgs", "sent"),
+  "events-lost": counter("serf", "lost_events"),
   "query-ack": counter("serf", "query_acks"),
   "query-response": counter("serf", "query_responses"),
   "intents-waiting": sample("serf", "queue", "Intent"),

@@ -15,6 +15,8 @@ export type SerfQuantity =
   /** A user event or query that is new here, including own ones. The subject is its name. */
   | "user-event"
   | "query"
+  /** How many user events are lost; see the report `events-lost`. */
+  | "events-lost"
   /** An ack or an answer to an own query, the first from its member. */
   | "query-ack"
   | "query-response"

@@ -6,9 +6,10 @@
  * accept it, and do not queue the event for gossip.
  *
  * One round sends all events that wait at its start. The first event goes out at once. The next
- * round is delayed according to the bytes of the last one, so that many large events share
- * connections. A member that a round does not reach gets the events from its next regular
- * push/pull.
+ * round begins when the last one is over, so that events keep their order, but a slow member delays
+ * it by one gossip interval at most. It is also delayed according to the bytes of the last one, so
+ * that many large events share connections. A member that a round does not reach gets the events by
+ * a repair (`event-repair.ts`) or a push/pull.
  *
  * Deviation: in the reference such an event waits for the next push/pull of each member, up to half
  * a minute.
@@ -16,18 +17,25 @@
  * Source: Serf specification §3.3, §8.5, §9.
  */
 import type { SerfContext } from "../serf-context.ts";
-import type { LamportTime } from "../serf-event.ts";
-import type { RecentUserEvent, RecentUserEvents } from "../wire/message.ts";
+import type { RecentUserEvents, UserEventMessage } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 
 /** How many members are contacted at the same time. */
 const PARALLEL_LIMIT = 16;
-/** Bytes of events that may wait for the next round. */
-export const WAITING_BYTES_LIMIT = 1_048_576;
+/** There is no room while this many bytes of events wait for the next round. */
+export const WAITING_BYTES_LIMIT = 262_144;
 /** Average limit for the traffic of all rounds, answers included. */
 const BYTES_PER_SECOND = 4_194_304;
 /** What an exchange costs in addition to its bytes: connection, encryption, work on both sides. */
 const EXCHANGE_BYTES = 8_192;
+
+interface Round {
+  /** The encoded events. */
+  readonly state: Uint8Array;
+  /** The members that are still to be contacted. */
+  readonly targets: string[];
+  runningCount: number;
+}
 
 /** Sends events that fit into no packet. */
 export class LargeEvents {
@@ -35,10 +43,8 @@ export class LargeEvents {
   /** Events for the next round. */
   #events: RecentUserEvents[] = [];
   #waitingBytes = 0;
-  /** The encoded events of this round, and the members that are still to be contacted. */
-  #state: Uint8Array = new Uint8Array(0);
-  #targets: string[] = [];
-  #runningCount = 0;
+  /** The round that the next one waits for. */
+  #round: Round | undefined;
   /** The next round may start at this time, so that the average stays below `BYTES_PER_SECOND`. */
   #earliestStartMs = 0;
 
@@ -46,16 +52,29 @@ export class LargeEvents {
     this.#context = context;
   }
 
+  /** Whether `queue` may be called. */
+  get hasRoom(): boolean {
+    return this.#waitingBytes < WAITING_BYTES_LIMIT;
+  }
+
+  /** Whether all events are on their way to all members. */
+  get isIdle(): boolean {
+    return this.#events.length === 0 && (this.#round?.targets.length ?? 0) === 0;
+  }
+
+  /** How many events wait for the next round. */
+  get waitingCount(): number {
+    return this.#events.length;
+  }
+
   /** @param bytes - length of the encoded event. */
-  queue(lamportTime: LamportTime, event: RecentUserEvent, bytes: number, nowMs: number): void {
-    if (this.#waitingBytes + bytes > WAITING_BYTES_LIMIT) {
-      this.#context.report({ kind: "queue-pruned", queue: "event", droppedCount: 1 });
-      return;
-    }
-    this.#events.push({ lamportTime, events: [event] });
+  queue({ lamportTime, name, payload }: UserEventMessage, bytes: number, nowMs: number): void {
+    if (this.#context.queues.isAlone) return;
+    // The user gets the payload too, and may change it.
+    this.#events.push({ lamportTime, events: [{ name, payload: payload?.slice() }] });
     this.#waitingBytes += bytes;
     // If a round is planned or running, this event goes into the next one.
-    if (this.#events.length === 1 && this.#targets.length === 0) this.#planRound(nowMs);
+    if (this.#events.length === 1 && this.#round === undefined) this.#planRound(nowMs);
   }
 
   #planRound(nowMs: number): void {
@@ -69,7 +88,7 @@ export class LargeEvents {
 
   #startRound(nowMs: number): void {
     const { clocks, name, registry } = this.#context;
-    this.#state = encodeSerfMessage({
+    const state = encodeSerfMessage({
       kind: "push-pull",
       // With 0 the state says nothing about a clock.
       lamportTime: 0n,
@@ -81,40 +100,47 @@ export class LargeEvents {
     });
     this.#events = [];
     this.#waitingBytes = 0;
-    this.#targets = registry
+    const targets = registry
       .entries()
       .filter(({ status }) => status === "alive" || status === "leaving")
       .map((entry) => entry.name)
       .filter((other) => other !== name);
     this.#earliestStartMs = nowMs;
-    this.#proceed(nowMs);
+    this.#round = { state, targets, runningCount: 0 };
+    this.#proceed(this.#round, nowMs);
   }
 
-  #proceed(nowMs: number): void {
-    const wasSending = this.#targets.length > 0;
-    while (this.#runningCount < PARALLEL_LIMIT) {
-      const name = this.#targets.pop();
+  #proceed(round: Round, nowMs: number): void {
+    const { options, timers } = this.#context;
+    const hadTargets = round.targets.length > 0;
+    while (round.runningCount < PARALLEL_LIMIT) {
+      const name = round.targets.pop();
       if (name === undefined) break;
-      this.#send(name, nowMs);
+      this.#send(round, name, nowMs);
     }
-    // A slow member delays nobody: the next round need not wait for the end of this one.
-    if (wasSending && this.#targets.length === 0 && this.#events.length > 0) {
-      this.#planRound(nowMs);
+    if (round.runningCount === 0) this.#end(round, nowMs);
+    else if (hadTargets && round.targets.length === 0) {
+      timers.set(nowMs + options.swim.gossipIntervalMs, (dueMs) => this.#end(round, dueMs));
     }
   }
 
-  #send(name: string, nowMs: number): void {
+  #end(round: Round, nowMs: number): void {
+    if (this.#round !== round) return;
+    this.#round = undefined;
+    if (this.#events.length > 0) this.#planRound(nowMs);
+  }
+
+  #send(round: Round, name: string, nowMs: number): void {
     const entry = this.#context.registry.find(name);
     if (entry === undefined) return;
     const { endpoint } = entry.swimMember;
-    const sentBytes = this.#state.length;
-    this.#runningCount += 1;
-    this.#context.swim.sendState({ name, endpoint }, this.#state, nowMs, ({ replyBytes }) => {
-      this.#runningCount -= 1;
-      const bytes = EXCHANGE_BYTES + sentBytes + replyBytes;
+    round.runningCount += 1;
+    this.#context.swim.sendState({ name, endpoint }, round.state, nowMs, ({ replyBytes }) => {
+      round.runningCount -= 1;
+      const bytes = EXCHANGE_BYTES + round.state.length + replyBytes;
       this.#earliestStartMs += (bytes / BYTES_PER_SECOND) * 1_000;
       // A shutdown ends every exchange, and no new one may start.
-      if (this.#context.state !== "shutdown") this.#proceed(this.#context.nowMs);
+      if (this.#context.state !== "shutdown") this.#proceed(round, this.#context.nowMs);
     });
   }
 }

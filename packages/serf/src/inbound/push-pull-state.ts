@@ -4,14 +4,13 @@
  * Source: Serf specification §8.4, §8.5, §3.3; its weaknesses 1 and 2.
  */
 import { WireError } from "@x/swim/wire";
-import { recentUserEvents } from "../core/dedup-window.ts";
 import type { Joins } from "../members/joins.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Clocks, SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { UserEvents } from "../events/user-event.ts";
 import type { PushPullStateMessage } from "../wire/message.ts";
-import { attempt, StateCodec } from "../wire/message-codec.ts";
+import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-codec.ts";
 import { pushPullStateLimits } from "../wire/push-pull-codec.ts";
 
 /** Joins from a received state that have not been merged yet. */
@@ -34,7 +33,6 @@ const WAITING_INTENTS_LIMIT = pushPullStateLimits.memberCount;
 /** Writes the state of this member, and merges that of others. */
 export class PushPullState {
   #waitingIntents = 0;
-  readonly #codec = new StateCodec();
   readonly #context: SerfContext;
   readonly #membership: Membership;
   readonly #userEvents: UserEvents;
@@ -53,13 +51,13 @@ export class PushPullState {
       statusTimes.set(entry.name, entry.statusTime);
       if (entry.status === "left") leftMembers.push(entry.name);
     }
-    return this.#codec.encode({
+    return encodeSerfMessage({
       kind: "push-pull",
       lamportTime: clocks.member.time,
       statusTimes,
       leftMembers,
       eventLamportTime: clocks.event.time,
-      events: recentUserEvents(this.#userEvents.window),
+      events: this.#userEvents.log.recentSlots(clocks.event.time),
       queryLamportTime: clocks.query.time,
     });
   }
@@ -69,24 +67,21 @@ export class PushPullState {
    * the answer to a ping. `joins` decides about the events of a state that has come with a join.
    */
   merge(bytes: Uint8Array, joins: Pick<Joins, "takeOldEvents"> | false, nowMs: number): void {
-    const state = attempt(() => this.#codec.decode(bytes));
+    const state = attempt(() => decodeMessageOf("push-pull", bytes));
     if (state instanceof WireError) {
       this.#context.report({ kind: "remote-state-rejected", message: state.message });
       return;
     }
     this.#noticeMerger(state, nowMs);
-    const believesEventTime = this.#witnessClocks(state);
+    // A minimum far in the future would silence all events for ever.
+    const eventTime = this.#witnessClocks(state) ? state.eventLamportTime : undefined;
     this.#mergeIntents(state, nowMs);
     const oldEvents = joins === false ? "deliver" : joins.takeOldEvents(state.statusTimes ?? []);
-    // A minimum far in the future would silence all events for ever.
-    if (oldEvents === "skip-all" && believesEventTime)
-      this.#userEvents.raiseMinimumTime(state.eventLamportTime);
-    for (const slot of state.events?.filter((each) => each !== undefined) ?? []) {
-      for (const event of slot.events ?? []) {
-        if (oldEvents === "skip-listed") this.#userEvents.skip(slot.lamportTime, event);
-        else this.#userEvents.replay(slot.lamportTime, event, nowMs);
-      }
+    if (oldEvents === "skip-all" && eventTime !== undefined) {
+      this.#userEvents.raiseMinimumTime(eventTime);
     }
+    if (oldEvents === "skip-listed") this.#userEvents.skip(state.events, eventTime, nowMs);
+    else this.#userEvents.merge(state.events, eventTime, nowMs);
   }
 
   /** Reports a state of another cluster: it lists several members, but not this one. */

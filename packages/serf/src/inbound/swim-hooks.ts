@@ -4,7 +4,9 @@
  * Source: Serf specification §8.
  */
 import type { Member as SwimMember, SwimDelegate } from "@x/swim";
+import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import type { CoordinateExchange } from "../coordinate-exchange.ts";
+import type { UserEvents } from "../events/user-event.ts";
 import type { Joins } from "../members/joins.ts";
 import { toMember } from "../members/member-registry.ts";
 import type { Membership } from "../members/membership.ts";
@@ -20,6 +22,7 @@ export interface HookParts {
   readonly context: SerfContext;
   readonly membership: Membership;
   readonly intake: MessageIntake;
+  readonly userEvents: UserEvents;
   readonly joins: Joins;
   readonly conflicts: NameConflicts;
   readonly pushPull: PushPullState;
@@ -42,12 +45,12 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
     return taken;
   };
   return {
-    handleUserMessage(payload, nowMs) {
+    judgeUserMessage(payload, nowMs) {
       const entered = enter(nowMs);
       entered?.context.measure("message-received-bytes", payload.length);
-      entered?.intake.handle(payload, nowMs);
+      return entered?.intake.handle(payload, nowMs) ?? NOT_FORWARDED;
     },
-    skipsUserMessage: (packet, start, end) => parts().intake.handleRepeated(packet, start, end),
+    messageForPromptMember: (nowMs) => enter(nowMs)?.userEvents.repair.summary(nowMs),
     takeBroadcasts: (overheadBytes, limitBytes) =>
       measured(parts().context.queues.take(overheadBytes, limitBytes)),
     takeFreshBroadcasts: (overheadBytes, limitBytes, copies) =>

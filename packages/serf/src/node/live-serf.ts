@@ -188,6 +188,17 @@ export class LiveSerf implements StartedSerf {
     this.#call((nowMs) => this.#core.userEvent(name, payload, { coalesce }, nowMs));
   }
 
+  get hasRoomForEvent(): boolean {
+    return this.#core.hasRoomForEvent;
+  }
+
+  async roomForEvent(options: Cancellable = {}): Promise<void> {
+    checkOptions("roomForEvent", options, { signal });
+    await this.#wait<void>(options.signal, (nowMs, settled) =>
+      this.#core.waitForEventRoom(nowMs, settled),
+    );
+  }
+
   query(name: string, payload?: Payload, options: QueryOptions = {}): RunningQuery {
     checkArgument("options of query", options, argumentKinds.record);
     const { signal: abort, ...parameters } = options;

@@ -126,8 +126,17 @@ export interface RunningSerf extends AsyncDisposable {
   forceLeave(name: string, options?: { prune?: boolean } & Cancellable): Promise<void>;
   /** Replaces all tags. @throws {SerfError} `tags-too-large`, `broadcast-timeout` (the tags stay changed). */
   setTags(tags: TagsInput, options?: Cancellable): Promise<void>;
-  /** @throws {SerfError} `event-too-large`, with the reference's text; `not-alive` after shutdown. */
+  /**
+   * Sends an event to all members. Above the rate that the cluster can carry, it waits for its turn.
+   *
+   * @throws {SerfError} `event-too-large`, with the reference's text; `event-limit` if 32 MiB of events wait
+   *   already; `not-alive` after shutdown.
+   */
   userEvent(name: string, payload?: Payload, options?: { coalesce?: boolean }): void;
+  /** Whether few own events wait for their turn. */
+  readonly hasRoomForEvent?: boolean;
+  /** Resolves as soon as `hasRoomForEvent` is true. A sender that awaits it before each event is never refused. */
+  roomForEvent?(options?: Cancellable): Promise<void>;
   /** @throws {SerfError} `query-too-large`, `query-unsupported`, `query-limit`, `not-alive`. */
   query(name: string, payload?: Payload, options?: QueryOptions): RunningQuery;
   /**
@@ -155,6 +164,8 @@ export interface RunningSerf extends AsyncDisposable {
 /** A member as this package starts it. It has everything that a stand-in for one may leave out. */
 export interface StartedSerf extends RunningSerf {
   readonly closeReason: CloseReason | undefined;
+  readonly hasRoomForEvent: boolean;
+  roomForEvent(options?: Cancellable): Promise<void>;
   /** This member's time. Timers that are started here follow a test network too. */
   readonly clock: Clock;
   /**

@@ -7,6 +7,7 @@ import type { Keyring, SwimOptionsInput, SwimProfile, SwimReport } from "@x/swim
 import { EventBuffer, retryJoinKinds } from "@x/swim/node";
 import type { Overflow, RetryJoinOptions, Transport, TransportReport } from "@x/swim/node";
 import { argumentKinds, checkOptions, type ArgumentKind } from "../core/arguments.ts";
+import { eventBytes } from "../core/event-bytes.ts";
 import type { MeasureListener } from "../core/measure.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import { serfOptionKinds, type SerfOptionsInput } from "../serf-options.ts";
@@ -54,7 +55,7 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   readonly transport?: Transport;
   /** The first name server in this file is asked over TCP. Default `/etc/resolv.conf`. */
   readonly dnsConfigPath?: string;
-  /** Events that may wait for each reader of `events()`. Default 1,024. */
+  /** Events that may wait for each reader of `events()`, within 16 MiB. Default 16,384. */
   readonly eventBufferLimit?: number;
   /**
    * Receives every event, in order, and at once. With `snapshotPath` it waits until the snapshot's
@@ -130,6 +131,9 @@ export function protocolOptions(options: StartSerfOptions): ProtocolOptions {
 export function eventBufferOf(
   options: Pick<StartSerfOptions, "eventBufferLimit">,
 ): EventBuffer<SerfEvent | Overflow> {
-  const { eventBufferLimit: bufferLimit } = options;
-  return new EventBuffer(bufferLimit === undefined ? {} : { bufferLimit });
+  const { eventBufferLimit: bufferLimit = 16_384 } = options;
+  return new EventBuffer<SerfEvent | Overflow>({
+    bufferLimit,
+    sizeOf: (event) => (event.kind === "overflow" ? 0 : eventBytes(event)),
+  });
 }

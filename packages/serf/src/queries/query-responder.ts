@@ -7,7 +7,9 @@
  *
  * Source: Serf specification §10.2, §10.3; its weakness 16.
  */
+import type { NewsVerdict } from "@x/swim";
 import { type AnswerCourier, askerOf, type Asker } from "./answer-courier.ts";
+import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import { payloadBytes, type Payload } from "../core/arguments.ts";
 import { setBounded } from "../core/bounded-map.ts";
 import { DedupWindow } from "../core/dedup-window.ts";
@@ -133,7 +135,7 @@ export class QueryResponder {
   }
 
   /** @param encoded - as received. It is passed on unchanged, so that unknown fields survive. */
-  handle(message: QueryMessage, encoded: Uint8Array, nowMs: number): void {
+  handle(message: QueryMessage, encoded: Uint8Array, nowMs: number): NewsVerdict {
     const { queues } = this.#context;
     const verdict = this.#context.admit("query", this.#window, message, message.id);
     const isGossip = (message.flags & QueryFlag.noBroadcast) === 0;
@@ -141,13 +143,14 @@ export class QueryResponder {
     if (verdict === "duplicate" && !isGossip) {
       if (!this.#undecided.delete(key)) this.#repeat(message, nowMs);
       else if (this.#isMeant(message, nowMs)) this.#accept(message, nowMs);
-      return;
+      return NOT_FORWARDED;
     }
-    if (verdict === "duplicate") queues.overhear("query", key);
-    if (verdict !== "new") return;
+    if (verdict === "duplicate") return queues.overhear("query", key);
+    if (verdict !== "new") return NOT_FORWARDED;
     this.#context.measure("query", 1, message.name);
-    if (isGossip) queues.queueNews("query", ownedBytes(encoded), key);
+    const forwarding = isGossip ? queues.forward("query", encoded, key) : NOT_FORWARDED;
     if (this.#isMeant(message, nowMs)) this.#accept(message, nowMs);
+    return forwarding;
   }
 
   /** Creates the event for the user. */

@@ -40,7 +40,6 @@ import type {
   RelayMessage,
   SerfMessage,
 } from "./message.ts";
-import { WrittenSlots } from "./event-slots.ts";
 import { pushPullState } from "./push-pull-codec.ts";
 import { userEventFormat } from "./user-event-codec.ts";
 
@@ -126,7 +125,7 @@ const FORMATS: {
     lamportTime: ["LTime", unsigned64],
     node: ["Node", text],
   }),
-  "push-pull": pushPullState(),
+  "push-pull": pushPullState,
   "user-event": userEventFormat,
   query: new RecordFormat<QueryMessage>(
     () => ({
@@ -232,16 +231,9 @@ const writer = new MsgpackWriter();
 
 /** @throws {RangeError} for a number that does not fit into its field, a mistake of the caller. */
 export function encodeSerfMessage(message: SerfMessage): Uint8Array {
-  return encodeWith(FORMATS[message.kind] as Format<SerfMessage>, message);
-}
-
-function encodeWith<Message extends SerfMessage>(
-  format: Format<Message>,
-  message: Message,
-): Uint8Array {
   writer.reset();
   writer.writeByte(KINDS.indexOf(message.kind));
-  format.write(writer, message);
+  (FORMATS[message.kind] as Format<SerfMessage>).write(writer, message);
   return writer.finish();
 }
 
@@ -274,29 +266,10 @@ export function decodeMessageOf<Kind extends SerfMessage["kind"]>(
   kind: Kind,
   encoded: Uint8Array,
 ): MessageOf<Kind> {
-  requireKind(kind, encoded);
-  return decodeSerfMessage(encoded) as MessageOf<Kind>;
-}
-
-/** The states that one member sends and receives. Decoded ones lack the events that it has sent itself. */
-export class StateCodec {
-  readonly #format = pushPullState(new WrittenSlots());
-
-  encode(state: MessageOf<"push-pull">): Uint8Array {
-    return encodeWith(this.#format, state);
-  }
-
-  /** @throws {WireError} as `decodeMessageOf`. */
-  decode(encoded: Uint8Array): MessageOf<"push-pull"> {
-    requireKind("push-pull", encoded);
-    return this.#format.read(new MsgpackReader(encoded, 1));
-  }
-}
-
-function requireKind(kind: SerfMessage["kind"], encoded: Uint8Array): void {
   const found = kindOf(encoded);
-  if (found === kind) return;
-  throw new WireError("misplaced-type", `a ${found} stands where a ${kind} must`);
+  if (found !== kind)
+    throw new WireError("misplaced-type", `a ${found} stands where a ${kind} must`);
+  return decodeSerfMessage(encoded) as MessageOf<Kind>;
 }
 
 function kindOf(encoded: Uint8Array): SerfMessage["kind"] {

@@ -18,7 +18,7 @@ import {
   type Format,
 } from "@x/swim/wire";
 import type { LamportTime } from "../serf-event.ts";
-import { EVENT_LIMIT, eventSlots, SLOT_LIMIT, type WrittenSlots } from "./event-slots.ts";
+import { EVENT_LIMIT, eventSlots, SLOT_LIMIT } from "./event-slots.ts";
 import type { PushPullStateMessage } from "./message.ts";
 
 /**
@@ -65,25 +65,23 @@ const statusTimes: Format<Entries<LamportTime>> = {
   },
 };
 
-/** @param written - see `event-slots.ts`. */
-export function pushPullState(written?: WrittenSlots): Format<PushPullStateMessage> {
-  return new RecordFormat<PushPullStateMessage>(
-    () => ({
-      kind: "push-pull",
-      lamportTime: 0n,
-      statusTimes: undefined,
-      leftMembers: undefined,
-      eventLamportTime: 0n,
-      events: undefined,
-      queryLamportTime: 0n,
-    }),
-    {
-      lamportTime: ["LTime", unsigned64],
-      statusTimes: ["StatusLTimes", optional(statusTimes)],
-      leftMembers: ["LeftMembers", optional(list(text, memberCount, "left members"))],
-      eventLamportTime: ["EventLTime", unsigned64],
-      events: ["Events", optional(eventSlots(written))],
-      queryLamportTime: ["QueryLTime", unsigned64],
-    },
-  );
-}
+/** The record of a state. */
+export const pushPullState: Format<PushPullStateMessage> = new RecordFormat<PushPullStateMessage>(
+  () => ({
+    kind: "push-pull",
+    lamportTime: 0n,
+    statusTimes: undefined,
+    leftMembers: undefined,
+    eventLamportTime: 0n,
+    events: undefined,
+    queryLamportTime: 0n,
+  }),
+  {
+    lamportTime: ["LTime", unsigned64],
+    statusTimes: ["StatusLTimes", optional(statusTimes)],
+    leftMembers: ["LeftMembers", optional(list(text, memberCount, "left members"))],
+    eventLamportTime: ["EventLTime", unsigned64],
+    events: ["Events", optional(eventSlots)],
+    queryLamportTime: ["QueryLTime", unsigned64],
+  },
+);

@@ -81,25 +81,40 @@ describe("an event that fits into no packet", () => {
     expect(handed(sender.advance(1_000))).toEqual(["m1: c d", "m0: c d"]);
   });
 
-  it("does not wait for slow members of the round before", () => {
+  it("waits for slow members of the round before, but only for a gossip interval", () => {
     const sender = parts(2);
     send(sender, "a");
     sender.advance(0);
 
     send(sender, "b");
-    sender.advance(0);
 
-    expect(sender.swim.states).toHaveLength(4);
+    expect(sender.advance(100).swim.states).toHaveLength(2);
+    expect(sender.advance(100).swim.states).toHaveLength(4);
   });
 
-  it("is left to the regular exchanges when too much waits, and that is reported", () => {
+  it("is held back when too much waits, and sent later", () => {
     const sender = parts(1);
-    const count = Math.floor(WAITING_BYTES_LIMIT / LARGE.length) + 1;
+    const names = Array.from(
+      { length: (3 * WAITING_BYTES_LIMIT) / LARGE.length },
+      (_, index) => `e${index}`,
+    );
 
-    for (let index = 0; index < count; index += 1) send(sender, `e${index}`);
+    for (const name of names) send(sender, name);
 
-    expect(sender.settle().reported("queue-pruned")).not.toEqual([]);
-    expect(sender.userEvents.window.slots.filter(Boolean)).toHaveLength(count);
+    const rounds = Array.from({ length: 10 }, () => handed(sender.advance(100))).flat();
+    expect(rounds.length).toBeGreaterThan(2);
+    expect(rounds.flatMap((round) => round.split(" ").slice(1))).toEqual(names);
+  });
+
+  it("is not overtaken by a small one", () => {
+    const sender = parts(1);
+    send(sender, "large");
+
+    sender.userEvents.send("small", undefined, false, sender.nowMs);
+
+    expect(sender.packet()).toEqual([]);
+    expect(handed(sender.advance(50))).toEqual(["m0: large"]);
+    expect(sender.packet()).toMatchObject([{ name: "small" }]);
   });
 
   it("ends with the member that sends it", () => {

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { SerfError } from "../../src/errors.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
+import { encodeSerfMessage } from "../../src/wire/message-codec.ts";
+import { encodeRepairMessage } from "../../src/wire/repair-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 function event(name: string, lamportTime: bigint, text: string = ""): UserEventMessage {
@@ -147,7 +149,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     for (let copy = 0; copy < 2; copy += 1) parts.receive(event("one", 5n));
     parts.receive(event("one", 6n));
     for (let copy = 0; copy < 2; copy += 1) {
-      parts.userEvents.replay(5n, { name: "other", payload: other.payload }, 0);
+      parts.userEvents.merge([{ lamportTime: 5n, events: [other] }], 6n, 0);
     }
     const counts = new Map<string, number>();
     for (let round = 0; round < 9; round += 1) {
@@ -162,6 +164,21 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     expect(Object.fromEntries(counts)).toEqual({ "one of 5": 2, "other of 5": 3, "one of 6": 4 });
   });
 
+  it.each([
+    [10, ["new", "duplicate"]],
+    [5_000, ["duplicate", "duplicate"]],
+  ])("passes on an event that a push/pull brought %i ms before gossip: %j", (pauseMs, verdicts) => {
+    const parts = new SerfParts().joined("bar");
+    const one = event("one", 5n);
+    parts.userEvents.merge([{ lamportTime: 5n, events: [one] }], 6n, 0);
+    parts.advance(pauseMs);
+
+    const judge = (): string => parts.intake.handle(encodeSerfMessage(one), parts.nowMs).kind;
+
+    expect([judge(), judge()]).toEqual(verdicts);
+    expect(parts.settle().story()).toEqual(["member-join bar", "user one"]);
+  });
+
   it("delivers different names and payloads of one time", () => {
     const parts = new SerfParts().joined("bar");
     parts.events.length = 0;
@@ -174,9 +191,9 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     expect(parts.story()).toEqual(["user a", "user b", "user a"]);
   });
 
-  it("drops events older than the buffer without passing them on", () => {
+  it("drops events that it has forgotten, without passing them on, and reports them", () => {
     const parts = new SerfParts({ options: { eventBufferSlots: 8 } }).joined("bar");
-    parts.receive(event("new", 100n));
+    parts.receive(event("old", 92n)).receive(event("new", 100n)).advance(70_000);
     parts.context.queues.clear();
     parts.events.length = 0;
 
@@ -184,23 +201,6 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
 
     expect(parts.story()).toEqual(["user young"]);
     expect(parts.packet()).toHaveLength(1);
-  });
-
-  it("ignores times before the minimum, as after a restart", () => {
-    const parts = new SerfParts().joined("bar");
-    parts.userEvents.raiseMinimumTime(10n);
-    parts.events.length = 0;
-
-    parts.receive(event("old", 9n)).receive(event("new", 10n));
-
-    expect(parts.story()).toEqual(["user new"]);
-  });
-
-  it("reports an event that is too old to tell whether it is new", () => {
-    const parts = new SerfParts({ options: { eventBufferSlots: 8 } }).joined("bar");
-
-    parts.receive(event("young", 100n)).receive(event("old", 92n));
-
     expect(parts.reported("message-outdated")).toEqual([
       {
         kind: "message-outdated",
@@ -212,13 +212,29 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     ]);
   });
 
-  it("remembers no more bytes than the limit, and reports what it refuses", () => {
-    const parts = new SerfParts({ options: { eventBufferBytesLimit: 200 } }).joined("bar");
+  it.each(["gossip", "state", "repair"])("refuses an event above 9,216 bytes from %s", (way) => {
+    const parts = new SerfParts().joined("bar");
+    parts.events.length = 0;
 
-    for (let index = 0; index < 10; index += 1) parts.receive(event(`e${index}`, 5n));
+    for (const one of [event("a", 1n, "x".repeat(9_215)), event("b", 2n, "x".repeat(9_216))]) {
+      const { lamportTime } = one;
+      if (way === "gossip") parts.receive(one);
+      else if (way === "state") parts.userEvents.merge([{ lamportTime, events: [one] }], 3n, 0);
+      else parts.intake.handle(encodeRepairMessage({ kind: "missing-events", events: [one] }), 0);
+    }
 
-    expect(parts.userEvents.window.weight).toBeLessThanOrEqual(200);
-    expect(parts.reported("message-rejected")[0]).toMatchObject({ code: "window-full" });
+    expect(parts.advance(1_000).story()).toEqual(["user a"]);
+    expect(parts.reported("message-rejected")).toMatchObject([{ code: "too-large" }]);
+  });
+
+  it("ignores times before the minimum, as after a restart", () => {
+    const parts = new SerfParts().joined("bar");
+    parts.userEvents.raiseMinimumTime(10n);
+    parts.events.length = 0;
+
+    parts.receive(event("old", 9n)).receive(event("new", 10n));
+
+    expect(parts.story()).toEqual(["user new"]);
   });
 
   it("drops events with an implausible Lamport time", () => {

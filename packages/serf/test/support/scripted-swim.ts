@@ -133,6 +133,10 @@ export class ScriptedSwim {
     return state === undefined ? undefined : swimMember(name, { state });
   }
 
+  choosePromptMember(): Member | undefined {
+    return undefined;
+  }
+
   requestRepair(nowMs: number): void {
     this.repairs.push(nowMs);
   }

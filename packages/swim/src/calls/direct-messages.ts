@@ -11,6 +11,7 @@ import type { MemberRecord } from "../members/member-record.ts";
 import { userMessage } from "../gossip/packet-sender.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { StreamFailure } from "../core/protocol-core.ts";
+import { ReliableQueue } from "../streams/reliable-queue.ts";
 import { StreamExchange, type ExchangeFailure } from "../streams/stream-exchange.ts";
 import type { StreamTable } from "../streams/stream-table.ts";
 import { encodeMessage, packetOverheadBytes, type StreamMessage } from "../wire/index.ts";
@@ -45,6 +46,7 @@ export class DirectMessages {
   readonly #dissemination: Dissemination;
   readonly #acks: AckTable;
   readonly #streams: StreamTable;
+  readonly #reliable: ReliableQueue;
 
   constructor(
     context: CoreContext,
@@ -56,6 +58,7 @@ export class DirectMessages {
     this.#dissemination = dissemination;
     this.#acks = acks;
     this.#streams = streams;
+    this.#reliable = new ReliableQueue(context, streams);
   }
 
   /** Measures a round trip. Does not change the member table or the health score. */
@@ -91,26 +94,23 @@ export class DirectMessages {
 
   /** @throws {SwimError} `name-required`, or `too-large` if receivers would not accept the payload. */
   sendReliable(target: Recipient, payload: Uint8Array, nowMs: number, settled: SendSettled): void {
-    const { options, outbox, settings } = this.#context;
+    const { outbox, settings } = this.#context;
     this.#requireName(target);
     if (payload.length > settings.limits.userMessageBytes) {
       throw tooLarge(payload.length, `receivers accept ${settings.limits.userMessageBytes} bytes`);
     }
     const { endpoint } = target;
-    const request = {
-      target: endpoint,
-      message: () => ({ kind: "user", payload }) as const,
-      timeoutMs: options.streamTimeoutMs,
-      expectsReply: false,
-      completed: () => settled({}),
-      failed: (failure: ExchangeFailure) => {
-        const { code, message } = failure;
-        outbox.report({ kind: "user-stream-failed", endpoint, code, message });
-        // Nothing is read on this connection, so the codes for replies do not occur.
-        settled({ failure: failure as StreamFailure });
-      },
-    };
-    void new StreamExchange(this.#context, this.#streams, request, nowMs);
+    this.#reliable.send(endpoint, payload, nowMs, (failure) => {
+      if (failure === undefined) return settled({});
+      const { code, message } = failure;
+      outbox.report({ kind: "user-stream-failed", endpoint, code, message });
+      settled({ failure });
+    });
+  }
+
+  /** This member shuts down: messages that wait for their turn fail. */
+  abandon(): void {
+    this.#reliable.abandon();
   }
 
   /**

@@ -34,12 +34,7 @@ export interface ClaimOrigin {
   /** The received message, with its type byte; `undefined` if this member made the claim. */
   readonly encoded?: Uint8Array;
   readonly source?: Endpoint;
-  /**
-   * Do not forward this alive or dead claim: others know it already, or must find out for themselves.
-   *
-   * Deviation: a new member of the reference forwards all that it learns when it joins, and its own arrival
-   * waits behind.
-   */
+  /** Do not forward this claim: others must find out for themselves. */
   readonly skipsGossip?: boolean;
 }
 

@@ -15,7 +15,6 @@ import { Reminders } from "../claims/reminders.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
 import type { Endpoint } from "../endpoint.ts";
-import type { SpreadPolicy } from "../gossip/spread-policy.ts";
 import type { SwimReport } from "../swim-report.ts";
 import { TokenBucket } from "../core/token-bucket.ts";
 import {
@@ -41,7 +40,6 @@ export class PingAnswers {
   readonly #context: CoreContext;
   readonly #dissemination: Dissemination;
   readonly #acks: AckTable;
-  readonly #spread: SpreadPolicy;
   /** Limits answers to addresses that only the message names. */
   readonly #strangerTokens: TokenBucket;
   /** Limits answers to unknown addresses that a datagram came from. */
@@ -52,14 +50,8 @@ export class PingAnswers {
   #hasPing = false;
   #hasIndirectPing = false;
 
-  constructor(
-    context: CoreContext,
-    dissemination: Dissemination,
-    acks: AckTable,
-    spread: SpreadPolicy,
-  ) {
+  constructor(context: CoreContext, dissemination: Dissemination, acks: AckTable) {
     const { options } = context;
-    this.#spread = spread;
     this.#context = context;
     this.#dissemination = dissemination;
     this.#acks = acks;
@@ -87,9 +79,8 @@ export class PingAnswers {
     const payload = delegate.ackPayload?.() ?? NO_PAYLOAD;
     const { sequenceNumber } = message;
     const ack = encodeMessage({ kind: "ack", sequenceNumber, payload });
-    this.#dissemination.sendFilled(target, ack);
+    this.#dissemination.sendAck(target, ack, { row, sequenceNumber }, nowMs);
     if (row === undefined) return;
-    this.#spread.pingReceived(row, sequenceNumber, nowMs);
     if (table.state(row) !== "left") this.#reminders.remind(row, nowMs);
   }
 

@@ -263,7 +263,6 @@ class Probe implements AckWaiter, PingingProbe {
   }
 
   succeedLate(nowMs: number): void {
-    this.#parts.dissemination.spread.pingMissed(nowMs);
     this.#succeed(nowMs);
   }
 

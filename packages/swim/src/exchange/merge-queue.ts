@@ -9,7 +9,6 @@
 import { effectivePort, type CoreContext } from "../core-context.ts";
 import type { Membership } from "../claims/membership.ts";
 import type { Endpoint } from "../endpoint.ts";
-import type { SpreadPolicy, StatePurpose } from "../gossip/spread-policy.ts";
 import { WireState, type PushPullMessage, type PushPullNode } from "../wire/index.ts";
 
 /** A state that was checked and can be merged. */
@@ -18,24 +17,19 @@ export interface IncomingState {
   readonly endpoint: Endpoint;
   readonly isLeftOut: (node: PushPullNode) => boolean;
   readonly merged: (nowMs: number) => void;
-  readonly purpose: StatePurpose;
 }
 
 interface Merge extends IncomingState {
   next: number;
-  /** Whether all other members know everything in this state. Decided when the merge begins. */
-  isOldNews: boolean;
 }
 
 /** Merges one state after the other, in order of arrival. */
 export class MergeQueue {
   readonly #context: CoreContext;
   readonly #membership: Membership;
-  readonly #spread: SpreadPolicy;
   readonly #merges: Merge[] = [];
 
-  constructor(context: CoreContext, membership: Membership, spread: SpreadPolicy) {
-    this.#spread = spread;
+  constructor(context: CoreContext, membership: Membership) {
     this.#context = context;
     this.#membership = membership;
   }
@@ -56,10 +50,8 @@ export class MergeQueue {
    * @param incoming.merged - called once, after the last record and the state of the layer above.
    */
   add(incoming: IncomingState, nowMs: number): void {
-    const merge = { ...incoming, next: 0, isOldNews: false };
-    this.#merges.push(merge);
+    this.#merges.push({ ...incoming, next: 0 });
     if (this.#merges.length > 1) return;
-    merge.isOldNews = this.#spread.isOldNews(merge.message, merge.purpose);
     // To check a large state took time already, so let the driver work first.
     if (incoming.message.nodes.length > this.#context.options.mergeSliceLimit) {
       this.#continueSoon(nowMs);
@@ -70,7 +62,6 @@ export class MergeQueue {
     const merge = this.#merges[0];
     if (merge === undefined) return;
     const { nodes } = merge.message;
-    if (merge.next === 0) merge.isOldNews ||= this.#spread.isOldNews(merge.message, merge.purpose);
     const end = Math.min(merge.next + this.#context.options.mergeSliceLimit, nodes.length);
     while (merge.next < end) {
       const node = nodes[merge.next];
@@ -107,7 +98,7 @@ export class MergeQueue {
       return;
     }
     const { incarnation, name: node } = entry;
-    const origin = { source: endpoint, skipsGossip: merge.isOldNews };
+    const origin = { source: endpoint };
     switch (entry.state) {
       case WireState.alive: {
         const { address, meta, versions } = entry;

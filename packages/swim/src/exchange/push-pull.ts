@@ -13,7 +13,7 @@
  */
 import { CATCH_UP_WITHIN_MS, CatchUp } from "./catch-up.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
-import type { SpreadPolicy, StatePurpose } from "../gossip/spread-policy.ts";
+import type { SpreadPolicy } from "../gossip/spread-policy.ts";
 import type { Membership } from "../claims/membership.ts";
 import { MergeQueue } from "./merge-queue.ts";
 import type { Endpoint } from "../endpoint.ts";
@@ -33,7 +33,7 @@ const NO_STATE = new Uint8Array(0);
 /** In clusters up to this size the interval is not longer. Source: behaviour specification §8. */
 const UNSCALED_MEMBERS = 32;
 /** Why we ask for an exchange. */
-type ExchangePurpose = Exclude<StatePurpose, "served">;
+type ExchangePurpose = "join" | "catch-up" | "regular";
 
 type Settled = (failure: ExchangeFailure | undefined, nowMs: number) => void;
 
@@ -82,7 +82,7 @@ export class PushPull {
     this.repair = new Repair(context, (partner, nowMs) => this.#exchangeOnceMore(nowMs, partner));
     this.#context = context;
     this.#streams = streams;
-    this.#merges = new MergeQueue(context, membership, spread);
+    this.#merges = new MergeQueue(context, membership);
   }
 
   /** Starts the regular exchanges. The first comes at a random moment of the interval. */
@@ -153,8 +153,7 @@ export class PushPull {
           }
           settled(undefined, mergedMs);
         };
-        if (isJoin) this.#spread.joinAnswered(repliedMs);
-        this.#merges.add({ message: reply, endpoint, ...checked, merged, purpose }, repliedMs);
+        this.#merges.add({ message: reply, endpoint, ...checked, merged }, repliedMs);
       },
     };
     void new StreamExchange(this.#context, this.#streams, request, nowMs);
@@ -181,12 +180,7 @@ export class PushPull {
     const checked = this.#check(request, remote);
     if (checked.kind === "refused") return { kind: "error", error: checked.message };
     const reply = isStateAlone(request) ? this.#briefState() : this.#localState(request.isJoin);
-    const incoming = { message: request, endpoint: remote, ...checked, merged: () => {} };
-    this.#merges.add({ ...incoming, purpose: "served" }, nowMs);
-    // We list ourselves first. The reference may not; then another member of its cluster gets some copies.
-    const newcomer = request.isJoin ? request.nodes[0] : undefined;
-    const row = newcomer && this.#context.table.find(newcomer.name);
-    if (row !== undefined) this.#spread.joinServed(row, nowMs);
+    this.#merges.add({ message: request, endpoint: remote, ...checked, merged: () => {} }, nowMs);
     return reply;
   }
 

@@ -3,8 +3,8 @@
  *
  * Every `gossipIntervalMs` a member sends its news to `gossipFanout` others, chosen at random. It sends
  * each piece of news λ·log n times and then forgets it. If some members still miss it, an exchange of state
- * repairs that (`exchange/push-pull.ts`). A policy may send news sooner (`spread-policy.ts`); nothing here
- * depends on it.
+ * repairs that (`exchange/push-pull.ts`). A policy hears of all news from here, and may send it sooner
+ * (`spread-policy.ts`). It may also leave out a round, and keep news that it is about to send out of other packets.
  *
  * Deviation: the reference also counts packets to dead members. In a small cluster it sends the news of a
  * death only twice, and both packets may go to dead members. Here such packets are not counted.
@@ -14,18 +14,19 @@
 import type { CoreContext } from "../core-context.ts";
 import { measureGossip } from "../core/measure.ts";
 import type { MemberRecord } from "../members/member-record.ts";
-import type { Announcement, NewsChoice, NewsQueue } from "./news-queue.ts";
-import { checksChecksums, type PacketSender } from "./packet-sender.ts";
+import { sizeOf, type Announcement, type NewsChoice, type NewsQueue } from "./news-queue.ts";
+import { checksChecksums, userMessage, type PacketSender } from "./packet-sender.ts";
+import type { PromptMembers } from "./prompt-members.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { chooseRows } from "../core/random-choice.ts";
-import type { ReceivedNews, SpreadPolicy } from "./spread-policy.ts";
+import type { ReceivedPacket, SpreadPolicy } from "./spread-policy.ts";
 import type { Timer } from "../core/timer-table.ts";
-import { compoundPartOverheadBytes } from "../wire/index.ts";
 
 /** The parts of the core that gossip uses. */
 export interface GossipParts {
   readonly news: NewsQueue;
   readonly sender: PacketSender;
+  readonly prompt: PromptMembers;
   readonly spread: SpreadPolicy;
 }
 
@@ -34,14 +35,16 @@ export class Dissemination {
   readonly #context: CoreContext;
   readonly #news: NewsQueue;
   readonly #sender: PacketSender;
+  readonly prompt: PromptMembers;
   readonly spread: SpreadPolicy;
   #isStarted = false;
   #roundTimer: Timer | undefined;
 
-  constructor(context: CoreContext, { news, sender, spread }: GossipParts) {
+  constructor(context: CoreContext, { news, sender, prompt, spread }: GossipParts) {
     this.#context = context;
     this.#news = news;
     this.#sender = sender;
+    this.prompt = prompt;
     this.spread = spread;
   }
 
@@ -63,21 +66,16 @@ export class Dissemination {
     this.#armRounds(nowMs);
   }
 
-  /**
-   * The layer above has news.
-   *
-   * @param received - the packet that brought it; `undefined` if it is our own; `"next-round"` if it can
-   *   wait.
-   * @param count - how many pieces it is.
-   */
-  requestGossip(
-    received: ReceivedNews | "next-round" | undefined,
-    count: number,
-    nowMs: number,
-  ): void {
-    if (received === "next-round") this.spread.slowNewsQueued(nowMs);
-    else this.spread.userNewsQueued(received, count, nowMs);
+  /** The layer above has `count` pieces of news that no packet has brought; 0 if they can wait for a round. */
+  requestGossip(count: number, nowMs: number): void {
+    if (count > 0) this.spread.userNewsQueued(count, nowMs);
     this.#armRounds(nowMs);
+  }
+
+  /** The layer above has judged the user messages of a packet. */
+  handlePacket(packet: ReceivedPacket, nowMs: number): void {
+    this.spread.packetReceived(packet, nowMs);
+    if (packet.messages.some(({ verdict }) => verdict.kind === "new")) this.#armRounds(nowMs);
   }
 
   /**
@@ -87,10 +85,25 @@ export class Dissemination {
    * as round-trip time.
    */
   sendFilled(target: Endpoint, message: Uint8Array): void {
-    if (!this.#news.hasAny) return this.sendAlone(target, message);
-    const free = this.#news.packetBytes - message.length - compoundPartOverheadBytes;
-    const extras = this.#news.take(free, this.#choice);
-    this.#sender.sendAsIs(target, [message, ...extras]);
+    if (this.#news.hasAny) this.#sendWithNews(target, [message]);
+    else this.sendAlone(target, message);
+  }
+
+  /** As `sendFilled`, for the ack of a direct ping. @param ping.row - of its sender, if that is a member. */
+  sendAck(
+    target: Endpoint,
+    ack: Uint8Array,
+    ping: { readonly row: number | undefined; readonly sequenceNumber: number },
+    nowMs: number,
+  ): void {
+    const { row, sequenceNumber } = ping;
+    const isPrompt = row !== undefined && this.prompt.notePing(row, sequenceNumber, nowMs);
+    const { delegate } = this.#context;
+    const extra =
+      isPrompt && this.prompt.isSelf ? delegate.messageForPromptMember?.(nowMs) : undefined;
+    const parts = extra && [ack, userMessage(extra)];
+    if (parts && sizeOf(parts) <= this.#news.packetBytes) this.#sendWithNews(target, parts);
+    else this.sendFilled(target, ack);
   }
 
   /** Sends these encoded messages to a member, without any news. */
@@ -108,33 +121,29 @@ export class Dissemination {
     this.#news.reset();
   }
 
+  #sendWithNews(target: Endpoint, parts: readonly Uint8Array[]): void {
+    const extras = this.#news.take(this.#news.packetBytes - sizeOf(parts), this.#choice);
+    this.#sender.sendAsIs(target, [...parts, ...extras]);
+  }
+
   /**
    * Starts the rounds, if they are not running. They stop when there is no news, so that an idle process
-   * need not wake up five times a second. The first round comes at a random moment of the interval,
-   * or when the policy ends their rest.
+   * need not wake up five times a second. The first round comes at a random moment of the interval.
    */
   #armRounds(nowMs: number): void {
-    const { options, random, timers } = this.#context;
+    const { options, random } = this.#context;
     const intervalMs = options.gossipIntervalMs;
     if (!this.#isStarted || intervalMs === 0 || options.gossipFanout === 0) return;
-    const restUntilMs = this.spread.roundsRestUntilMs(nowMs);
-    const timer = this.#roundTimer;
-    if (timer?.isWaiting === true && timer.dueMs <= Math.max(nowMs + intervalMs, restUntilMs))
-      return;
-    timers.cancel(timer);
-    this.#planRound(Math.max(nowMs + random() * intervalMs, restUntilMs));
+    if (this.#roundTimer?.isWaiting !== true) this.#planRound(nowMs + random() * intervalMs);
   }
 
   #planRound(dueMs: number): void {
     const { measure, options, timers } = this.#context;
     this.#roundTimer = timers.set(dueMs, (nowMs) => {
-      const restUntilMs = this.spread.roundsRestUntilMs(nowMs);
-      if (restUntilMs <= nowMs && this.spread.roundBegins(nowMs)) {
-        measureGossip(measure, () => this.#gossip(nowMs));
-      }
+      if (this.spread.roundBegins(nowMs)) measureGossip(measure, () => this.#gossip(nowMs));
       // A hook that ran during the round may have planned the next one.
       if (!this.#news.hasAny || this.#roundTimer?.isWaiting === true) return;
-      this.#planRound(Math.max(dueMs + options.gossipIntervalMs, nowMs, restUntilMs));
+      this.#planRound(Math.max(dueMs + options.gossipIntervalMs, nowMs));
     });
   }
 

@@ -15,8 +15,6 @@ const PACKETS_WITHOUT_RESERVE = 3;
 export class UserShare {
   readonly #context: CoreContext;
   #packetsWithoutReserve = 0;
-  /** Whether the last packet may have been too small for all waiting news. */
-  isCrowded = false;
 
   constructor(context: CoreContext) {
     this.#context = context;
@@ -33,31 +31,13 @@ export class UserShare {
     return Math.max(0, Math.floor(freeBytes * share));
   }
 
-  /**
-   * Counts messages as sent that we have just forwarded unchanged.
-   *
-   * @param messages - encoded user messages. Some may be old.
-   * @param copies - as how many transmissions this counts, if the layer above can count that.
-   */
-  countAsSent(messages: readonly Uint8Array[], copies: number): void {
-    const { delegate } = this.#context;
-    for (const { length } of messages) {
-      if (delegate.hasFreshBroadcasts?.() !== true) return;
-      // News that was never sent goes first. There is only room for one such message.
-      const limitBytes = length - 1 + PART_OVERHEAD_BYTES;
-      const taken = delegate.takeFreshBroadcasts?.(PART_OVERHEAD_BYTES, limitBytes, copies) ?? [];
-      if (taken.length === 0) delegate.takeBroadcasts?.(PART_OVERHEAD_BYTES, limitBytes);
-    }
-  }
-
   /** Adds news of the layer above to the messages of a packet, at most `limitBytes`. */
   fill(parts: Uint8Array[], limitBytes: number): void {
     const { delegate } = this.#context;
     if (delegate.takeBroadcasts === undefined || limitBytes <= PART_OVERHEAD_BYTES) return;
     const payloads = delegate.takeBroadcasts(PART_OVERHEAD_BYTES, limitBytes);
     if (payloads.length === 0) this.#packetsWithoutReserve = PACKETS_WITHOUT_RESERVE;
-    const remaining = this.#add(parts, payloads, limitBytes);
-    this.isCrowded = payloads.some(({ length }) => length + PART_OVERHEAD_BYTES > remaining);
+    this.#add(parts, payloads, limitBytes);
   }
 
   /** Takes news that was never sent; none if the layer above cannot tell it from other news. */
@@ -72,8 +52,7 @@ export class UserShare {
     return parts;
   }
 
-  /** @returns how many bytes are left. */
-  #add(parts: Uint8Array[], payloads: readonly Uint8Array[], limitBytes: number): number {
+  #add(parts: Uint8Array[], payloads: readonly Uint8Array[], limitBytes: number): void {
     const { outbox } = this.#context;
     let remaining = limitBytes;
     for (const payload of payloads) {
@@ -86,6 +65,5 @@ export class UserShare {
       remaining -= cost;
       parts.push(userMessage(payload));
     }
-    return remaining;
   }
 }

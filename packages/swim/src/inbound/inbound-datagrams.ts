@@ -2,7 +2,8 @@
  * Passes each message of a datagram to the part that handles it.
  *
  * Pings and their answers are handled at once (`ping-answers.ts`, `ack-table.ts`). All other messages wait in
- * `inbound-queue.ts` for `membership.ts` or the layer above.
+ * `inbound-queue.ts` for `membership.ts` or the layer above. That layer answers each of its messages with a
+ * verdict, and the gossip then gets the verdicts of a datagram together.
  */
 import type { Membership } from "../claims/membership.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
@@ -11,7 +12,9 @@ import type { Timer } from "../core/timer-table.ts";
 import type { AckTable } from "../detector/ack-table.ts";
 import type { PingAnswers } from "../detector/ping-answers.ts";
 import type { Endpoint } from "../endpoint.ts";
-import type { ReceivedNews } from "../gossip/spread-policy.ts";
+import type { Dissemination } from "../gossip/dissemination.ts";
+import type { JudgedMessage } from "../gossip/spread-policy.ts";
+import type { NewsVerdict } from "../swim-delegate.ts";
 import {
   addressBytes,
   MessageType,
@@ -20,47 +23,57 @@ import {
   type PacketSink,
   type WireError,
 } from "../wire/index.ts";
-import { InboundQueue, type InboundItem, type QueuedMessage } from "./inbound-queue.ts";
+import {
+  InboundQueue,
+  type InboundDatagram,
+  type InboundItem,
+  type QueuedMessage,
+} from "./inbound-queue.ts";
 
 /** How many waiting messages are handled before the driver can do something else. */
 const DRAIN_SLICE = 256;
 
+const REFUSED: NewsVerdict = { kind: "refused" };
+
+/** The parts of the core that handle messages. */
+export interface DatagramHandlers {
+  readonly membership: Membership;
+  readonly answers: PingAnswers;
+  readonly acks: AckTable;
+  readonly dissemination: Dissemination;
+}
+
 /** Receives all datagrams of one core. */
 export class InboundDatagrams implements PacketSink {
-  /** The last datagram's sender and user messages, until the core has passed them to the spread policy. */
-  #received: (ReceivedNews & { readonly messages: Uint8Array[]; isProbe: boolean }) | undefined;
   readonly #context: CoreContext;
   readonly #membership: Membership;
   readonly #answers: PingAnswers;
   readonly #acks: AckTable;
+  readonly #dissemination: Dissemination;
   readonly #inbound: InboundQueue;
   #drainTimer: Timer | undefined;
-  /** Who sent the datagram that is being decoded. */
-  #source: Endpoint = { address: "0.0.0.0", port: 0 };
+  /** The datagram that is being decoded. */
+  #datagram: InboundDatagram = { source: { address: "0.0.0.0", port: 0 }, isProbe: false };
   #nowMs = 0;
 
-  constructor(context: CoreContext, membership: Membership, answers: PingAnswers, acks: AckTable) {
+  constructor(
+    context: CoreContext,
+    { acks, answers, dissemination, membership }: DatagramHandlers,
+  ) {
     this.#context = context;
     this.#membership = membership;
     this.#answers = answers;
     this.#acks = acks;
+    this.#dissemination = dissemination;
     this.#inbound = new InboundQueue(context.options.inboundQueueLimit);
   }
 
   handle({ bytes, source }: Datagram, nowMs: number): void {
-    this.#source = source;
-    this.#received = { source, messages: [], isProbe: false, atMs: nowMs };
+    this.#datagram = { source, isProbe: false };
     this.#nowMs = nowMs;
     this.#answers.beginDatagram();
     openPacket(bytes, this.#context.settings, this);
     this.#drain(nowMs);
-  }
-
-  /** Returns the user messages of the last datagram once, if it had any. */
-  takeReceived(): ReceivedNews | undefined {
-    const received = this.#received;
-    this.#received = undefined;
-    return received?.messages.length === 0 ? undefined : received;
   }
 
   /** Drops the messages that wait. */
@@ -72,18 +85,17 @@ export class InboundDatagrams implements PacketSink {
     if (bytes[start] !== MessageType.user || start === end) {
       return this.#membership.repetitions.isRepeated(bytes, start, end);
     }
-    if (this.#context.delegate.skipsUserMessage?.(bytes, start + 1, end) !== true) return false;
-    this.#received?.messages.push(bytes.subarray(start, end));
-    return true;
+    return this.#context.delegate.skipsUserMessage?.(bytes, start + 1, end) === true;
   }
 
   handleRejected({ code, message }: WireError): void {
-    this.#context.outbox.report({ kind: "packet-rejected", source: this.#source, code, message });
+    const { source } = this.#datagram;
+    this.#context.outbox.report({ kind: "packet-rejected", source, code, message });
   }
 
   handleMessage(message: DatagramMessage, encoded: Uint8Array): void {
-    const source = this.#source;
-    if (this.#received !== undefined && "sequenceNumber" in message) this.#received.isProbe = true;
+    const { source } = this.#datagram;
+    if ("sequenceNumber" in message) this.#datagram.isProbe = true;
     switch (message.kind) {
       case "ping":
         return this.#answers.handlePing(message, source, this.#nowMs);
@@ -94,21 +106,24 @@ export class InboundDatagrams implements PacketSink {
       case "nack":
         return this.#acks.handleNack(message.sequenceNumber, source, this.#nowMs);
       case "alive":
-        if (this.#allowsSource(source)) this.#queue(message, encoded, source);
+        if (this.#allowsSource(source)) this.#queue(message, encoded);
         return;
       case "suspect":
       case "dead":
-        return this.#queue(message, encoded, source);
       case "user":
-        this.#received?.messages.push(encoded);
-        return this.#queue(message, encoded, source);
+        return this.#queue(message, encoded);
     }
   }
 
-  #queue(message: QueuedMessage, encoded: Uint8Array, source: Endpoint): void {
-    if (this.#inbound.offer({ message, encoded, source })) return;
+  #queue(message: QueuedMessage, encoded: Uint8Array): void {
+    const datagram = this.#datagram;
+    if (this.#inbound.offer({ message, encoded, datagram })) return;
     const { outbox } = this.#context;
-    outbox.report({ kind: "inbound-queue-full", source, messageKind: message.kind });
+    outbox.report({
+      kind: "inbound-queue-full",
+      source: datagram.source,
+      messageKind: message.kind,
+    });
   }
 
   /** An alive message must come from an allowed network. Source: behaviour specification §13. */
@@ -122,38 +137,54 @@ export class InboundDatagrams implements PacketSink {
   }
 
   #drain(nowMs: number): void {
+    // A datagram with more messages than a slice, which no member sends, counts as several.
+    const judged = new Map<InboundDatagram, JudgedMessage[]>();
     for (let count = 0; count < DRAIN_SLICE; count += 1) {
       const item = this.#inbound.take();
-      if (item === undefined) return;
-      this.#handleQueued(item, nowMs);
+      if (item === undefined) break;
+      const verdict = this.#handleQueued(item, nowMs);
+      if (verdict === undefined) continue;
+      const messages = judged.get(item.datagram) ?? [];
+      messages.push({ encoded: item.encoded, verdict });
+      judged.set(item.datagram, messages);
+    }
+    for (const [{ isProbe, source }, messages] of judged) {
+      this.#dissemination.handlePacket({ source, isProbe, messages }, nowMs);
     }
     if (this.#inbound.size === 0 || this.#drainTimer?.isWaiting === true) return;
     this.#drainTimer = this.#context.timers.set(nowMs, (dueMs) => this.#drain(dueMs));
   }
 
-  #handleQueued({ encoded, message, source }: InboundItem, nowMs: number): void {
+  /** @returns the verdict, if it is a user message. */
+  #handleQueued(
+    { datagram, encoded, message }: InboundItem,
+    nowMs: number,
+  ): NewsVerdict | undefined {
+    if (message.kind === "user") return this.#judge(message.payload, nowMs);
+    const { source } = datagram;
     const origin = { encoded, source };
-    switch (message.kind) {
-      case "alive": {
-        const port = effectivePort(message.port, this.#context.options);
-        // The claim that we forward must have a port that others can use.
-        const isSame = port === message.port;
-        const claim = isSame ? message : { ...message, port };
-        return this.#membership.handleAlive(claim, isSame ? origin : { source }, nowMs);
-      }
-      case "suspect":
-        return this.#membership.handleSuspect(message, origin, nowMs);
-      case "dead":
-        return this.#membership.handleDead(message, origin, nowMs);
-      case "user":
-        return this.handleUserMessage(message.payload, nowMs);
+    if (message.kind === "suspect") this.#membership.handleSuspect(message, origin, nowMs);
+    else if (message.kind === "dead") this.#membership.handleDead(message, origin, nowMs);
+    else {
+      const port = effectivePort(message.port, this.#context.options);
+      // The claim that we forward must have a port that others can use.
+      const isSame = port === message.port;
+      const claim = isSame ? message : { ...message, port };
+      this.#membership.handleAlive(claim, isSame ? origin : { source }, nowMs);
     }
+    return undefined;
   }
 
-  /** Passes a message from a datagram or a stream to the layer above. */
+  /** Passes a message from a stream to the layer above. */
   handleUserMessage(payload: Uint8Array, nowMs: number): void {
+    if (this.#judge(payload, nowMs).kind === "new") this.#dissemination.requestGossip(1, nowMs);
+  }
+
+  #judge(payload: Uint8Array, nowMs: number): NewsVerdict {
     const { delegate, outbox } = this.#context;
-    delegate.handleUserMessage?.(payload, nowMs);
+    const verdict = delegate.judgeUserMessage?.(payload, nowMs);
+    if (delegate.judgeUserMessage === undefined) delegate.handleUserMessage?.(payload, nowMs);
     outbox.emit({ kind: "user-message", payload });
+    return verdict ?? REFUSED;
   }
 }

@@ -15,11 +15,18 @@ import type { AliveMessage, DeadMessage, SuspectMessage, UserMessage } from "../
 /** The kinds of messages that are queued. */
 export type QueuedMessage = AliveMessage | SuspectMessage | DeadMessage | UserMessage;
 
+/** A received datagram. All its messages share this object. */
+export interface InboundDatagram {
+  readonly source: Endpoint;
+  /** Whether it had a ping or an answer to one. */
+  isProbe: boolean;
+}
+
 export interface InboundItem {
   readonly message: QueuedMessage;
   /** The received bytes, with the type byte, to forward them unchanged. */
   readonly encoded: Uint8Array;
-  readonly source: Endpoint;
+  readonly datagram: InboundDatagram;
 }
 
 /** Two queues with a limit. A message that arrives when its queue is full is dropped. */

@@ -1,7 +1,7 @@
 /**
  * Passes events to several readers, of which some may be slow.
  *
- * Every reader has its own queue with a limit. So a slow reader does not delay the others and does not use
+ * Every reader has its own queue, with a limit of events and one of bytes. So a slow reader does not delay the others and does not use
  * up memory. Events that do not fit are dropped, and the reader gets an `overflow` item in their place with
  * their number. The order is kept.
  */
@@ -21,8 +21,24 @@ export interface SubscribeOptions {
   readonly bufferLimit?: number;
 }
 
-/** The default limit of events that wait for one reader. */
+/** Options of a buffer. */
+export interface EventBufferOptions<Event> {
+  /** The most events that wait for one reader. Default 1,024. */
+  readonly bufferLimit?: number;
+  /** The bytes of an event; the same at each call. Without it, bytes are not limited. */
+  readonly sizeOf?: (event: Event) => number;
+  /** The most bytes that wait for one reader. Default 16 MiB. */
+  readonly bytesLimit?: number;
+}
+
 const DEFAULT_BUFFER_LIMIT = 1_024;
+const DEFAULT_BYTES_LIMIT = 16 * 1_048_576;
+
+interface ReaderLimits<Event> {
+  readonly count: number;
+  readonly bytes: number;
+  readonly sizeOf: (event: Event) => number;
+}
 
 /**
  * @example
@@ -32,13 +48,15 @@ const DEFAULT_BUFFER_LIMIT = 1_024;
  * for await (const event of reader) console.log(event);
  */
 export class EventBuffer<Event> {
-  readonly #bufferLimit: number;
+  readonly #limits: ReaderLimits<Event>;
   readonly #readers = new Set<Reader<Event>>();
   #isClosed = false;
 
   /** @throws {RangeError} if the limit is not a whole number of at least 1. */
-  constructor(options: { readonly bufferLimit?: number } = {}) {
-    this.#bufferLimit = checkedLimit(options.bufferLimit ?? DEFAULT_BUFFER_LIMIT);
+  constructor(options: EventBufferOptions<Event> = {}) {
+    const { bufferLimit = DEFAULT_BUFFER_LIMIT, bytesLimit = DEFAULT_BYTES_LIMIT } = options;
+    const { sizeOf = () => 0 } = options;
+    this.#limits = { count: checkedLimit(bufferLimit), bytes: bytesLimit, sizeOf };
   }
 
   /** How many readers there are now. */
@@ -60,8 +78,11 @@ export class EventBuffer<Event> {
    * @throws {RangeError} if the limit is not a whole number of at least 1.
    */
   subscribe(options: SubscribeOptions = {}): AsyncIterableIterator<Event | Overflow> {
-    const limit = checkedLimit(options.bufferLimit ?? this.#bufferLimit);
-    const reader = new Reader<Event>(limit, options.signal, () => this.#readers.delete(reader));
+    const limits = {
+      ...this.#limits,
+      count: checkedLimit(options.bufferLimit ?? this.#limits.count),
+    };
+    const reader = new Reader<Event>(limits, options.signal, () => this.#readers.delete(reader));
     if (this.#isClosed) reader.end();
     else if (options.signal?.aborted !== true) this.#readers.add(reader);
     return reader;
@@ -89,17 +110,18 @@ interface Waiter<Event> {
 
 /** The queue of one reader. `next` may be called several times before an event comes; the order is kept. */
 class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
-  readonly #limit: number;
+  readonly #limits: ReaderLimits<Event>;
   readonly #signal: AbortSignal | undefined;
   readonly #leave: () => void;
   /** The items before `#head` were already read. */
-  #items: (Event | OpenOverflow)[] = [];
+  #items: (Event | OpenOverflow | undefined)[] = [];
   #head = 0;
+  #bytes = 0;
   readonly #waiters: Waiter<Event>[] = [];
   #isEnded = false;
 
-  constructor(limit: number, signal: AbortSignal | undefined, leave: () => void) {
-    this.#limit = limit;
+  constructor(limits: ReaderLimits<Event>, signal: AbortSignal | undefined, leave: () => void) {
+    this.#limits = limits;
     this.#signal = signal;
     this.#leave = leave;
     if (signal?.aborted === true) this.#isEnded = true;
@@ -113,8 +135,11 @@ class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
       return;
     }
     const last = this.#items.at(-1);
-    if (this.#items.length - this.#head < this.#limit) this.#items.push(event);
-    else if (last instanceof OpenOverflow) last.droppedCount += 1;
+    const bytes = this.#bytes + this.#limits.sizeOf(event);
+    if (this.#items.length - this.#head < this.#limits.count && bytes <= this.#limits.bytes) {
+      this.#items.push(event);
+      this.#bytes = bytes;
+    } else if (last instanceof OpenOverflow) last.droppedCount += 1;
     else this.#items.push(new OpenOverflow());
   }
 
@@ -151,7 +176,10 @@ class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
   #take(): Event | OpenOverflow | undefined {
     if (this.#head === this.#items.length) return undefined;
     const item = this.#items[this.#head];
+    this.#items[this.#head] = undefined;
     this.#head += 1;
+    if (item !== undefined && !(item instanceof OpenOverflow))
+      this.#bytes -= this.#limits.sizeOf(item);
     // Remove the items that were read, but not often, so that this takes little time on average.
     if (this.#head === this.#items.length) this.#clear();
     else if (this.#head >= 1_024 && this.#head * 2 >= this.#items.length) {
@@ -164,6 +192,7 @@ class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
   #clear(): void {
     this.#items = [];
     this.#head = 0;
+    this.#bytes = 0;
   }
 
   readonly #abort = (): void => {

@@ -133,6 +133,8 @@ export class StreamExchange implements StreamSession {
 const LARGE_STATE_MEMBERS = 2_000;
 /** Serf's state in a cluster of about that size. An exchange to catch up sends it without the members. */
 const LARGE_USER_STATE_BYTES = 50_000;
+/** A stream of longer user messages would keep the processor busy with compressing them. */
+const LARGE_MESSAGE_BYTES = 4_096;
 /** The approximate size of one record. */
 const MEMBER_BYTES = 128;
 /** What fits into one TCP segment on nearly all networks. */
@@ -146,6 +148,7 @@ const SEGMENT_BYTES = 1_200;
  * because such a state is sent only once in some minutes. A short message fits into one segment anyway.
  */
 export function isWorthCompressing(message: StreamMessage): boolean {
+  if (message.kind === "user") return message.payload.length <= LARGE_MESSAGE_BYTES;
   if (message.kind !== "push-pull") return true;
   const estimatedBytes = message.nodes.length * MEMBER_BYTES + message.userState.length;
   return estimatedBytes > SEGMENT_BYTES && !isLarge(message);

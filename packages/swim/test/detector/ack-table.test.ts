@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { resolveSwimOptions, type SwimOptionsInput } from "@x/swim";
 import { AckTable, type AckWaiter } from "../../src/detector/ack-table.ts";
 import { createContext, type CoreContext } from "../../src/core-context.ts";
-import { PROMPT_BIT } from "../../src/gossip/spread/prompt-members.ts";
+import { PROMPT_BIT } from "../../src/gossip/prompt-members.ts";
 import { endpoint } from "../support/lone-core.ts";
 
 function table(settings: Partial<SwimOptionsInput> = {}, random = 0.5, pingMark = 0) {

@@ -335,7 +335,7 @@ describe("a join (behaviour specification §9)", () => {
 
   it("is followed by another exchange, sooner in a cluster above 32, since others arrive at the same time", () => {
     const exchangesAfter = (entryCount: number, ...pausesMs: readonly number[]): number[] => {
-      const core = new LoneCore({ pushPullIntervalMs: 3_600_000 });
+      const core = new LoneCore({ pushPullIntervalMs: 3_600_000, gossipIntervalMs: 60_000 });
       const { streamId } = startJoin(core);
       core.opened(streamId);
       const nodes = Array.from({ length: entryCount }, (_, index) =>

@@ -7,7 +7,11 @@ function user(number: number): QueuedMessage {
 }
 
 function offer(queue: InboundQueue, message: QueuedMessage): boolean {
-  return queue.offer({ message, encoded: new Uint8Array(0), source: endpoint(1) });
+  return queue.offer({
+    message,
+    encoded: new Uint8Array(0),
+    datagram: { source: endpoint(1), isProbe: false },
+  });
 }
 
 function takeAll(queue: InboundQueue): string[] {

@@ -105,6 +105,14 @@ export class ThreadSerf implements StartedSerf {
     this.#thread.call("member.userEvent", name, payload, options);
   }
 
+  get hasRoomForEvent(): boolean {
+    return this.#thread.isEnded || this.#thread.call<boolean>("member.hasRoomForEvent");
+  }
+
+  roomForEvent(options: Cancellable = {}): Promise<void> {
+    return this.#thread.request("member.roomForEvent", [], options);
+  }
+
   query(name: string, payload?: Payload, options: QueryOptions = {}): RunningQuery {
     checkArgument("options of query", options, record);
     const { signal: abort, ...parameters } = options;

@@ -22,10 +22,7 @@ const COLLECTED_EVENTS = 9;
 const PAUSE_MS = 50;
 /** … and one millisecond more for each piece that arrived recently, but at most after this time. */
 const LONGEST_PAUSE_MS = 200;
-/**
- * This many events are sent without a further wait. More would save no packets. And the newest are
- * sent first, so receivers would drop the others as too old: Serf remembers only 512 Lamport times.
- */
+/** This many events are sent without a further wait. More would save no packets. */
 const MOST_GATHERED = 64;
 /** Time for the longest pause and the way along the ring. */
 const RETURN_MS = 1_000;
@@ -36,12 +33,13 @@ const SOME_EVENTS = 2;
 export class Collector {
   readonly #rate = new NewsRate(MANY_EVENTS);
   #ringMs = -Infinity;
-  #toldMs = -Infinity;
+  #manyMs = -Infinity;
   #gatheredCount = 0;
 
   /** Counts new events. */
   note(count: number, nowMs: number): void {
     this.#rate.note(nowMs, count);
+    if (this.gathers(nowMs)) this.#manyMs = nowMs;
   }
 
   /** Counts events that wait for a fast round. @returns whether they are too many to wait any longer. */
@@ -60,14 +58,12 @@ export class Collector {
     this.#ringMs = nowMs;
   }
 
-  /** We have sent events to the collector. */
-  noteTold(nowMs: number): void {
-    this.#toldMs = nowMs;
-  }
-
-  /** Whether these may still come back along the ring. They are not new to us then, but must be forwarded. */
+  /**
+   * Whether the collector may still send events along the ring that we have already: our own, or those that came
+   * by a quicker way. They are not new to us then, but must be forwarded.
+   */
   mayReturn(nowMs: number): boolean {
-    return nowMs - this.#toldMs <= RETURN_MS;
+    return nowMs - this.#manyMs <= RETURN_MS;
   }
 
   /** Whether members leave their events to the collector. */
@@ -85,13 +81,8 @@ export class Collector {
     return Math.min(PAUSE_MS + this.#rate.amount(nowMs), LONGEST_PAUSE_MS);
   }
 
-  /** Whether several events come per second. */
-  isSteady(nowMs: number): boolean {
-    return this.#rate.amount(nowMs) > SOME_EVENTS;
-  }
-
   /** Whether a regular round that has only events can be skipped, because the ring has brought them. */
   skipsRound(intervalMs: number, nowMs: number): boolean {
-    return this.isSteady(nowMs) && nowMs - this.#ringMs <= intervalMs;
+    return this.#rate.amount(nowMs) > SOME_EVENTS && nowMs - this.#ringMs <= intervalMs;
   }
 }

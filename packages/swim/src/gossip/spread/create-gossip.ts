@@ -3,6 +3,7 @@ import type { CoreContext } from "../../core-context.ts";
 import { Dissemination } from "../dissemination.ts";
 import { NewsQueue } from "../news-queue.ts";
 import { PacketSender } from "../packet-sender.ts";
+import { PromptMembers } from "../prompt-members.ts";
 import { FastSpread } from "./fast-spread.ts";
 import { PlainSpread } from "./plain-spread.ts";
 
@@ -13,8 +14,9 @@ export function createGossip(
 ): Dissemination {
   const news = new NewsQueue(context);
   const sender = new PacketSender(context);
-  const spread = context.options.eagerGossip
-    ? new FastSpread(context, news, sender, manyChangesBegin)
+  const prompt = new PromptMembers(context);
+  const spread = prompt.isSelf
+    ? new FastSpread(context, { news, sender, prompt }, manyChangesBegin)
     : new PlainSpread();
-  return new Dissemination(context, { news, sender, spread });
+  return new Dissemination(context, { news, sender, prompt, spread });
 }

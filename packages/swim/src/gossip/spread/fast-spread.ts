@@ -3,12 +3,11 @@
  *
  * News does not wait for the next gossip round. A *fast round* sends it along the ring (`spread-ring.ts`).
  * Every member that receives it for the first time does the same. Pings, acks and regular rounds repair what
- * the ring has missed. On a healthy network events need no rounds (`round-rest.ts`).
+ * the ring has missed.
  *
  * The first piece of news after a quiet time leaves at once. When there is much of it, the following pieces
  * wait a little and share packets: events at the collector (`collector.ts`), suspicions and failures in
- * regular rounds (`trouble.ts`), joins and leaves in a pause (`many-changes.ts`). Members that have just joined
- * get their news from their seed (`newcomers.ts`).
+ * regular rounds (`trouble.ts`), joins and leaves in a pause (`many-changes.ts`).
  *
  * Benefit, in a simulation with 16 members and 10 events per second: all have an event after 4 ms instead of
  * 335, with 685 datagrams per member and minute instead of 1,009. When 300 members join within 0.3 s, all agree
@@ -27,16 +26,12 @@ import type { Timer } from "../../core/timer-table.ts";
 import { TokenBucket } from "../../core/token-bucket.ts";
 import { sizeOf, type Announcement, type NewsQueue } from "../news-queue.ts";
 import type { PacketSender } from "../packet-sender.ts";
-import type { ReceivedNews, SpreadPolicy, StatePurpose } from "../spread-policy.ts";
+import type { PromptMembers } from "../prompt-members.ts";
+import type { ReceivedPacket, SpreadPolicy } from "../spread-policy.ts";
 import { Collector } from "./collector.ts";
 import { ManyChanges } from "./many-changes.ts";
-import { Newcomers } from "./newcomers.ts";
-import { isOldNews } from "./old-news.ts";
-import { PROMPT_BIT, PromptMembers } from "./prompt-members.ts";
-import { RoundRest } from "./round-rest.ts";
 import { SpreadRing } from "./spread-ring.ts";
 import { Trouble } from "./trouble.ts";
-import type { PushPullMessage } from "../../wire/index.ts";
 
 /**
  * An event goes to this many members at most: our targets, and those that we serve in place of plain ones. So
@@ -47,12 +42,18 @@ const MOST_EVENT_TARGETS = 64;
 const PAUSE_MS = 5;
 /** In clusters above this size, members catch up after a mass join (`exchange/catch-up.ts`). */
 const GAP_MEMBERS = 32;
-/** The most packets for one target in one round. About 400 small events, so that receivers still accept all. */
+/** The most packets for one target in one round, so that its socket has room for all. */
 const PACKETS_PER_TARGET = 12;
+
+/** The parts of the gossip that the policy uses. */
+export interface FastSpreadParts {
+  readonly news: NewsQueue;
+  readonly sender: PacketSender;
+  readonly prompt: PromptMembers;
+}
 
 /** The default policy. */
 export class FastSpread implements SpreadPolicy {
-  readonly pingMark: number;
   readonly #context: CoreContext;
   readonly #news: NewsQueue;
   readonly #sender: PacketSender;
@@ -60,11 +61,8 @@ export class FastSpread implements SpreadPolicy {
   readonly #ring: SpreadRing;
   readonly #changes: ManyChanges;
   readonly #trouble = new Trouble();
-  readonly #collector: Collector;
-  readonly #rest: RoundRest;
+  readonly #collector = new Collector();
   readonly #tokens: TokenBucket;
-  readonly #promptMembers: PromptMembers;
-  readonly #newcomers: Newcomers;
   #timer: Timer | undefined;
   #lastRoundMs = -Infinity;
   /** Whether the last fast round was above the rate limit. Then news is left to regular rounds. */
@@ -77,66 +75,44 @@ export class FastSpread implements SpreadPolicy {
   /** @param manyChangesBegin - called when so many members join or leave that some news may get lost. */
   constructor(
     context: CoreContext,
-    news: NewsQueue,
-    sender: PacketSender,
+    { news, prompt, sender }: FastSpreadParts,
     manyChangesBegin: (nowMs: number) => void,
   ) {
     const { options, table } = context;
-    const promptMembers = new PromptMembers(table, options.name);
     this.#context = context;
     this.#news = news;
     this.#sender = sender;
     this.#manyChangesBegin = manyChangesBegin;
-    this.#promptMembers = promptMembers;
-    this.#ring = new SpreadRing(table, options.name, (row) => promptMembers.isPlain(row));
+    this.#ring = new SpreadRing(table, options.name, (row) => prompt.isPlain(row));
     this.#changes = new ManyChanges(context.timers, sender);
-    this.#newcomers = new Newcomers(table);
-    this.#collector = new Collector();
-    this.#rest = new RoundRest(options);
     this.#tokens = new TokenBucket(options.eagerGossipPerSecond);
-    this.pingMark = this.#isOn ? PROMPT_BIT : 0;
   }
 
   newsQueued(news: Announcement, nowMs: number): void {
     const { isOwn, topic } = news;
     if (!isOwn) this.#noteChange(nowMs);
-    if (topic !== "join") this.#newcomers.endWait();
-    if (nowMs < this.#newcomers.waitUntilMs) return;
     if (this.#trouble.delays(topic, this.#transmissionLimit, nowMs)) return;
     this.#reach = Math.max(this.#reach, this.#reachOf(news, nowMs));
     this.#requestRound(nowMs, isOwn ? PAUSE_MS : this.#pauseMs(nowMs));
   }
 
-  userNewsQueued(received: ReceivedNews | undefined, count: number, nowMs: number): void {
-    if (!this.#isOn) return;
-    this.#newcomers.endWait();
+  userNewsQueued(count: number, nowMs: number): void {
+    // The collector has not seen these events yet, so they do not tell whether it gathers.
+    const usesCollector = this.#collector.isUsed(nowMs);
+    this.#collector.note(count, nowMs);
+    this.#planEvents({ count, usesCollector }, nowMs);
+  }
+
+  packetReceived(packet: ReceivedPacket, nowMs: number): void {
     const collector = this.#collector;
-    collector.note(count, nowMs);
-    const gathers = collector.gathers(nowMs) && this.#isCollector(nowMs);
-    if (!gathers && received !== undefined && this.#passOn(received, nowMs)) return;
-    this.#rest.noteOtherNews(this.#transmissionLimit, nowMs);
-    const pauseMs = collector.isFullWith(count) ? PAUSE_MS : collector.pauseMs(nowMs);
-    if (!gathers && collector.isUsed(nowMs)) {
-      this.#tellsCollector = true;
-      collector.noteTold(nowMs);
-      return this.#requestRound(nowMs, Math.max(PAUSE_MS, pauseMs / 4));
+    const news = packet.messages.map(({ verdict }) => verdict).filter((one) => one.kind === "new");
+    if (news.length > 0) collector.note(news.length, nowMs);
+    else if (!collector.mayReturn(nowMs)) return;
+    if (!this.#gathers(nowMs) && this.#forward(packet, nowMs)) {
+      for (const verdict of news) verdict.countAsSent();
+    } else if (news.length > 0) {
+      this.#planEvents({ count: news.length, usesCollector: collector.isUsed(nowMs) }, nowMs);
     }
-    collector.noteRing(nowMs);
-    this.#reach = Infinity;
-    this.#requestRound(nowMs, gathers ? pauseMs : PAUSE_MS);
-  }
-
-  userNewsRepeated(received: ReceivedNews): void {
-    if (this.#collector.mayReturn(received.atMs)) this.#passOn(received, received.atMs);
-  }
-
-  slowNewsQueued(nowMs: number): void {
-    this.#rest.noteOtherNews(this.#transmissionLimit, nowMs);
-  }
-
-  roundsRestUntilMs(nowMs: number): number {
-    const restUntilMs = this.#news.depth > 0 ? -Infinity : this.#rest.untilMs(nowMs);
-    return Math.max(restUntilMs, this.#newcomers.waitUntilMs);
   }
 
   roundBegins(nowMs: number): boolean {
@@ -151,74 +127,54 @@ export class FastSpread implements SpreadPolicy {
     return this.#timer !== undefined && !this.#isOverRate;
   }
 
-  isOldNews(state: PushPullMessage, purpose: StatePurpose): boolean {
-    const { options, table } = this.#context;
-    return isOldNews(state, purpose, table, options.name);
-  }
-
-  joinServed(row: number, nowMs: number): void {
-    this.#newcomers.add(row, nowMs);
-  }
-
-  joinAnswered(nowMs: number): void {
-    this.#newcomers.noteOwnJoin(nowMs);
-  }
-
   get manyChangesMs(): number {
     return this.#changes.rate.highMs;
   }
 
-  pingReceived(row: number, sequenceNumber: number, nowMs: number): void {
-    this.#promptMembers.notePing(row, sequenceNumber, nowMs);
-    if (this.#promptMembers.isPlain(row)) this.#rest.noteDoubt(nowMs);
-  }
-
-  pingMissed(nowMs: number): void {
-    this.#rest.noteDoubt(nowMs);
-  }
-
-  get isEveryonePrompt(): boolean {
-    return this.#promptMembers.isEverybody;
-  }
-
-  /** Without gossip rounds there are no fast ones either. */
-  get #isOn(): boolean {
-    const { gossipFanout, gossipIntervalMs } = this.#context.options;
-    return gossipFanout > 0 && gossipIntervalMs > 0;
+  /** Plans the fast round for events that must go to the whole ring: from us, or through the collector. */
+  #planEvents(
+    { count, usesCollector }: { readonly count: number; readonly usesCollector: boolean },
+    nowMs: number,
+  ): void {
+    const collector = this.#collector;
+    const gathers = this.#gathers(nowMs);
+    const pauseMs = collector.isFullWith(count) ? PAUSE_MS : collector.pauseMs(nowMs);
+    if (usesCollector && !gathers) {
+      this.#tellsCollector = true;
+      return this.#requestRound(nowMs, Math.max(PAUSE_MS, pauseMs / 4));
+    }
+    collector.noteRing(nowMs);
+    this.#reach = Infinity;
+    this.#requestRound(nowMs, gathers ? pauseMs : PAUSE_MS);
   }
 
   /**
    * Forwards a packet of events to our part of the ring: the members that its sender does not reach itself.
    *
-   * @returns false if it did not come along the ring.
+   * @returns false if it did not come along the ring, or if we may not send so many datagrams.
    */
-  #passOn({ isProbe, messages, source }: ReceivedNews, nowMs: number): boolean {
+  #forward({ isProbe, messages, source }: ReceivedPacket, nowMs: number): boolean {
     if (isProbe) return false;
-    const { table } = this.#context;
     const limit = this.#transmissionLimit;
     const reach = this.#ring.reachAfter(source, limit, nowMs);
-    if (reach === Infinity || sizeOf(messages) > this.#news.packetBytes) return false;
+    const parts = messages
+      .filter(({ verdict }) => verdict.kind !== "refused")
+      .map(({ encoded }) => encoded);
+    if (reach === Infinity || parts.length === 0) return false;
+    if (sizeOf(parts) > this.#news.packetBytes) return false;
     this.#collector.noteRing(nowMs);
     const rows = this.#ring.targets(limit, nowMs, reach, MOST_EVENT_TARGETS);
     if (!rows.every(() => this.#tokens.take(nowMs))) return false;
-    const areMany = this.#collector.gathers(nowMs);
-    const isSteady = this.#collector.isSteady(nowMs);
-    this.#rest.noteRing(areMany, nowMs);
-    const targets = rows.map((row) => table.record(row));
-    // Dead members may still hear, but nobody pings them. One packet replaces the rounds that rest.
-    const tellsDead = table.count("dead") > 0 && !isSteady && this.roundsRestUntilMs(nowMs) > nowMs;
-    if (tellsDead) targets.push(...this.#chooseDead(limit, nowMs).slice(0, 1));
-    this.#sender.sendToAll(targets, messages);
-    const copies = isSteady && !areMany ? this.#rest.ringWorth(limit, nowMs) : 1;
-    // If a fast round waits, there may be other new events, which it has to send.
-    if (this.#timer === undefined) this.#news.userShare.countAsSent(messages, copies);
+    const targets = rows.map((row) => this.#context.table.record(row));
+    this.#sender.sendToAll(targets, parts);
     return true;
   }
 
   /** New metadata needs only our part of the ring, like an event. Other news means that the ring has gaps. */
   #reachOf({ source, topic }: Announcement, nowMs: number): number {
-    const isCalm = this.#rest.isRingReliable(nowMs) && !this.#changes.rate.isHigh(nowMs);
-    if (topic !== "update" || source === undefined || !isCalm) return Infinity;
+    if (topic !== "update" || source === undefined || this.#changes.rate.isHigh(nowMs)) {
+      return Infinity;
+    }
     return this.#ring.reachAfter(source, this.#transmissionLimit, nowMs);
   }
 
@@ -227,7 +183,9 @@ export class FastSpread implements SpreadPolicy {
     return Math.max(1, retransmitLimit(options.retransmitMultiplier, table.size));
   }
 
-  #isCollector(nowMs: number): boolean {
+  /** Whether we are the collector, and there are enough events to gather them. */
+  #gathers(nowMs: number): boolean {
+    if (!this.#collector.gathers(nowMs)) return false;
     const { options, table } = this.#context;
     const row = this.#ring.collector(nowMs);
     return row !== undefined && table.record(row).name === options.name;
@@ -247,7 +205,6 @@ export class FastSpread implements SpreadPolicy {
 
   #requestRound(nowMs: number, pauseMs: number): void {
     const { timers } = this.#context;
-    if (!this.#isOn) return;
     // Even without a pause, use a timer: then all news that arrived together leaves together.
     const dueMs = Math.max(nowMs, this.#lastRoundMs + pauseMs);
     if (this.#timer !== undefined) {
@@ -270,14 +227,14 @@ export class FastSpread implements SpreadPolicy {
     // News about members gets no extra targets, because every member sends it to all of its own.
     const mostTargets = this.#news.depth > 0 ? limit : MOST_EVENT_TARGETS;
     const rows = this.#ring.targets(limit, nowMs, this.#reach, mostTargets);
-    const collector = this.#tellsCollector ? this.#ring.collector(nowMs) : undefined;
+    const reach = this.#reach;
+    const tellsCollector = this.#tellsCollector;
+    const collector = tellsCollector ? this.#ring.collector(nowMs) : undefined;
     if (collector !== undefined && !rows.includes(collector)) rows.push(collector);
     this.#reach = 0;
     this.#tellsCollector = false;
     if (rows.length === 0) return;
-    const newcomers = this.#news.others.freshSize > 0 ? this.#newcomers.rows(nowMs) : [];
-    const receivers = [...rows, ...newcomers.filter((row) => !rows.includes(row))];
-    const targets = receivers.map((row) => this.#context.table.record(row));
+    const targets = rows.map((row) => this.#context.table.record(row));
     for (let packet = 0; packet < PACKETS_PER_TARGET; packet += 1) {
       this.#isOverRate = !rows.every(() => this.#tokens.take(nowMs));
       if (this.#isOverRate) return;
@@ -286,15 +243,16 @@ export class FastSpread implements SpreadPolicy {
       this.#sender.sendToAll([...targets, ...this.#chooseDead(rows.length, nowMs)], parts);
       if (!this.#news.hasFresh) return;
     }
-    this.#reach = Infinity;
+    // The rest takes the same way, so that it does not overtake what was sent.
+    this.#reach = Math.max(this.#reach, reach);
+    this.#tellsCollector ||= tellsCollector;
     this.#requestRound(nowMs, this.#pauseMs(nowMs));
   }
 
   /** Older events come along only if pings and acks may not be enough to repeat them. */
   #takePacket(copies: number, nowMs: number): Uint8Array[] {
     const { depth, userShare } = this.#news;
-    const isBusy = depth > 0 || userShare.isCrowded || this.#collector.gathers(nowMs);
-    if (!isBusy && this.#rest.isRingReliable(nowMs)) {
+    if (depth === 0 && !this.#collector.gathers(nowMs)) {
       const fresh = userShare.takeFresh(this.#news.packetBytes);
       if (fresh.length > 0) return fresh;
     }

@@ -1,35 +1,23 @@
 /**
  * Sends news only in regular rounds and on pings and acks, as the reference does.
  *
+ * This is not the reference's protocol. Our rules outside the policy still apply: which news goes first, what
+ * a suspect is told, and the others that DEVIATIONS.md lists.
+ *
  * Source: SWIM §4.1; behaviour specification §7.
  */
 import type { SpreadPolicy } from "../spread-policy.ts";
 
-/** Adds nothing to the plain protocol. */
+/** Adds nothing to rounds, pings and acks. */
 export class PlainSpread implements SpreadPolicy {
   readonly manyChangesMs: number = -Infinity;
-  readonly pingMark = 0;
-  readonly isEveryonePrompt = false;
   readonly takesFreshNews = false;
 
   newsQueued(): void {}
   userNewsQueued(): void {}
-  userNewsRepeated(): void {}
-  slowNewsQueued(): void {}
-  joinServed(): void {}
-  joinAnswered(): void {}
-  pingReceived(): void {}
-  pingMissed(): void {}
-
-  roundsRestUntilMs(): number {
-    return -Infinity;
-  }
+  packetReceived(): void {}
 
   roundBegins(): boolean {
     return true;
-  }
-
-  isOldNews(): boolean {
-    return false;
   }
 }

@@ -164,6 +164,14 @@ export class AgentBackend implements RpcBackend {
     }
   }
 
+  get hasRoomForEvent(): boolean {
+    return this.#parts.serf.hasRoomForEvent ?? true;
+  }
+
+  async roomForEvent(): Promise<void> {
+    await this.#parts.serf.roomForEvent?.();
+  }
+
   query(query: BackendQuery): RunningQuery {
     const { name, payload, endEarly } = query;
     this.#log(

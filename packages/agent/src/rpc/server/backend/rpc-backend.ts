@@ -60,14 +60,16 @@ export interface RpcBackend {
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;
   /** Returns as soon as the event is queued. */
   userEvent(name: string, payload: Uint8Array, options: { readonly coalesce: boolean }): void;
+  /** Whether few events wait for their turn. Absent: there is always room. */
+  readonly hasRoomForEvent?: boolean;
+  /** Resolves as soon as there is room. */
+  roomForEvent?(): Promise<void>;
   query(query: BackendQuery): RunningQuery;
   /** Answers a query that this agent has received. Each can be answered once. */
   respond(event: QueryEvent, payload: Uint8Array): void;
   /** Removes `deleted` from the current tags, then adds `set`. A tag that is in both is set. */
   updateTags(change: { readonly set: Tags; readonly deleted: readonly string[] }): Promise<void>;
   stats(): BackendStats;
-  /** Whether a user event would be sent without a long wait. Absent: it would. */
-  readonly hasRoomForEvent?: boolean;
   /** Whether the list of members can be trusted. Absent or `undefined`: not known. */
   readiness?(): Readiness | undefined;
   coordinate(name: string): Coordinate | undefined;

@@ -88,7 +88,9 @@ function carryOut(ports: RequestPorts, request: AgentRequest): Answer | Promise<
     case "event": {
       const { Name, Payload, Coalesce } = request.body;
       backend.userEvent(Name, Payload ?? new Uint8Array(), { coalesce: Coalesce });
-      return {};
+      // The event is queued first and only the answer waits, so that events keep their order.
+      const room = backend.hasRoomForEvent === false ? backend.roomForEvent?.() : undefined;
+      return room?.then(() => ({})) ?? {};
     }
     case "tags": {
       const { Tags, DeleteTags } = request.body;

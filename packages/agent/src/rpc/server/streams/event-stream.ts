@@ -6,6 +6,7 @@
  *
  * Source: RPC specification §6 and §10.
  */
+import { eventBytes } from "@x/serf";
 import { recordCodecs } from "../../codec/command.ts";
 import { encodeValue } from "../../codec/record-codec.ts";
 import { RecordQueue } from "./record-queue.ts";
@@ -14,6 +15,9 @@ import type { RecordSource } from "./record-source.ts";
 import type { PendingQueries } from "./pending-queries.ts";
 import type { AgentEvent } from "../../../agent-event.ts";
 import { toWireMember, toWirePayload } from "../requests/wire-records.ts";
+
+/** The most bytes of events that wait in one stream. It matters for queries, which may have 64 KiB each. */
+export const STREAM_BYTES_LIMIT: number = 4 * 1_048_576;
 
 /** An event that is sent to any number of streams. */
 export class PublishedEvent {
@@ -75,7 +79,10 @@ export class EventStream implements RecordSource {
     this.seq = options.seq;
     this.#matches = options.matches;
     this.#pendingQueries = options.pendingQueries;
-    this.#queue = new RecordQueue(options.recordLimit);
+    this.#queue = new RecordQueue(options.recordLimit, {
+      bytes: STREAM_BYTES_LIMIT,
+      sizeOf: ({ event }) => eventBytes(event),
+    });
   }
 
   /** @returns what happened to the event. If the filter does not match, the result is `queued`. */

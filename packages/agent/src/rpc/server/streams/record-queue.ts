@@ -8,14 +8,24 @@
 /** What happened to an offered record. `first-dropped` is the first one of a burst of drops. */
 export type OfferOutcome = "dropped" | "first-dropped" | "queued";
 
+/** A further limit of a queue. */
+export interface BytesLimit<Item> {
+  readonly bytes: number;
+  readonly sizeOf: (item: Item) => number;
+}
+
 /** First in, first out, at most `limit` items. */
 export class RecordQueue<Item> {
   readonly #limit: number;
   #items: (Item | undefined)[] = [];
   #head = 0;
   #isDropping = false;
+  readonly #bytesLimit: BytesLimit<Item>;
+  #bytes = 0;
 
-  constructor(limit: number) {
+  /** @param bytesLimit - the queue is also full once its items have this many bytes. */
+  constructor(limit: number, bytesLimit: BytesLimit<Item> = { bytes: Infinity, sizeOf: () => 0 }) {
+    this.#bytesLimit = bytesLimit;
     this.#limit = limit;
   }
 
@@ -24,7 +34,7 @@ export class RecordQueue<Item> {
   }
 
   get isFull(): boolean {
-    return this.length >= this.#limit;
+    return this.length >= this.#limit || this.#bytes >= this.#bytesLimit.bytes;
   }
 
   offer(item: Item): OfferOutcome {
@@ -34,6 +44,7 @@ export class RecordQueue<Item> {
       return isFirst ? "first-dropped" : "dropped";
     }
     this.#items.push(item);
+    this.#bytes += this.#bytesLimit.sizeOf(item);
     return "queued";
   }
 
@@ -42,6 +53,7 @@ export class RecordQueue<Item> {
     if (item === undefined) return undefined;
     this.#items[this.#head] = undefined;
     this.#head += 1;
+    this.#bytes -= this.#bytesLimit.sizeOf(item);
     if (this.#head === this.#items.length) {
       this.#items = [];
       this.#head = 0;

@@ -2,8 +2,8 @@
  * Which members are *prompt*: they forward news at once, as this one does.
  *
  * Members of the reference forward news only in their next round. So others send along the ring in their place
- * (`spread-ring.ts`). And a member that leaves waits for 450 ms, so that they hear of its intent to leave before
- * the leave itself.
+ * (`spread/spread-ring.ts`). A member that leaves waits for 450 ms, so that they hear of its intent to leave
+ * before the leave itself. And the layer above sends them no messages that only our members understand.
  *
  * So that others know, a prompt member sets the highest bit in the sequence numbers of its pings. The
  * reference counts its pings from 1 and would need decades to reach that bit. If we are wrong about a member,
@@ -11,30 +11,52 @@
  *
  * Benefit: a leave is known to all 8 members after 19 ms instead of 470.
  */
-import type { MemberTable } from "../../members/member-table.ts";
+import type { CoreContext } from "../core-context.ts";
+import { chooseRows } from "../core/random-choice.ts";
+import type { MemberTable } from "../members/member-table.ts";
 
 /** The highest bit of a sequence number. */
 export const PROMPT_BIT = 0x8000_0000;
 
 /** Remembers which members set this bit in their last ping. */
 export class PromptMembers {
+  /** Added to the sequence numbers of our pings. */
+  readonly pingMark: number;
   readonly #table: MemberTable;
+  readonly #random: () => number;
   readonly #ownName: string;
   /** The last ping of each member, by the number of its name. */
   readonly #pings = new Map<number, { readonly isPrompt: boolean; readonly atMs: number }>();
   #hasMetPlain = false;
 
-  constructor(table: MemberTable, ownName: string) {
+  constructor({ options, random, table }: Pick<CoreContext, "options" | "random" | "table">) {
+    const { eagerGossip, gossipFanout, gossipIntervalMs } = options;
+    this.pingMark = eagerGossip && gossipFanout > 0 && gossipIntervalMs > 0 ? PROMPT_BIT : 0;
     this.#table = table;
-    this.#ownName = ownName;
+    this.#random = random;
+    this.#ownName = options.name;
   }
 
-  /** The member of this row sent a ping. */
-  notePing(row: number, sequenceNumber: number, nowMs: number): void {
+  /** Whether this member is prompt itself. Without gossip rounds there are no fast ones either. */
+  get isSelf(): boolean {
+    return this.pingMark !== 0;
+  }
+
+  /** The member of this row sent a ping. @returns whether it is prompt. */
+  notePing(row: number, sequenceNumber: number, nowMs: number): boolean {
     const { number } = this.#table.record(row).key;
     const isPrompt = sequenceNumber >= PROMPT_BIT;
     this.#pings.set(number, { isPrompt, atMs: nowMs });
     this.#hasMetPlain ||= !isPrompt;
+    return isPrompt;
+  }
+
+  /** The row of a random member that is alive and known to be prompt. O(n) if there are few. */
+  choose(): number | undefined {
+    const table = this.#table;
+    const isWanted = (row: number): boolean =>
+      table.state(row) === "alive" && this.#isPrompt(row) === true;
+    return chooseRows(this.#random, table.size, 1, isWanted)[0];
   }
 
   /** Whether the member of this row is known to forward news only in its rounds. */

@@ -1,0 +1,144 @@
+/**
+ * Slows this member's user events to a rate that the cluster can carry and remember.
+ *
+ * Each event *costs* some time: its share of the bytes per second that all members together may send, or of the
+ * datagrams per second that a member may send along the ring, whichever is more. Every member hears all events, so
+ * it knows how far the cluster is ahead of that rate, and holds its own back if that is too far. It may always use
+ * its n-th part of the rate, so that a busy member does not silence a quiet one.
+ *
+ * An event that is held back gets its Lamport time only when it leaves, and is delivered here only then.
+ *
+ * Deviation: the reference accepts events at any rate, and drops what it cannot send.
+ *
+ * Source: the virtual scheduling of the generic cell rate algorithm, ITU-T I.371.
+ */
+import { eventBytes } from "../core/event-bytes.ts";
+import { SerfError } from "../errors.ts";
+import type { SerfContext } from "../serf-context.ts";
+import type { UserEventMessage } from "../wire/message.ts";
+
+/** For all members together, counted by `eventBytes`. The default log then reaches back more than 20 s. */
+const BYTES_PER_SECOND = 1.5 * 1_048_576;
+/** The share of `eagerGossipPerSecond` for events. The rest is for other news, and for packets that are not full. */
+const DATAGRAM_SHARE = 0.8;
+/** What an event needs in a packet besides its own bytes. */
+const PART_OVERHEAD_BYTES = 3;
+/** The cluster may be this far ahead of the rate. So a burst of about a thousand small events leaves at once. */
+const BURST_MS = 250;
+/** Members of the reference send at any rate. We make up for at most this much of it. */
+const LONGEST_DEBT_MS = 5_000;
+/** How often events that are held back try again. */
+const RETRY_MS = 10;
+/** There is *room* while fewer bytes than this are held back. */
+const ROOM_BYTES = 65_536;
+/** The most bytes that are held back for a caller that does not wait for room. */
+export const BACKLOG_BYTES_LIMIT: number = 32 * 1_048_576;
+
+/** An own event that has no Lamport time yet. */
+export interface OwnEvent extends Pick<UserEventMessage, "name" | "payload" | "coalesce"> {
+  /** Its length as a message. */
+  readonly encodedBytes: number;
+}
+
+/** Where own events go. */
+export interface EventOutlet {
+  /** Whether the way of this event is free. */
+  accepts(event: OwnEvent): boolean;
+  send(event: OwnEvent, nowMs: number): void;
+}
+
+/** See the head of this file. */
+export class EventPace {
+  readonly #context: SerfContext;
+  readonly #outlet: EventOutlet;
+  /** Oldest first. */
+  readonly #backlog = new Set<OwnEvent>();
+  #backlogBytes = 0;
+  readonly #waiters: (() => void)[] = [];
+  /** When the events of all members are paid for. */
+  #clusterPaidMs = -Infinity;
+  /** When our last event is paid for from our own part of the rate. */
+  #ownPaidMs = -Infinity;
+
+  constructor(context: SerfContext, outlet: EventOutlet) {
+    this.#context = context;
+    this.#outlet = outlet;
+  }
+
+  get hasRoom(): boolean {
+    return this.#backlogBytes < ROOM_BYTES;
+  }
+
+  /** @param settled - called once: when there is room, or on shutdown. */
+  waitForRoom(settled: () => void): void {
+    if (this.hasRoom) settled();
+    else this.#waiters.push(settled);
+  }
+
+  /** Sends the event now, or after those that wait. @throws {SerfError} `event-limit`. */
+  send(event: OwnEvent, nowMs: number): void {
+    if (this.#backlog.size === 0 && this.#trySending(event, nowMs)) return;
+    if (this.#backlogBytes + eventBytes(event) > BACKLOG_BYTES_LIMIT) {
+      const message = `no room for the event: ${this.#backlog.size} earlier ones wait to be sent`;
+      throw new SerfError("event-limit", message);
+    }
+    if (this.#backlog.size === 0) this.#retrySoon(nowMs);
+    this.#backlog.add(event);
+    this.#backlogBytes += eventBytes(event);
+  }
+
+  /** Another member has sent an event. */
+  note(event: OwnEvent, nowMs: number): void {
+    const paidMs = Math.max(this.#clusterPaidMs, nowMs) + this.#costMs(event);
+    this.#clusterPaidMs = Math.min(paidMs, nowMs + LONGEST_DEBT_MS);
+  }
+
+  /** On shutdown: drops what waits. @returns how many events that were. */
+  abandon(): number {
+    const { size } = this.#backlog;
+    this.#backlog.clear();
+    this.#backlogBytes = 0;
+    this.#wakeWaiters();
+    return size;
+  }
+
+  #trySending(event: OwnEvent, nowMs: number): boolean {
+    const { queues, registry } = this.#context;
+    if (!queues.isAlone) {
+      const isInTime = this.#clusterPaidMs - nowMs < BURST_MS || this.#ownPaidMs <= nowMs;
+      if (!isInTime || !this.#outlet.accepts(event)) return false;
+      this.note(event, nowMs);
+      this.#ownPaidMs = nowMs + this.#costMs(event) * registry.presentCount;
+    }
+    this.#outlet.send(event, nowMs);
+    return true;
+  }
+
+  #retrySoon(nowMs: number): void {
+    this.#context.timers.set(nowMs + RETRY_MS, (dueMs) => {
+      for (const event of this.#backlog) {
+        if (!this.#trySending(event, dueMs)) break;
+        this.#backlog.delete(event);
+        this.#backlogBytes -= eventBytes(event);
+      }
+      if (this.#backlog.size > 0) this.#retrySoon(dueMs);
+      if (this.hasRoom) this.#wakeWaiters();
+    });
+  }
+
+  #wakeWaiters(): void {
+    for (const settled of this.#waiters.splice(0)) settled();
+  }
+
+  #costMs(event: OwnEvent): number {
+    const { options, queues, registry } = this.#context;
+    const perPacket = Math.floor(
+      queues.payloadBytesLimit / (event.encodedBytes + PART_OVERHEAD_BYTES),
+    );
+    const targetCount = Math.ceil(Math.log2(Math.max(2, registry.presentCount)));
+    // An event that fits into no packet goes over TCP, which has its own limit (`large-events.ts`).
+    const datagrams = perPacket === 0 ? 0 : targetCount / perPacket;
+    const datagramsPerSecond = DATAGRAM_SHARE * options.swim.eagerGossipPerSecond;
+    return 1_000 * Math.max(eventBytes(event) / BYTES_PER_SECOND, datagrams / datagramsPerSecond);
+  }
+}

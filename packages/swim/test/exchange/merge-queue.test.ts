@@ -1,0 +1,76 @@
+import { describe, expect, it } from "vitest";
+import { asked, entries, joined, state, stepUntilAnswered } from "../support/exchanges.ts";
+import { LoneCore } from "../support/lone-core.ts";
+import { drainRumours } from "../support/rumours.ts";
+
+const HOUR_MS = 3_600_000;
+/** Large states are merged at once. */
+const WITH_GOSSIP = {
+  gossipIntervalMs: 60_000,
+  eagerGossip: true,
+  mergeSliceLimit: 10_000,
+} as const;
+
+it.each([true, false])("a new member forwards all that it has learned: eager %s", (eagerGossip) => {
+  const core = joined(600, { ...WITH_GOSSIP, eagerGossip });
+
+  expect(core.swim.broadcastQueueDepth).toBe(601);
+});
+
+describe("states that wait for each other", () => {
+  const SLICED = { ...WITH_GOSSIP, pushPullIntervalMs: HOUR_MS, mergeSliceLimit: 10 } as const;
+
+  /** A new member that catches up, and gets the answer while it merges the state of another member. */
+  function mergesTwo(core: LoneCore, foundByLook: number): void {
+    core.advance(2_000);
+    const { streamId } = asked(core);
+    const { id } = core.dialWith(state(entries(300, 1_000)));
+    stepUntilAnswered(core, id);
+    // Long enough that both wait at the same time.
+    core.answer(streamId, state(entries(foundByLook, 2_000)));
+    core.advance(0);
+  }
+
+  it("are both forwarded", () => {
+    const core = joined(40, SLICED);
+    core.advance(1_000);
+    drainRumours(core);
+
+    mergesTwo(core, 60);
+
+    expect(core.swim.broadcastQueueDepth).toBe(300 + 60);
+  });
+
+  it("are merged in the order of arrival, in slices", () => {
+    const core = new LoneCore({ mergeSliceLimit: 10 });
+    const steps: number[] = [];
+    const step = (): void => {
+      core.call(() => core.swim.handleTimeout(core.nowMs));
+      steps.push(core.swim.memberCount - 1);
+    };
+
+    const { id } = core.dialWith(state(entries(25)));
+    stepUntilAnswered(core, id);
+    steps.push(core.swim.memberCount - 1);
+    step();
+    core.dialWith(state(entries(10, 100)));
+    step();
+    step();
+    step();
+
+    expect(steps).toEqual([0, 10, 20, 25, 35]);
+    expect(core.swim.nextDeadlineMs()).toBeGreaterThan(core.nowMs);
+    expect(core.reportsOf("push-pull-merged").map((report) => report.memberCount)).toEqual([
+      25, 10,
+    ]);
+  });
+
+  it("are merged at once if they are not larger than a slice", () => {
+    const core = new LoneCore({ mergeSliceLimit: 10 });
+
+    core.dialWith(state(entries(10)));
+
+    expect(core.swim.memberCount).toBe(11);
+    expect(core.swim.nextDeadlineMs()).toBeGreaterThan(core.nowMs);
+  });
+});
