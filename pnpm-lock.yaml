@@ -325,6 +325,9 @@ importers:
       serf-rpc:
         specifier: 0.2.1
         version: 0.2.1
+      yaml:
+        specifier: ^2.9.1
+        version: 2.9.1
 
   tools/mutation: {}
 

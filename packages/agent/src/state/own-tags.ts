@@ -246,6 +246,8 @@ function futureAddress({ bind, advertise }: AgentNetwork): string {
       bindAddress: bind.address,
       boundPort: bind.port,
       advertiseAddress: advertise?.address ?? "",
+      // Without encryption a public address is refused later, by the start of the member.
+      isEncrypted: true,
     }).address;
   } catch (error) {
     if (!(error instanceof SwimError)) throw error;

@@ -1,7 +1,9 @@
+import { once } from "node:events";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { connectRpc } from "../../src/rpc/client/index.ts";
 import { freePort, RunningAgents } from "../support/running-agents.ts";
 import { until } from "../support/until.ts";
@@ -58,6 +60,27 @@ describe("the readiness of an agent", () => {
     expect(await client.readiness()).toEqual(agent.readiness);
     expect(agent.readiness).toMatchObject({ isReady: true, isInDoubt: false, reason: "" });
     expect(changes).toEqual([true]);
+  });
+
+  it("is unknown to a client of an older agent, and the client keeps its connection", async () => {
+    const { agent } = await agents.start("older");
+    await agent.startRpc("");
+    // It misspells the command, so that the agent closes the connection as an older one does.
+    const proxy = createServer((socket) => {
+      const onward = connect(agent.rpcPort ?? 0, "127.0.0.1");
+      socket.on("data", (bytes) =>
+        onward.write(bytes.toString("latin1").replace("readiness", "readinest"), "latin1"),
+      );
+      socket.on("error", () => onward.destroy()).on("close", () => onward.destroy());
+      onward.on("error", () => socket.destroy()).pipe(socket);
+    }).listen(0, "127.0.0.1");
+    onTestFinished(() => void proxy.close());
+    await once(proxy, "listening");
+    const { port } = proxy.address() as { readonly port: number };
+    await using client = await connectRpc({ address: `127.0.0.1:${port}` });
+
+    expect([await client.readiness(), await client.readiness()]).toEqual([undefined, undefined]);
+    expect(await client.members()).toHaveLength(1);
   });
 
   it("says for each address why it cannot be joined", async () => {

@@ -72,6 +72,11 @@ describe.skipIf(!hasSerf)("RpcClient against the reference's agent", () => {
     await client.close();
   });
 
+  it("does not know the agent's readiness, and keeps its connection", async () => {
+    expect(await client.readiness()).toBeUndefined();
+    expect(await client.members()).toHaveLength(1);
+  });
+
   it("is refused without the key and with a wrong one", async () => {
     await using none = await connectRpc({ address });
 

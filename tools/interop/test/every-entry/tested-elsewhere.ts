@@ -55,6 +55,18 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "command drain -reason": drains,
   "command drain -wait": drains,
   "command drain -off": drains,
+  "key retry_join_once": [
+    "packages/agent/test/node/join-retries.test.ts",
+    "finds a seed that was added later, unless retry_join_once is set",
+  ],
+  "key ready_timeout": [
+    "packages/agent/test/node/readiness.test.ts",
+    "comes with a warning after ready_timeout, and stays in doubt only if an address is silent",
+  ],
+  "rpc readiness": [
+    "packages/agent/test/node/readiness.test.ts",
+    "begins when the agent has met another member, and is the same over RPC",
+  ],
   "command doctor": [doctor, "finds nothing in a healthy cluster, and exits with 0"],
   "command doctor -format": [
     doctor,

@@ -1,0 +1,112 @@
+# A Serf cluster of three pods. docs/kubernetes.md says how to make the image and the secret "serf".
+apiVersion: v1
+kind: ConfigMap
+metadata:
+  name: serf
+  labels:
+    app.kubernetes.io/name: serf
+data:
+  agent.json: |
+    {
+      "retry_interval": "2s",
+      "leave_on_terminate": true
+    }
+---
+apiVersion: v1
+kind: Service
+metadata:
+  name: serf
+  labels:
+    app.kubernetes.io/name: serf
+spec:
+  # The name gives the addresses of all pods.
+  clusterIP: None
+  # A pod is ready only after it has met another one, so they must find each other before that.
+  publishNotReadyAddresses: true
+  selector:
+    app.kubernetes.io/name: serf
+  ports:
+    - { name: gossip-tcp, port: 7946, protocol: TCP }
+    - { name: gossip-udp, port: 7946, protocol: UDP }
+---
+apiVersion: apps/v1
+kind: StatefulSet
+metadata:
+  name: serf
+  labels:
+    app.kubernetes.io/name: serf
+spec:
+  serviceName: serf
+  replicas: 3
+  # Otherwise the first pod would wait for a second one, which starts only when the first is ready.
+  podManagementPolicy: Parallel
+  selector:
+    matchLabels:
+      app.kubernetes.io/name: serf
+  template:
+    metadata:
+      labels:
+        app.kubernetes.io/name: serf
+    spec:
+      automountServiceAccountToken: false
+      # A service called serf would add variables that begin with SERF_.
+      enableServiceLinks: false
+      # A leave takes about a second. The agent gives up on it after 13.
+      terminationGracePeriodSeconds: 15
+      securityContext:
+        runAsNonRoot: true
+        runAsUser: 65532
+        runAsGroup: 65532
+        fsGroup: 65532
+        seccompProfile: { type: RuntimeDefault }
+      containers:
+        - name: serf
+          image: serf
+          imagePullPolicy: IfNotPresent
+          args:
+            - agent
+            - -node=$(POD_NAME)
+            # The brackets are for IPv6, and do no harm with IPv4.
+            - -advertise=[$(POD_IP)]:7946
+            - -http-addr=[$(POD_IP)]:8373
+            - -retry-join=serf.$(POD_NAMESPACE).svc
+            # A pod of another Serf cluster may get an address that one of ours had.
+            - -label=serf.$(POD_NAMESPACE)
+            - -config-file=/etc/serf/config/agent.json
+            - -keyring-file=/etc/serf/secret/keyring
+            - -rpc-auth-file=/etc/serf/secret/token
+          env:
+            - name: POD_NAME
+              valueFrom: { fieldRef: { fieldPath: metadata.name } }
+            - name: POD_NAMESPACE
+              valueFrom: { fieldRef: { fieldPath: metadata.namespace } }
+            - name: POD_IP
+              valueFrom: { fieldRef: { fieldPath: status.podIP } }
+            # For commands in the pod, such as `kubectl exec serf-0 -- serf members`.
+            - name: SERF_RPC_AUTH
+              valueFrom: { secretKeyRef: { name: serf, key: token } }
+          ports:
+            - { name: gossip-tcp, containerPort: 7946, protocol: TCP }
+            - { name: gossip-udp, containerPort: 7946, protocol: UDP }
+            - { name: http, containerPort: 8373, protocol: TCP }
+          livenessProbe:
+            httpGet: { path: /healthz, port: http }
+            timeoutSeconds: 5
+          readinessProbe:
+            httpGet: { path: /readyz, port: http }
+            periodSeconds: 2
+          resources:
+            requests: { cpu: 50m, memory: 96Mi }
+          securityContext:
+            allowPrivilegeEscalation: false
+            readOnlyRootFilesystem: true
+            capabilities: { drop: [ALL] }
+          volumeMounts:
+            - { name: config, mountPath: /etc/serf/config, readOnly: true }
+            - { name: secret, mountPath: /etc/serf/secret, readOnly: true }
+      volumes:
+        - name: config
+          configMap: { name: serf }
+        - name: secret
+          # 288 is 0440 in octal: the group, which the agent has, may read.
+          secret: { secretName: serf, defaultMode: 288 }

@@ -1,0 +1,176 @@
+/**
+ * Network namespaces as pods, on a switch in a namespace of its own: nothing leaves it. The switch
+ * also runs a name server.
+ *
+ * Needs root, `ip`, `unshare`, `nsenter`, `dnsmasq` and `curl`.
+ */
+import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { promisify } from "node:util";
+import type { Program } from "./programs.ts";
+
+/** The IPv6 addresses are global ones, from the range for documentation. */
+export type Family = "IPv4" | "IPv6";
+
+/** A program in a pod. */
+export interface PodProcess {
+  readonly child: ChildProcess;
+  /** Standard output and standard error so far. */
+  readonly output: () => string;
+  /** Resolves with the exit code. */
+  readonly ended: Promise<number | null>;
+}
+
+/** A network and a mount namespace. */
+export class Pod {
+  /** It reads from this process, so it ends with it, whatever happens. */
+  readonly #holder = spawn("unshare", ["--net", "--mount", "sh", "-c", "echo; exec cat"]);
+  readonly #isOpen = once(this.#holder.stdout, "data");
+  readonly #processes: PodProcess[] = [];
+
+  get pid(): number {
+    return this.#holder.pid ?? 0;
+  }
+
+  /** Runs a shell script to its end. @returns its output. */
+  async shell(script: string): Promise<string> {
+    await this.#isOpen;
+    const words = [...this.#entering, "sh", "-ec", script];
+    return (await promisify(execFile)("nsenter", words)).stdout;
+  }
+
+  /** Starts a program. `shell` must have been awaited before. */
+  start(
+    program: Pick<Program, "executable" | "words">,
+    words: readonly string[],
+    env = {},
+  ): PodProcess {
+    const line = [...this.#entering, program.executable, ...program.words, ...words];
+    const child = spawn("nsenter", line, { env: { ...process.env, ...env } });
+    let output = "";
+    for (const stream of [child.stdout, child.stderr])
+      stream.on("data", (text) => (output += String(text)));
+    const ended = once(child, "exit").then(() => child.exitCode);
+    const started = { child, output: () => output, ended };
+    this.#processes.push(started);
+    return started;
+  }
+
+  /** Sends a signal to all its programs, and waits until they have ended. */
+  async stop(signal: NodeJS.Signals): Promise<void> {
+    const processes = this.#processes.splice(0);
+    for (const { child } of processes) child.kill(signal);
+    await Promise.all(processes.map(({ ended }) => ended));
+  }
+
+  /** Removes the pod. Its address is silent afterwards. */
+  async close(): Promise<void> {
+    await this.stop("SIGKILL");
+    await this.shell("ip link del eth0 2>/dev/null || true");
+    this.#holder.kill("SIGKILL");
+  }
+
+  get #entering(): readonly string[] {
+    return [`--target=${this.pid}`, "--net", "--mount", "--"];
+  }
+}
+
+const SWITCH_NUMBER = 254;
+
+/** The switch, its name server, and its pods. */
+export class PodNetwork implements AsyncDisposable {
+  /** For the files of a test. It is removed at the end. */
+  readonly folder: string = mkdtempSync(join(tmpdir(), "pods-"));
+  /** What the pods have as `/etc/resolv.conf`. */
+  readonly resolverFile: string = join(this.folder, "resolv.conf");
+  readonly switch: Pod = new Pod();
+  readonly #family: Family;
+  readonly #pods = new Set<Pod>();
+  #nameServer: PodProcess | undefined;
+
+  private constructor(family: Family) {
+    this.#family = family;
+  }
+
+  /** @param nameServerFlags - for dnsmasq, such as SRV records. */
+  static async start(family: Family, nameServerFlags: readonly string[] = []): Promise<PodNetwork> {
+    const network = new PodNetwork(family);
+    await network.switch.shell(`ip link set lo up; ip link add switch type bridge
+      ip addr add ${network.#withPrefix(SWITCH_NUMBER)} dev switch; ip link set switch up`);
+    const search = "search prod.svc.cluster.local svc.cluster.local cluster.local\noptions ndots:5";
+    writeFileSync(
+      network.resolverFile,
+      `nameserver ${network.address(SWITCH_NUMBER)}\n${search}\n`,
+    );
+    network.publish({});
+    const hosts = `--addn-hosts=${join(network.folder, "hosts")}`;
+    const flags = ["-d", "-C", "/dev/null", "-R", "-h", "--local=/#/", hosts, ...nameServerFlags];
+    const server = network.switch.start({ executable: "dnsmasq", words: flags }, []);
+    // Before its first line, the signal to read the names again would end it.
+    await once(server.child.stderr ?? server.child, "data");
+    network.#nameServer = server;
+    return network;
+  }
+
+  /** @param number - 1 to 253. */
+  address(number: number): string {
+    return this.#family === "IPv4" ? `10.77.0.${number}` : `2001:db8::${number}`;
+  }
+
+  /** A pod with this one address, and a default route to the switch. */
+  async addPod(number: number): Promise<Pod> {
+    const pod = new Pod();
+    this.#pods.add(pod);
+    await pod.shell(`ip link set lo up; mount --bind ${this.resolverFile} /etc/resolv.conf`);
+    await this.switch.shell(`ip link add pod${pod.pid} type veth peer name eth0 netns ${pod.pid}
+      ip link set pod${pod.pid} master switch up`);
+    // The hardware address follows the number, so that no neighbour has an old one for this address.
+    await pod.shell(`ip link set eth0 address 02:00:00:00:00:${number.toString(16)} up
+      ip addr add ${this.#withPrefix(number)} dev eth0
+      ip route add default via ${this.address(SWITCH_NUMBER)}`);
+    return pod;
+  }
+
+  async removePod(pod: Pod): Promise<void> {
+    this.#pods.delete(pod);
+    await pod.close();
+  }
+
+  /** Replaces what the name server knows: for each name, the numbers of its addresses. */
+  publish(names: Readonly<Record<string, readonly number[]>>): void {
+    const lines = Object.entries(names).flatMap(([name, numbers]) =>
+      numbers.map((number) => `${this.address(number)} ${name}\n`),
+    );
+    writeFileSync(join(this.folder, "hosts"), lines.join(""));
+    this.#nameServer?.child.kill("SIGHUP");
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    await Promise.all([...this.#pods, this.switch].map((pod) => pod.close()));
+    rmSync(this.folder, { recursive: true });
+  }
+
+  #withPrefix(number: number): string {
+    return this.address(number) + (this.#family === "IPv4" ? "/24" : "/64 nodad");
+  }
+}
+
+/** Whether this machine can run pods. If not, says why; under `CI` a skipped test fails. */
+export async function canRunPods(): Promise<boolean> {
+  try {
+    await promisify(execFile)("unshare", [
+      "--net",
+      "--mount",
+      "sh",
+      "-ec",
+      "ip -V; dnsmasq -v; curl -V",
+    ]);
+    return true;
+  } catch {
+    console.warn("SKIPPED: pods need Linux, root, and the programs unshare, ip, dnsmasq and curl");
+    return false;
+  }
+}

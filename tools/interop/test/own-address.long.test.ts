@@ -1,0 +1,74 @@
+/** Agents on machines whose network is not the usual one, or not there yet. */
+import { readFileSync, writeFileSync } from "node:fs";
+import { describe, expect, it } from "vitest";
+import { canRunPods, type PodProcess, PodNetwork } from "../src/pod-network.ts";
+import { ourProgram } from "../src/programs.ts";
+
+const KEY = "-encrypt=5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
+
+const canRun = await canRunPods();
+
+function says({ output }: PodProcess, text: string): Promise<void> {
+  return expect.poll(output, { timeout: 30_000 }).toContain(text);
+}
+
+describe.skipIf(!canRun)("an agent", () => {
+  it("with only a global IPv6 address forms a cluster with the default bind, but only with encryption", async () => {
+    await using network = await PodNetwork.start("IPv6");
+    const [first, second] = [await network.addPod(1), await network.addPod(2)];
+
+    const plain = first.start(ourProgram(), ["agent"]);
+    expect(await plain.ended).toBe(1);
+    const seed = first.start(ourProgram(), ["agent", "-node=a", KEY]);
+    second.start(ourProgram(), [
+      "agent",
+      "-node=b",
+      KEY,
+      "-retry-join=[2001:db8::1]",
+      "-retry-interval=1s",
+    ]);
+
+    await says(plain, "No private IP address found");
+    await says(seed, "EventMemberJoin: b 2001:db8::2");
+  });
+
+  it("starts on an interface without a link, and joins when the link is there", async () => {
+    await using network = await PodNetwork.start("IPv4");
+    const pods = [await network.addPod(1), await network.addPod(2)];
+    const link = (state: string): Promise<string> =>
+      network.switch.shell(pods.map(({ pid }) => `ip link set pod${pid} ${state}`).join("\n"));
+    const seeds = ["-retry-join=10.77.0.1", "-retry-join=10.77.0.2", "-retry-interval=1s"];
+    await link("down");
+
+    const [named, usual] = pods.map((pod, index) =>
+      pod.start(ourProgram(), [
+        "agent",
+        `-node=n${index}`,
+        ...seeds,
+        ...(index === 0 ? ["-iface=eth0"] : []),
+      ]),
+    ) as [PodProcess, PodProcess];
+    await says(named, "Using interface 'eth0' address '10.77.0.1'");
+    await says(usual, "the join reached only this agent itself");
+    await link("up");
+
+    await says(named, "EventMemberJoin: n1 10.77.0.2");
+  });
+
+  it("completes an SRV name with the search list of a resolver file that was written after its start", async () => {
+    const record =
+      "--srv-host=_gossip._tcp.serf.prod.svc.cluster.local,serf-0.serf.prod.svc.cluster.local,7946";
+    await using network = await PodNetwork.start("IPv4", [record]);
+    network.publish({ "serf-0.serf.prod.svc.cluster.local": [1] });
+    const resolvers = readFileSync(network.resolverFile);
+    writeFileSync(network.resolverFile, "nameserver 127.0.0.1\n");
+    (await network.addPod(1)).start(ourProgram(), ["agent", "-node=seed"]);
+    const flags = ["-node=late", "-retry-join=_gossip._tcp.serf", "-retry-interval=1s"];
+    const late = (await network.addPod(2)).start(ourProgram(), ["agent", ...flags]);
+    await says(late, "Join failed");
+
+    writeFileSync(network.resolverFile, resolvers);
+
+    await says(late, "EventMemberJoin: seed 10.77.0.1");
+  });
+});
