@@ -103,7 +103,7 @@ export class JoinRetries {
     if (retryJoinOnce || all.length === 0) return;
     await searchForMembers({
       member: this.#options.member,
-      readList: () => readJoinList(all),
+      readList: () => readJoinList(all, { signal }),
       intervalMs: retryIntervalMs,
       outcomes: this.#outcomes,
       onRound: (round) => this.#noteRound(round),
@@ -131,7 +131,7 @@ export class JoinRetries {
   }
 
   async #attempt(entries: readonly string[], signal: AbortSignal): Promise<number> {
-    const { addresses, unresolved } = await readJoinList(entries);
+    const { addresses, unresolved } = await readJoinList(entries, { signal });
     // The agent may have joined or left during the lookup.
     signal.throwIfAborted();
     const failures = unresolved.map(({ text, message }) => `${text}: ${message}`);

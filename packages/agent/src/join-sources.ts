@@ -9,9 +9,8 @@
  *     file:/etc/serf/seeds        a file with addresses, separated by blanks or line breaks
  *     exec:/usr/bin/find-seeds    a command that prints addresses in the same way
  */
-import { exec } from "node:child_process";
-import { readFile } from "node:fs/promises";
-import { errnoText } from "@x/serf/node";
+import { resolve } from "node:path";
+import { errnoText, refuseSpecialFile } from "@x/serf/node";
 import {
   type AddressOutcome,
   decodeText,
@@ -19,7 +18,9 @@ import {
   lookupSrv,
   unresolvedOutcome,
 } from "@x/swim/node";
+import { readInputFile } from "./config/input-file.ts";
 import { joinHostPort } from "./go-text/host-port.ts";
+import { commandOutput } from "./join-command.ts";
 
 /**
  * At most this many addresses of one entry are used. A few members are enough to find all others.
@@ -27,7 +28,8 @@ import { joinHostPort } from "./go-text/host-port.ts";
 export const ADDRESS_LIMIT = 100;
 /** A command that takes longer is stopped, and the attempt continues without it. */
 const COMMAND_TIMEOUT_MS = 30_000;
-const COMMAND_OUTPUT_LIMIT = 1_048_576;
+/** The most bytes of a file, or of the output of a command. */
+export const SOURCE_LIMIT_BYTES = 1_048_576;
 
 /** What lookups need from the system. */
 export interface JoinSourceOptions {
@@ -35,6 +37,8 @@ export interface JoinSourceOptions {
   readonly resolveSrv?: (
     name: string,
   ) => Promise<readonly { readonly name: string; readonly port: number }[]>;
+  /** Ends a command that still runs. */
+  readonly signal?: AbortSignal;
   /** Returns numbers in [0, 1). Absent = `Math.random`. */
   readonly random?: () => number;
 }
@@ -65,31 +69,26 @@ export async function readJoinList(
 
 async function addressesOf(entry: string, options: JoinSourceOptions): Promise<readonly string[]> {
   const [, kind, place = ""] = SOURCE_PATTERN.exec(entry) ?? [];
-  if (kind === "file") return addressesIn(decodeText(await readFile(place)).text);
-  if (kind === "exec") return addressesIn(await outputOf(place));
+  if (kind === "file") {
+    // Reading a pipe would never end. With a full path, `-` is not standard input.
+    await refuseSpecialFile(place);
+    return addressesIn(await readInputFile(resolve(place), SOURCE_LIMIT_BYTES));
+  }
+  if (kind === "exec") {
+    const limits = { timeoutMs: COMMAND_TIMEOUT_MS, limitBytes: SOURCE_LIMIT_BYTES };
+    return addressesIn(await commandOutput(place, { ...limits, signal: options.signal }));
+  }
   if (!entry.startsWith("_")) return [entry];
   const records = await (options.resolveSrv ?? lookupSrv)(entry);
   return records.map(({ name, port }) => joinHostPort(name, port));
 }
 
 /** The words of a text, without comments, which begin with `#`. */
-function addressesIn(text: string): readonly string[] {
-  return text
-    .replaceAll(/#.*$/gm, "")
+function addressesIn(bytes: Uint8Array): readonly string[] {
+  return decodeText(bytes)
+    .text.replaceAll(/#.*$/gm, "")
     .split(/[\s,]+/)
     .filter((word) => word !== "");
-}
-
-function outputOf(command: string): Promise<string> {
-  const limits = { timeout: COMMAND_TIMEOUT_MS, maxBuffer: COMMAND_OUTPUT_LIMIT };
-  return new Promise((resolve, reject) => {
-    exec(command, limits, (error, stdout, stderr) => {
-      if (error === null) resolve(stdout);
-      else if (error.killed === true)
-        reject(new Error(`ended after ${COMMAND_TIMEOUT_MS / 1_000} s`));
-      else reject(new Error(`exit status ${error.code ?? "unknown"}: ${stderr.trim()}`));
-    }).stdin?.end();
-  });
 }
 
 /**

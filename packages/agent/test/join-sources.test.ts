@@ -1,8 +1,10 @@
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { ADDRESS_LIMIT, readJoinList } from "../src/join-sources.ts";
+import { ADDRESS_LIMIT, readJoinList, SOURCE_LIMIT_BYTES } from "../src/join-sources.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "join-sources-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -67,6 +69,40 @@ describe("readJoinList", () => {
       "no addresses",
       "querySrv ENOTFOUND _x._tcp.example",
     ]);
+  });
+
+  it("refuses a device, and a file or an output above the limit", async () => {
+    writeFileSync(join(folder, "large"), Buffer.alloc(SOURCE_LIMIT_BYTES + 1, " "));
+
+    const lists = await Promise.all(
+      ["file:/dev/zero", `file:${folder}/large`, "exec:yes"].map((entry) => read([entry])),
+    );
+
+    expect(lists.map(({ unresolved }) => unresolved[0]?.message)).toEqual([
+      "is a device, not a regular file",
+      `${folder}/large has more than 1048576 bytes`,
+      "printed more than 1048576 bytes",
+    ]);
+  });
+
+  it("shows the start of a command's complaint, in one line", async () => {
+    const { unresolved } = await read(["exec:seq 1 100000 >&2; exit 1"]);
+
+    expect(unresolved[0]?.message).toMatch(/^exit status 1: 1\\n2\\n.{200,300}$/);
+  });
+
+  it("ends a command, and what it has started, when it is no longer needed", async () => {
+    const stop = new AbortController();
+    const pipe = join(folder, "pipe");
+    execFileSync("mkfifo", [pipe]);
+    const list = readJoinList([`exec:sleep 600 >${pipe} & wait`], { signal: stop.signal });
+    await using held = await open(pipe);
+
+    stop.abort();
+
+    // The pipe ends when `sleep` has ended.
+    expect(await held.readFile("utf8")).toBe("");
+    expect((await list).unresolved).toMatchObject([{ message: "no longer needed" }]);
   });
 
   it("tries a random part of a long list each time", async () => {
