@@ -68,6 +68,26 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         expect((await curl(`${base()}v1/members/nobody`)).status).toBe(404);
       });
 
+      it("drains its member, which the other gateway then leaves out", async () => {
+        const [name, elsewhere] = [agent().node, places[1 - index]?.base ?? ""];
+        const usable = async (): Promise<readonly string[]> => {
+          const { body } = await curl(`${elsewhere}v1/services/web?usable=true`);
+          return (JSON.parse(body) as { instances: { name: string }[] }).instances.map(
+            (each) => each.name,
+          );
+        };
+
+        const drain = await post("v1/drain", { service: "web", reason: "new disk" }, "-XPUT");
+
+        expect(drain.status).toBe(204);
+        await until("the drain has spread", async () => !(await usable()).includes(name));
+        const { stdout } = await agent().command(ours, ["services", "-format=json"]);
+        expect(JSON.parse((await curl(`${base()}v1/services`)).body)).toEqual(JSON.parse(stdout));
+        expect(stdout).toContain('"reason": "new disk"');
+        expect((await curl(`${base()}v1/drain?service=web`, "-XDELETE")).status).toBe(204);
+        await until("the drain has ended", async () => (await usable()).length === 2);
+      });
+
       it("tells of the agent in the groups of the command", async () => {
         const { body } = await curl(`${base()}v1/agent`);
 
@@ -91,7 +111,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
           );
           return stream.output.includes("\n\n");
         });
-        const id = await stream.sees(/^id: (\d+)\nevent: user\ndata: \{.*"payload":"é"\}\n\n/);
+        const id = await stream.sees(/\nid: (\d+)\nevent: user\ndata: \{.*"payload":"é"\}\n\n/);
         await stream.kill("SIGINT");
 
         await post("v1/events", { name, payloadBase64: "/w==", coalesce: false });

@@ -12,7 +12,7 @@ const streamCount = 200;
 const eventCount = 2_000;
 const requestCount = 10_000;
 const clientCount = 16;
-/** MiB: `docs/gateway.md` names it. */
+/** MiB: `docs/http.md` names it. */
 const memoryBoundMib = 96;
 
 const group = new AgentGroup();
@@ -48,7 +48,7 @@ class Stream {
       if (id <= this.#lastId) throw new Error(`record ${id} after ${this.#lastId}`);
       this.#lastId = id;
       if (part.includes("event: gap")) this.lostCount += Number(/"lost":(\d+)/.exec(part)?.[1]);
-      else this.seenCount += 1;
+      else if (part.includes("event: user")) this.seenCount += 1;
     }
   }
 }

@@ -1,21 +1,32 @@
 /** A real Prometheus scrapes the gateway, and finds the members of the cluster through it. */
+import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { AgentGroup, freePort, until } from "../src/agent-process.ts";
-import { curl, RunningProgram } from "../src/running-program.ts";
+import { UNKNOWN_METRIC_HELP } from "../../../packages/gateway/src/metrics/metric-help.ts";
+import {
+  AgentGroup,
+  type AgentProcess,
+  freePort,
+  patienceMs,
+  until,
+} from "../src/agent-process.ts";
+import { curl, outputOf, RunningProgram } from "../src/running-program.ts";
 import { ourProgram, programOnPath } from "../src/programs.ts";
 
 const ours = ourProgram();
 
-/** Every expression of the Grafana dashboard, with its variables filled in. */
-function grafanaExpressions(job: string): readonly string[] {
-  const path = join(import.meta.dirname, "../../../examples/grafana/serf.json");
+const examples = join(import.meta.dirname, "../../../examples");
+
+/** The expressions of the Grafana dashboard's panels, with their variables filled in. */
+function grafanaExpressions(job: string, title?: string): readonly string[] {
+  const path = join(examples, "grafana/serf.json");
   const { panels } = JSON.parse(readFileSync(path, "utf8")) as {
-    panels: { targets?: { expr: string }[] }[];
+    panels: { title: string; targets?: { expr: string }[] }[];
   };
   return panels
+    .filter((panel) => title === undefined || panel.title === title)
     .flatMap(({ targets = [] }) => targets.map(({ expr }) => expr))
     .map((expr) => expr.replaceAll("$job", job).replaceAll("$__rate_interval", "5s"));
 }
@@ -32,67 +43,96 @@ describe.skipIf(programOnPath("prometheus") === undefined || programOnPath("curl
       rmSync(folder, { recursive: true, force: true });
     });
 
-    it("scrapes the metrics, and drops a member that dies", async () => {
-      const [http, exporter, web] = [await freePort(), await freePort(), await freePort()];
-      const flags = ["-profile=local", `-http-addr=127.0.0.1:${http}`, `-tag=exporter=${http}`];
-      const own = await group.start(ours, { node: "own", flags });
-      const mortal = await group.start(ours, {
-        node: "mortal",
-        flags: ["-profile=local", `-join=${own.bind}`, `-tag=exporter=${exporter}`],
-      });
+    it("fires the example alerts when they are due, and only then", async () => {
+      const tests = join(examples, "alerts/serf.rules.test.yml");
+
+      expect(await outputOf("promtool", ["test", "rules", tests])).toContain("SUCCESS");
+    });
+
+    it("scrapes with the read token, finds a service's instances, and notices a member that dies", async () => {
+      const names = ["ip-10-0-1-185.eu-west-1.compute.internal", "Web-2.Example.COM", "mortal"];
+      const ports = await Promise.all(names.map(() => freePort()));
+      const agents: AgentProcess[] = [];
+      for (const [index, node] of names.entries()) {
+        const flags = [
+          "-profile=local",
+          `-http-addr=127.0.0.1:${ports[index]}`,
+          "-http-read-token=read",
+          `-tag=service.web=${ports[index]}:${index === 0 ? "critical" : "passing"}`,
+          ...agents.slice(0, 1).map(({ bind }) => `-join=${bind}`),
+        ];
+        agents.push(await group.start(ours, { node, flags }));
+      }
+      const gateway = `http://127.0.0.1:${ports[0]}`;
       writeFileSync(
         join(folder, "prometheus.yml"),
-        `global: { scrape_interval: 1s, scrape_timeout: 1s }
+        `global: { scrape_interval: 1s, scrape_timeout: 1s, evaluation_interval: 1s }
+rule_files: [${join(examples, "alerts/serf.rules.yml")}]
 scrape_configs:
-  - job_name: members
+  - job_name: found
+    authorization: { credentials: read }
     http_sd_configs:
-      - url: http://127.0.0.1:${http}/v1/prometheus-targets?port-tag=exporter
+      - url: ${gateway}/v1/prometheus-targets?service=web
+        authorization: { type: Bearer, credentials: read }
         refresh_interval: 1s
     relabel_configs:
       - { source_labels: [__meta_serf_node], target_label: member }
+      - { source_labels: [__meta_serf_service_state], target_label: check }
+  - job_name: listed
+    authorization: { credentials: read }
+    static_configs: [{ targets: [${ports.map((port) => `"localhost:${port}"`).join()}] }]
 `,
       );
+      const web = `127.0.0.1:${await freePort()}`;
       prometheus = new RunningProgram("prometheus", [
         `--config.file=${join(folder, "prometheus.yml")}`,
         `--storage.tsdb.path=${join(folder, "data")}`,
-        `--web.listen-address=127.0.0.1:${web}`,
+        `--web.listen-address=${web}`,
       ]);
-      const api = `http://127.0.0.1:${web}/api/v1`;
-      const targets = async (): Promise<readonly string[]> => {
-        const { body } = await curl(`${api}/targets?state=active`).catch(() => ({ body: "{}" }));
-        const { data } = JSON.parse(body.startsWith("{") ? body : "{}") as {
-          data?: { activeTargets: { labels: { member: string } }[] };
+      await prometheus.sees("Server is ready");
+      const values = async (expression = ""): Promise<readonly number[]> => {
+        const query = `http://${web}/api/v1/query?query=${encodeURIComponent(expression)}`;
+        const { data } = (await (await fetch(query)).json()) as {
+          data: { result: { value: [number, string] }[] };
         };
-        return (data?.activeTargets ?? []).map(({ labels }) => labels.member).toSorted();
+        return data.result.map(({ value }) => Number(value[1]));
       };
+      const becomes = (expression: string | undefined, ...expected: number[]): Promise<void> =>
+        expect.poll(() => values(expression), { timeout: patienceMs }).toEqual(expected);
+      const silent = (job: string): string | undefined =>
+        grafanaExpressions(job, "Agents that do not answer")[0];
 
-      await until("both are targets", async () => (await targets()).join() === "mortal,own");
-      const results = async (expression: string): Promise<string> => {
-        const { body } = await curl(`${api}/query?query=${encodeURIComponent(expression)}`);
-        const { data } = JSON.parse(body) as { data?: { result: unknown[] } };
-        return JSON.stringify(data?.result ?? body);
-      };
-      let answer = "";
-      await until("the metrics arrive", async () => {
-        answer = await results('serf_members{status="alive"}');
-        return answer.includes('"2"');
-      });
-      expect(answer).toContain('"member":"own"');
-
-      const expressions = grafanaExpressions("members");
-      expect(expressions.length).toBeGreaterThan(10);
-      for (const expression of expressions) {
+      await becomes('serf_members{status="alive"}', 3, 3, 3, 3, 3, 3);
+      await becomes(`up{member="${names[0]}",check="critical"}`, 1);
+      await becomes(grafanaExpressions("found", "Usable instances")[0], 2);
+      await becomes(silent("listed"), 0);
+      for (const expression of grafanaExpressions("found")) {
         await until(
           `Grafana shows ${expression}`,
-          async () => (await results(expression)) !== "[]",
+          async () => (await values(expression)).length > 0,
         );
       }
 
-      await mortal.kill();
-      await until("the dead one is none", async () => (await targets()).join() === "own");
-      await until("the first failure is counted", async () =>
-        /"0\.\d*[1-9]/.test(await results("sum(rate(serf_member_failed[30s]))")),
+      await agents[2]?.kill();
+
+      await becomes('up{job="found"}', 1, 1);
+      for (const job of ["found", "listed"]) await becomes(silent(job), 1);
+      // Both survivors have seen the failure. Without its `rate`, the panel shows a count.
+      await becomes('serf_member_failed{job="listed"}', 1, 1);
+      const failures = grafanaExpressions("listed", "Member changes")[2] ?? "";
+      await becomes(failures.replace("rate(", "max_over_time("), 1);
+      await becomes('ALERTS{alertname="SerfMemberFailed"}', 1, 1);
+      await becomes('ALERTS{alertname="SerfAgentDown",job="listed"}', 1);
+      await becomes('ALERTS{alertname!~"SerfMemberFailed|SerfAgentDown"}');
+
+      const { body } = await curl(`${gateway}/metrics`, "-H", "Authorization: Bearer read");
+      const { stderr } = spawnSync("promtool", ["check", "metrics"], { input: body });
+      // The rest of its advice is about names, which are those of the reference.
+      const faults = String(stderr).trim().split("\n");
+      expect(faults.filter((line) => !/_total|_count"|snake_case|abbreviated/.test(line))).toEqual(
+        [],
       );
-    });
+      expect(body).not.toContain(UNKNOWN_METRIC_HELP);
+    }, 120_000);
   },
 );

@@ -1,6 +1,7 @@
 /** Services as `serf services -format=json` and the HTTP API show them. */
 import type { InstanceState, Service, ServiceInstance, TaggedMember } from "@x/serf/services";
 import { joinHostPort } from "../go-text/host-port.ts";
+import { sortedKeys } from "../go-text/json.ts";
 
 /** A member with its IP address as text. */
 export type AddressedMember = TaggedMember & { readonly address: string };
@@ -47,7 +48,7 @@ export function serviceJson(
         port: port ?? null,
         address: port === undefined ? member.address : joinHostPort(member.address, port),
         state,
-        tags: member.tags,
+        tags: sortedKeys(member.tags),
         ...(drainReason !== undefined && { reason: drainReason }),
         ...(output !== undefined && { output }),
       };

@@ -15,6 +15,7 @@ export const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 export interface MetricsParts {
   readonly isAnswering: boolean;
   readonly isReady: boolean;
+  readonly isInDoubt: boolean;
   /** `undefined` if the agent was never reached. */
   readonly members: readonly RpcMember[] | undefined;
   readonly missingCount: number;
@@ -48,6 +49,8 @@ const START_COUNTERS = [
   "serf_events",
   "serf_lost_events",
   "serf_queries",
+  "reports_partition_detected",
+  "reports_partition_healed",
 ];
 
 /** Creates the answer of `GET /metrics`. */
@@ -58,6 +61,9 @@ export function metricsText(parts: MetricsParts): string {
   page.add("serf_agent_up", "gauge", upHelp, [["", Number(parts.isAnswering)]]);
   const readyHelp = "Whether the list of members can be trusted, as in /readyz";
   page.add("serf_agent_ready", "gauge", readyHelp, [["", Number(parts.isReady)]]);
+  const doubtHelp =
+    "1 = the agent has met nobody, and is ready only because it has waited long enough";
+  page.add("serf_agent_in_doubt", "gauge", doubtHelp, [["", Number(parts.isInDoubt)]]);
   if (members !== undefined) addMembers(page, members);
   const serf = stats["serf"] ?? {};
   for (const [key, name, help] of FIGURES) {

@@ -148,6 +148,13 @@ describe("while the list cannot be trusted", () => {
     expect(await json("/v1/services/web?usable=true")).toMatchObject({ usable: 1 });
   });
 
+  it("an agent that has only waited long enough says so", async () => {
+    agent.link = { isReady: true, fault: "", doubt: "seed.example.com does not answer" };
+
+    expect(await json("/v1/status")).toMatchObject({ ready: true, doubt: agent.link.doubt });
+    expect((await api.ask("GET", "/metrics")).text).toContain("\nserf_agent_in_doubt 1\n");
+  });
+
   it("the status has the reason, and the members that are missing", async () => {
     becomeUnready();
     (agent as GatewayAgent).missingMembers = () =>

@@ -7,7 +7,7 @@ import { hostileTexts, member } from "../support/members.ts";
 
 function linesOf(more: Partial<MetricsParts>): readonly string[] {
   const parts = { isAnswering: true, isReady: true, members: [], missingCount: 0, stats: {} };
-  return metricsText({ ...parts, snapshot: undefined, ...more })
+  return metricsText({ ...parts, isInDoubt: false, snapshot: undefined, ...more })
     .trimEnd()
     .split("\n");
 }
@@ -62,6 +62,7 @@ describe("the page of metrics", () => {
     expect(lines.filter((line) => !line.startsWith("#"))).toEqual([
       "serf_agent_up 0",
       "serf_agent_ready 0",
+      "serf_agent_in_doubt 0",
     ]);
   });
 });

@@ -3,6 +3,7 @@ import { datagramDoor, sealedDatagramDoor, sealedStreamDoor, streamDoor } from "
 import { dnsDoor, dnsQuestions } from "./dns-door.ts";
 import type { Door } from "./door.ts";
 import { configDoor, keyringDoor, mdnsDoor, snapshotDoor, tagsFileDoor } from "./file-doors.ts";
+import { HTTP_REQUESTS, httpDoor } from "./http-door.ts";
 import {
   CONFIGS,
   datagrams,
@@ -30,8 +31,9 @@ const DOORS = {
   mdns: { make: () => mdnsDoor, percent: 3, recorded: mdnsPackets },
   dns: { make: dnsDoor, percent: 3, recorded: dnsQuestions },
   "rpc-request": { make: rpcRequestDoor, percent: 12, recorded: () => rpcBytes("client") },
-  "rpc-answer": { make: rpcAnswerDoor, percent: 8, recorded: () => rpcBytes("server") },
-  snapshot: { make: () => snapshotDoor, percent: 6, recorded: snapshots },
+  "rpc-answer": { make: rpcAnswerDoor, percent: 6, recorded: () => rpcBytes("server") },
+  http: { make: httpDoor, percent: 4, recorded: () => HTTP_REQUESTS },
+  snapshot: { make: () => snapshotDoor, percent: 5, recorded: snapshots },
   "tags-file": { make: () => tagsFileDoor, percent: 3, recorded: () => TAGS_FILES },
   keyring: { make: () => keyringDoor, percent: 3, recorded: () => KEYRINGS },
   config: { make: () => configDoor, percent: 4, recorded: () => CONFIGS },

@@ -7,6 +7,7 @@ describe("hostile bytes from neighbours, clients and disks", () => {
     "dns",
     "rpc-request",
     "rpc-answer",
+    "http",
     "snapshot",
     "tags-file",
     "keyring",

@@ -7,6 +7,8 @@ export interface AgentState {
   readonly isReady: boolean;
   /** Why it is not ready; empty if it is. */
   readonly fault: string;
+  /** Why it may be in the wrong cluster or in none, although it is ready; usually empty. */
+  readonly doubt: string;
   /** Empty if the agent was never reached. */
   readonly stats: AgentStats;
   readonly missing: readonly MissingMember[];
@@ -18,8 +20,8 @@ export async function agentState(agent: GatewayAgent): Promise<AgentState> {
     unlessAway(agent.missingMembers?.() ?? Promise.resolve([]), []),
   ]);
   // Read last, since these calls may have found that the agent hangs.
-  const { isReady, fault, isAnswering = isReady } = agent.link;
-  return { isAnswering, isReady, fault, stats, missing };
+  const { isReady, fault, isAnswering = isReady, doubt = "" } = agent.link;
+  return { isAnswering, isReady, fault, doubt, stats, missing };
 }
 
 /** The result of a call, or `fallback` if the agent cannot give it. */

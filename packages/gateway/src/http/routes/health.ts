@@ -15,6 +15,7 @@ const statusSchema = z.object({
   }),
   ready: z.boolean().describe("Whether the list of members can be trusted, as in /readyz"),
   reason: z.string().describe("Why it cannot; empty if it can"),
+  doubt: z.string().describe("Set if the agent is ready only because it has waited long enough"),
   missing: z
     .array(z.object({ name: z.string(), addr: z.string() }))
     .describe("Members that the snapshot knew, and that were not seen since the agent's start"),
@@ -29,7 +30,7 @@ const statusRoute = route({
   summary: "Whether the agent answers and is ready, who is missing, and what this client may do",
   replies: { 200: { description: "Also while the agent is away", schema: statusSchema } },
   async answer({ agent, rights }) {
-    const { stats, missing, isAnswering, isReady, fault } = await agentState(agent);
+    const { stats, missing, isAnswering, isReady, fault, doubt } = await agentState(agent);
     return jsonAnswer({
       name: stats["agent"]?.["name"] ?? "",
       agent: {
@@ -39,6 +40,7 @@ const statusRoute = route({
       },
       ready: isReady,
       reason: fault,
+      doubt,
       missing: missing.map(({ name, address }) => ({ name, addr: address })),
       may: rights,
     });

@@ -50,8 +50,8 @@ const metricsRoute = route({
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
   async answer({ agent }) {
     const members = await unlessAway(agent.members(), undefined);
-    const { isAnswering, isReady, stats, missing } = await agentState(agent);
-    const parts = { isAnswering, isReady, stats, members, missingCount: missing.length };
+    const { doubt, missing, ...state } = await agentState(agent);
+    const parts = { ...state, isInDoubt: doubt !== "", members, missingCount: missing.length };
     return textAnswer(metricsText({ ...parts, snapshot: agent.metrics() }), METRICS_TYPE);
   },
 });

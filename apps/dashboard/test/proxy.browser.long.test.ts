@@ -1,0 +1,120 @@
+/** The dashboard in Chromium behind nginx with its defaults, and HAProxy's health requests. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type Browser, chromium } from "playwright-core";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import {
+  AgentGroup,
+  type AgentProcess,
+  freePort,
+  until,
+} from "../../../tools/interop/src/agent-process.ts";
+import { ourProgram, programOnPath } from "../../../tools/interop/src/programs.ts";
+import { curl, RunningProgram } from "../../../tools/interop/src/running-program.ts";
+import { chromiumPath } from "./support/browser.ts";
+
+const NAME = "IP-10-0-1-185.a-rather-long-subdomain.eu-west-1.compute.internal";
+const hasProxies = ["nginx", "haproxy"].every((name) => programOnPath(name) !== undefined);
+
+describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a proxy", () => {
+  const folder = mkdtempSync(join(tmpdir(), "serf-proxy-"));
+  const agents = new AgentGroup();
+  const proxies: RunningProgram[] = [];
+  let agent: AgentProcess;
+  let browser: Browser;
+  let gateway = "";
+  let port = 0;
+
+  function startProxy(name: string, config: string, flags: readonly string[]): RunningProgram {
+    writeFileSync(join(folder, name), config);
+    const proxy = new RunningProgram(name, [...flags, join(folder, name)]);
+    proxies.push(proxy);
+    return proxy;
+  }
+
+  beforeAll(async () => {
+    [gateway, port] = [`[::1]:${await freePort()}`, await freePort()];
+    const flags = [`-http-addr=${gateway}`, "-http-name=ops.example.com"];
+    agent = await agents.start(ourProgram(), { node: NAME, flags });
+    startProxy(
+      "nginx",
+      `pid ${folder}/pid; daemon off; master_process off; events {}
+       http { access_log off; server { listen 127.0.0.1:${port};
+         location / { proxy_pass http://${gateway}; }
+         location /serf/ { proxy_pass http://${gateway}/; }
+         location = /page { default_type text/html; return 200 "another site"; } } }`,
+      ["-e", "stderr", "-p", folder, "-c"],
+    );
+    const args = ["--no-sandbox", "--host-resolver-rules=MAP *.example.com 127.0.0.1"];
+    browser = await chromium.launch({ executablePath: chromiumPath ?? "", args });
+    const health = `http://127.0.0.1:${port}/healthz`;
+    await until("nginx answers", async () => (await curl(health).catch(() => {}))?.status === 200);
+  });
+  afterAll(async () => {
+    await browser?.close();
+    await Promise.all([agents.close(), ...proxies.map((proxy) => proxy.kill())]);
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it.each(["/", "/serf/"])("shows the dashboard under %s, live and able to act", async (path) => {
+    const page = await browser.newPage();
+    const base = `http://ops.example.com:${port}${path}`;
+    const refused: string[] = [];
+    page.on("response", (response) => {
+      if (response.status() >= 400 || !response.url().startsWith(base))
+        refused.push(response.url());
+    });
+
+    await page.goto(base);
+
+    await page.getByRole("row").filter({ hasText: NAME }).waitFor();
+    const name = `deploy-${path.length}`;
+    const body = JSON.stringify({ name, coalesce: false });
+    const send = `fetch("../v1/events", { method: "POST", body: '${body}' }).then((r) => r.status)`;
+    expect(await page.evaluate(send)).toBe(202);
+    await page.getByText(name).first().waitFor();
+    expect([page.url(), refused]).toEqual([`${base}ui/`, []]);
+    await page.close();
+  });
+
+  it("refuses the image and the form of another site, and lets its link through", async () => {
+    const page = await browser.newPage();
+    const session = await page.context().newCDPSession(page);
+    const statuses: number[] = [];
+    await page.goto(`http://other.example.com:${port}/page`);
+    // The page is not told of answers that the browser keeps from it.
+    session.on("Network.responseReceivedExtraInfo", ({ statusCode, headers }) => {
+      if ("x-content-type-options" in headers) statuses.push(statusCode);
+    });
+    await session.send("Network.enable");
+
+    for (const base of [`http://${gateway}`, `http://ops.example.com:${port}/serf`]) {
+      await page.evaluate(`new Image().src = "${base}/v1/members"`);
+      const post = `fetch("${base}/v1/leave", { method: "POST", mode: "no-cors" }).catch(String)`;
+      await page.evaluate(post);
+    }
+
+    await until("four answers", () => statuses.filter((status) => status === 403).length >= 4);
+    expect([statuses.filter((status) => status < 400), agent.exitCode]).toEqual([[], undefined]);
+    await page.evaluate(`location = "http://${gateway}/"`);
+    await page.getByRole("row").filter({ hasText: NAME }).waitFor();
+    await page.close();
+  });
+
+  it("passes HAProxy's health requests as it sends them by default", async () => {
+    const backends = ["", "/readyz", "GET /healthz"].map(
+      (request, index) => `backend b${index}
+         option httpchk ${request}
+         option log-health-checks
+         server serf ${gateway} check inter 100ms`,
+    );
+    const config = `global\n log stdout local0\ndefaults\n mode http\n log global
+       frontend unused\n bind 127.0.0.1:${await freePort()}\n${backends.join("\n")}\n`;
+
+    const haproxy = startProxy("haproxy", config, ["-db", "-f"]);
+
+    for (const index of backends.keys()) await haproxy.sees(`b${index}/serf succeeded`);
+    expect(haproxy.output).not.toContain("failed");
+  });
+});

@@ -1,0 +1,119 @@
+# promtool test rules serf.rules.test.yml
+rule_files: [serf.rules.yml]
+evaluation_interval: 1m
+tests:
+  - name: a healthy cluster, and another job that is down
+    interval: 1m
+    input_series:
+      - { series: 'up{job="serf",instance="a"}', values: 1x9 }
+      - { series: 'up{job="other",instance="x"}', values: 0x9 }
+      - { series: 'serf_agent_up{job="serf",instance="a"}', values: 1x9 }
+      - { series: 'serf_agent_ready{job="serf",instance="a"}', values: 0 1x8 }
+      - { series: 'serf_members{job="serf",instance="a",status="alive"}', values: 3x9 }
+      - { series: 'serf_members{job="serf",instance="a",status="failed"}', values: 0x9 }
+      - { series: 'serf_lost_events{job="serf",instance="a"}', values: 7x9 }
+      # The members of an old partition are forgotten by now.
+      - { series: 'reports_partition_detected{job="serf",instance="a"}', values: 1x9 }
+      - { series: 'reports_partition_healed{job="serf",instance="a"}', values: 0x9 }
+      - series: 'serf_service_instances{job="serf",instance="a",service="web",state="passing"}'
+        values: 0x9
+      - series: 'serf_service_instances{job="serf",instance="a",service="web",state="warning"}'
+        values: 1x9
+    promql_expr_test:
+      - { expr: ALERTS, eval_time: 9m, exp_samples: [] }
+
+  - name: one of three agents dies
+    interval: 1m
+    input_series:
+      - { series: 'up{job="serf",instance="c"}', values: 1 1 0x20 }
+      - { series: 'serf_agent_up{job="serf",instance="a"}', values: 1x22 }
+      - { series: 'serf_agent_up{job="serf",instance="b"}', values: 1x22 }
+      - { series: 'serf_agent_up{job="serf",instance="c"}', values: 1 1 stale }
+      - { series: 'serf_members{job="serf",instance="a",status="alive"}', values: 3 3 2x20 }
+      - { series: 'serf_members{job="serf",instance="a",status="failed"}', values: 0 0 1x20 }
+      - { series: 'serf_members{job="serf",instance="b",status="failed"}', values: 0 0 1x20 }
+    alert_rule_test:
+      - { alertname: SerfPartition, eval_time: 20m, exp_alerts: [] }
+      - alertname: SerfMemberFailed
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { job: serf, severity: warning }
+            exp_annotations:
+              summary: "Failed members in serf: 1"
+              description: "`serf members -status=failed` names them. If one is gone for good, run `serf force-leave NAME`."
+      - alertname: SerfAgentDown
+        eval_time: 20m
+        exp_alerts:
+          - exp_labels: { job: serf, instance: c, severity: warning }
+            exp_annotations:
+              summary: c cannot be scraped
+              description: "Check that the agent, or `serf ui`, runs there, and that the token is right."
+
+  - name: a split with both sides scraped, and one with only one side
+    interval: 1m
+    input_series:
+      - { series: 'serf_agent_up{job="both",instance="a"}', values: 1x9 }
+      - { series: 'serf_agent_up{job="both",instance="b"}', values: 1x9 }
+      - { series: 'serf_members{job="both",instance="a",status="alive"}', values: 2 1x4 2x3 }
+      - { series: 'serf_members{job="both",instance="b",status="alive"}', values: 2 1x4 2x3 }
+      - { series: 'serf_members{job="one",instance="a",status="failed"}', values: 0 3x4 0x3 }
+      - { series: 'reports_partition_detected{job="one",instance="a"}', values: 0 1x8 }
+      - { series: 'reports_partition_healed{job="one",instance="a"}', values: 0x5 1x3 }
+    alert_rule_test:
+      - alertname: SerfPartition
+        eval_time: 4m
+        exp_alerts:
+          - exp_labels: { job: both, severity: critical }
+            exp_annotations:
+              { summary: The cluster both is split, description: "Run `serf doctor` on each side." }
+          - exp_labels: { job: one, severity: critical }
+            exp_annotations:
+              { summary: The cluster one is split, description: "Run `serf doctor` on each side." }
+      - { alertname: SerfPartition, eval_time: 7m, exp_alerts: [] }
+
+  - name: a service dies while a gateway without its agent still shows it
+    interval: 1m
+    input_series:
+      - series: 'serf_service_instances{job="serf",instance="a",service="web",state="passing"}'
+        values: 2 0x5
+      - series: 'serf_service_instances{job="serf",instance="a",service="web",state="critical"}'
+        values: 0 2x5
+      - series: 'serf_service_instances{job="serf",instance="b",service="web",state="passing"}'
+        values: 2x6
+      - { series: 'serf_agent_ready{job="serf",instance="b"}', values: 0x6 }
+    alert_rule_test:
+      - alertname: SerfServiceUnusable
+        eval_time: 3m
+        exp_alerts:
+          - exp_labels: { job: serf, service: web, severity: critical }
+            exp_annotations:
+              summary: The service web has no usable instance
+              description: "`serf services NAME` shows each instance, and what its check says."
+
+  - name: a member loses events once
+    interval: 1m
+    input_series:
+      - { series: 'serf_lost_events{job="serf",instance="a"}', values: 0 0 5x20 }
+    alert_rule_test:
+      - alertname: SerfEventsLost
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: serf, instance: a, severity: warning }
+            exp_annotations:
+              summary: a has lost user events
+              description: Its log says how many, and why. Send again what this member must have.
+      - { alertname: SerfEventsLost, eval_time: 15m, exp_alerts: [] }
+
+  - name: an agent finds nobody, also after its ready_timeout
+    interval: 1m
+    input_series:
+      - { series: 'serf_agent_ready{job="serf",instance="a"}', values: 0 1x5 }
+      - { series: 'serf_agent_in_doubt{job="serf",instance="a"}', values: 0 1x5 }
+    alert_rule_test:
+      - alertname: SerfAgentNotReady
+        eval_time: 2m
+        exp_alerts:
+          - exp_labels: { job: serf, instance: a, severity: warning }
+            exp_annotations:
+              summary: The list of members on a cannot be trusted
+              description: /v1/status on that gateway says why.

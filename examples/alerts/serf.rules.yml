@@ -1,0 +1,69 @@
+# Alerts for Prometheus. Add this file to `rule_files`, and scrape each cluster in a job of its own,
+# with one gateway for each agent. Test changes with `promtool test rules serf.rules.test.yml`.
+groups:
+  - name: serf
+    rules:
+      # Every agent sees the same failure, so the views are not added. An agent that is not ready
+      # shows an old list, and is left out.
+      - alert: SerfMemberFailed
+        expr: |
+          max by (job) (serf_members{status="failed"} unless on (job, instance) serf_agent_ready == 0) > 0
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "Failed members in {{ $labels.job }}: {{ $value }}"
+          description: "`serf members -status=failed` names them. If one is gone for good, run `serf force-leave NAME`."
+
+      # More agents answer than one of them sees alive. Or, for when Prometheus reaches only one
+      # side, an agent has seen many members fail together.
+      - alert: SerfPartition
+        expr: |
+          count by (job) (serf_agent_up == 1)
+            > min by (job) (serf_members{status="alive"} and on (job, instance) serf_agent_up == 1)
+          or
+          count by (job) (
+            reports_partition_detected > reports_partition_healed
+              and on (job, instance) serf_members{status="failed"} > 1
+          )
+        for: 2m
+        labels: { severity: critical }
+        annotations:
+          summary: "The cluster {{ $labels.job }} is split"
+          description: "Run `serf doctor` on each side."
+
+      - alert: SerfServiceUnusable
+        expr: |
+          max by (job, service) (
+            sum by (job, instance, service) (serf_service_instances{state=~"passing|warning"})
+              unless on (job, instance) serf_agent_ready == 0
+          ) == 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The service {{ $labels.service }} has no usable instance"
+          description: "`serf services NAME` shows each instance, and what its check says."
+
+      - alert: SerfEventsLost
+        expr: increase(serf_lost_events[10m]) > 0
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} has lost user events"
+          description: "Its log says how many, and why. Send again what this member must have."
+
+      # After `ready_timeout` an agent that has met nobody is ready, but in doubt.
+      - alert: SerfAgentNotReady
+        expr: serf_agent_ready == 0 or serf_agent_in_doubt == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "The list of members on {{ $labels.instance }} cannot be trusted"
+          description: "/v1/status on that gateway says why."
+
+      # A gateway that has died has no metrics. Prometheus' own `up` tells of it.
+      - alert: SerfAgentDown
+        expr: up == 0 and on (job, instance) last_over_time(serf_agent_up[1d])
+        for: 1m
+        labels: { severity: warning }
+        annotations:
+          summary: "{{ $labels.instance }} cannot be scraped"
+          description: "Check that the agent, or `serf ui`, runs there, and that the token is right."
