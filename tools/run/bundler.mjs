@@ -27,6 +27,12 @@ const checks = {
   entry: "packages/agent/src/services/checks/index.ts",
   keepsCode: false,
 };
+/** Loaded by an agent when it is asked to examine itself. */
+const doctor = {
+  name: "doctor.cjs",
+  entry: "packages/agent/src/doctor/agent-doctor.ts",
+  keepsCode: false,
+};
 /** Loaded by agents with `-discover`. */
 const mdns = { name: "mdns.cjs", entry: "packages/agent/src/discovery/mdns.ts", keepsCode: false };
 /**
@@ -37,6 +43,7 @@ export const serfBundles = [
   gateway,
   mdns,
   checks,
+  doctor,
   { name: "serf.cjs", entry: "apps/cli/src/main.ts" },
   { name: "agent.cjs", entry: "apps/cli/src/agent-bundle.ts" },
 ];
@@ -45,6 +52,7 @@ export const agentBundles = [
   gateway,
   mdns,
   checks,
+  doctor,
   { name: "serf-agent.cjs", entry: "apps/agent/src/main.ts" },
 ];
 
@@ -111,6 +119,7 @@ function laterBundles(own) {
       if (own === "serf.cjs") leaveTo("agent.cjs", /^@x\/agent-app$/);
       leaveTo(gateway.name, /^(\.\/gateway\.ts|@x\/gateway)$/);
       leaveTo(checks.name, /^(\.\.\/services\/checks\/index\.ts|@x\/agent\/checks)$/);
+      leaveTo(doctor.name, /^\.\/doctor\/agent-doctor\.ts$/);
       leaveTo(mdns.name, /^\.\/discovery\/mdns\.ts$/);
       if (own === re2.name) return;
       build.onResolve({ filter: /^re2js$/ }, () => ({ path: "re2js", namespace: "later" }));

@@ -5,18 +5,15 @@
  *
  * Source: agent specification §2 (order), §3 (start output), §7 (signals and exit codes).
  */
-import { hostname } from "node:os";
 import {
   Agent,
   AgentError,
   type AgentLog,
   type CompleteAgentConfig,
-  ConfigError,
   errnoText,
   limitLines,
-  type LoadedConfig,
-  loadConfig,
   type Metrics,
+  type ReloadOutcome,
 } from "@x/agent";
 import { agentFlags, flagAdvice, FlagError } from "@x/agent/flags";
 import { longDelay } from "@x/swim/node";
@@ -26,6 +23,8 @@ import { tuneEngine } from "./engine.ts";
 import { unwritableFileWarnings } from "./file-advice.ts";
 import { keepSampling, sampleProcess } from "./process-gauges.ts";
 import type { RunningGateway } from "./gateway.ts";
+import { formatInWords, ProgramOutput } from "./program-output.ts";
+import { type ReadConfig, readConfig } from "./read-config.ts";
 import { Reloader } from "./reload.ts";
 import { ServiceNotifier } from "./service-notify.ts";
 import { SignalLoop } from "./signal-loop.ts";
@@ -49,45 +48,35 @@ export async function runAgentProgram(
   words: readonly string[],
   world: AgentWorld,
 ): Promise<number> {
-  const say = (text: string): void => world.writeOut(`==> ${text}\n`);
-  const loaded = load(words, world, say);
-  if (loaded === undefined) return 1;
+  let read: ReadConfig;
+  try {
+    read = await readConfig(words);
+  } catch (error) {
+    if (!(error instanceof FlagError)) throw error;
+    const output = new ProgramOutput(world, formatInWords(words));
+    output.writeErr(`${error.message}\n`, "ERR");
+    if (!output.isJson) output.say(world.usage);
+    output.writeErr(flagAdvice(error, agentFlags), "ERR");
+    return 1;
+  }
+  const output = new ProgramOutput(world, read.config.logFormat);
+  for (const fault of read.faults) output.say(fault, "ERR");
+  if (read.faults.length > 0) return 1;
+  for (const notice of read.notices) output.say(notice, "WARN");
   let program: AgentProgram;
   try {
-    program = await AgentProgram.start(loaded.config, words, world);
+    program = await AgentProgram.start(read, world, output);
   } catch (error) {
     if (!(error instanceof StartFailure)) throw error;
-    const origin = error.field === undefined ? "" : loaded.origin(error.field);
+    const origin = error.field === undefined ? "" : read.origin(error.field);
     // Deviation: the reference does not show the log lines from before a failed start. The reason
     // comes last, where it is seen.
     error.log?.openGate();
     error.log?.close();
-    say(`${error.message}${origin}${error.advice}`);
+    output.say(`${error.message}${origin}${error.advice}`, "ERR");
     return 1;
   }
   return program.run();
-}
-
-/** Returns the configuration. If it has errors, prints all of them and returns `undefined`. */
-function load(
-  words: readonly string[],
-  world: AgentWorld,
-  say: (text: string) => void,
-): LoadedConfig | undefined {
-  try {
-    const loaded = loadConfig(words, hostname);
-    for (const notice of loaded.notices) say(notice);
-    return loaded;
-  } catch (error) {
-    if (error instanceof FlagError) {
-      world.writeErr(`${error.message}\n`);
-      say(world.usage);
-      world.writeErr(flagAdvice(error, agentFlags));
-    } else if (error instanceof ConfigError) {
-      for (const fault of error.faults) say(fault);
-    } else throw error;
-    return undefined;
-  }
 }
 
 /** The parts that a start has opened. */
@@ -97,10 +86,14 @@ interface ProgramParts {
   readonly metrics: Metrics;
   readonly signals: SignalLoop;
   readonly gateway: RunningGateway | undefined;
+  readonly output: ProgramOutput;
+  /** The token that the RPC server has got. */
+  readonly authKey: string;
 }
 
 class AgentProgram {
   readonly #world: AgentWorld;
+  readonly #output: ProgramOutput;
   readonly #agent: Agent;
   readonly #log: AgentLog;
   readonly #metrics: Metrics;
@@ -111,6 +104,7 @@ class AgentProgram {
 
   private constructor(world: AgentWorld, parts: ProgramParts, words: readonly string[]) {
     this.#world = world;
+    this.#output = parts.output;
     this.#agent = parts.agent;
     this.#log = parts.log;
     this.#metrics = parts.metrics;
@@ -128,25 +122,31 @@ class AgentProgram {
    * @throws {StartFailure} with the line for the operator.
    */
   static async start(
-    config: CompleteAgentConfig,
-    words: readonly string[],
+    { config, words }: ReadConfig,
     world: AgentWorld,
+    output: ProgramOutput,
   ): Promise<AgentProgram> {
     const log = await openLog(config, (text) => world.writeOut(text));
     const metrics = openMetrics(config, log);
     const network = await openNetwork(config);
-    if (network.notice !== undefined) world.writeOut(`==> ${network.notice}\n`);
+    if (network.notice !== undefined) output.say(network.notice);
     const authKey = readAuthKey(config);
     const signals = new SignalLoop(world);
-    world.writeOut("==> Starting Serf agent...\n");
+    output.say("Starting Serf agent...");
     let agent: Agent | undefined;
     let gateway: RunningGateway | undefined;
+    let program: AgentProgram | undefined;
     try {
       const onShutdownRequest = (): void => signals.requestShutdown();
-      agent = await Agent.start({ config, network, log, metrics, onShutdownRequest });
+      const onReloadRequest = async (): Promise<ReloadOutcome> => {
+        if (program === undefined) throw new AgentError("refused", "the agent is still starting");
+        return program.#reload();
+      };
+      const requests = { onShutdownRequest, onReloadRequest };
+      agent = await Agent.start({ config, network, log, metrics, ...requests });
       await agent.startDiscovery();
       await agent.startRpc(authKey);
-      world.writeOut("==> Starting Serf agent RPC...\n");
+      output.say("Starting Serf agent RPC...");
       gateway = await openGateway({ agent, config, log, metrics, authKey });
     } catch (error) {
       await agent?.close();
@@ -155,13 +155,15 @@ class AgentProgram {
       if (!(error instanceof AgentError)) throw error;
       throw new StartFailure(startText(error), error.field, startAdvice(error), log);
     }
-    return new AgentProgram(world, { agent, log, metrics, signals, gateway }, words);
+    const parts = { agent, log, metrics, signals, gateway, output, authKey };
+    program = new AgentProgram(world, parts, words);
+    return program;
   }
 
   /** Joins, prints the log, and handles signals until the end. @returns the exit code. */
   async run(): Promise<number> {
     const { config, serf } = this.#agent;
-    this.#world.writeOut(
+    this.#output.write(
       banner(config, this.#agent.network, this.#agent.rpcAddress, this.#gateway?.httpUrl),
     );
     const logFault = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
@@ -178,7 +180,7 @@ class AgentProgram {
       // A join may take long. A signal during that time ends the agent.
       const hasJoined = await this.#signals.untilSignal(this.#startJoin(config));
       if (hasJoined !== true) return await this.#end(1);
-      this.#world.writeOut("\n==> Log data will now stream in as it occurs:\n\n");
+      this.#output.write("\n==> Log data will now stream in as it occurs:\n\n");
       gate = setTimeout(() => this.#log.openGate(), GATE_DELAY_MS);
       void this.#service.tell("ready");
       this.#agent.startRetryJoin(() => this.#signals.retryExhausted());
@@ -197,13 +199,13 @@ class AgentProgram {
 
   async #startJoin({ startJoin, replayOnJoin }: CompleteAgentConfig): Promise<boolean> {
     if (startJoin.length === 0) return true;
-    this.#world.writeOut(`==> Joining cluster...(replay: ${replayOnJoin})\n`);
+    this.#output.say(`Joining cluster...(replay: ${replayOnJoin})`);
     try {
       const count = await this.#agent.startJoin();
-      this.#world.writeOut(`    Join completed. Synced with ${count} initial agents\n`);
+      this.#output.write(`    Join completed. Synced with ${count} initial agents\n`);
       return true;
     } catch (error) {
-      this.#world.writeOut(`==> ${(error as Error).message}\n`);
+      this.#output.say((error as Error).message, "ERR");
       const advice = "-join tries once; -retry-join goes on until a member answers";
       this.#log.log("INFO", "agent", advice);
       this.#log.openGate();
@@ -224,9 +226,10 @@ class AgentProgram {
           return 0;
         case "serf-closed":
           this.#log.log("WARN", "agent", "Serf shutdown detected, quitting");
-          this.#world.writeOut(
-            "==> This member was shut down: another one holds its name, and is running. " +
-              "The log has its address. Stop it, or choose a unique -node name.\n",
+          this.#output.say(
+            "This member was shut down: another one holds its name, and is running. " +
+              "The log has its address. Stop it, or choose a unique -node name.",
+            "ERR",
           );
           // Deviation: the reference ends with 0, so a supervisor does not restart it.
           return 1;
@@ -235,15 +238,12 @@ class AgentProgram {
         case "signal": {
           if (cause.signal === "SIGUSR1") {
             sampleProcess(this.#metrics);
-            this.#world.writeErr(this.#metrics.dump());
+            this.#output.writeErr(this.#metrics.dump(), "INFO");
             break;
           }
-          this.#world.writeOut(`==> Caught signal: ${signalText(cause.signal)}\n`);
-          if (cause.signal === "SIGHUP") {
-            void this.#service.tell("reloading");
-            await this.#reloadConfig();
-            void this.#service.tell("ready");
-          } else return this.#isGraceful(cause.signal) ? this.#leaveGracefully() : 1;
+          this.#output.say(`Caught signal: ${signalText(cause.signal)}`);
+          if (cause.signal === "SIGHUP") await this.#reload();
+          else return this.#isGraceful(cause.signal) ? this.#leaveGracefully() : 1;
           break;
         }
       }
@@ -258,7 +258,7 @@ class AgentProgram {
 
   /** @returns 0 after a complete leave; 1 after a second signal, or if the leave takes too long. */
   async #leaveGracefully(): Promise<number> {
-    this.#world.writeOut("==> Gracefully shutting down agent...\n");
+    this.#output.say("Gracefully shutting down agent...");
     // Deviation: the reference stops waiting after 3 s, although a leave may take longer (agent
     // specification §14). Here the limit includes both broadcasts and the pause after them.
     const limitMs = 2 * this.#agent.config.broadcastTimeoutMs + LEAVE_MARGIN_MS;
@@ -266,7 +266,7 @@ class AgentProgram {
     const left = this.#agent.leave().then(
       () => 0,
       (error: unknown) => {
-        this.#world.writeOut(`==> Error: ${(error as Error).message}\n`);
+        this.#output.say(`Error: ${(error as Error).message}`, "ERR");
         return undefined;
       },
     );
@@ -278,12 +278,14 @@ class AgentProgram {
     return exitCode;
   }
 
-  async #reloadConfig(): Promise<void> {
-    const say = (text: string): void => this.#world.writeOut(`==> ${text}\n`);
-    say("Reloading configuration...");
-    const { notices, faults, restartKeys } = await this.#reloader.reload();
-    for (const line of [...notices, ...faults]) say(line);
-    for (const key of restartKeys) say(`Warning: '${key}' has changed, but that needs a restart`);
+  /** For the signal and for `serf reload`. */
+  async #reload(): Promise<ReloadOutcome> {
+    void this.#service.tell("reloading");
+    try {
+      return await this.#reloader.reload();
+    } finally {
+      void this.#service.tell("ready");
+    }
   }
 
   async #end(exitCode: number): Promise<number> {
@@ -294,7 +296,7 @@ class AgentProgram {
       await this.#agent.close();
     } catch (error) {
       // For example a full disk, on which the last lines of the snapshot are missing.
-      this.#world.writeOut(`==> Error shutting down: ${errnoText(error)}\n`);
+      this.#output.say(`Error shutting down: ${errnoText(error)}`, "ERR");
       hasClosed = false;
     }
     await told;

@@ -9,6 +9,7 @@ import {
   checkHttpAccess,
   type DnsServer,
   LocalAgent,
+  parseDnsDomain,
   parseListenAddress,
   readHttpSecrets,
   type ReloadableHttpServer,
@@ -20,6 +21,7 @@ import {
 export * from "@x/gateway";
 
 const HTTP_PORT = 8373;
+const DNS_PORT = 8653;
 
 /** The parts of a running agent that the gateway uses. */
 export interface GatewayParts {
@@ -45,16 +47,26 @@ export interface RunningGateway {
 }
 
 /**
- * Checks the settings of the HTTP server, and starts nothing.
- *
- * @throws the fault, with the text for the operator; an `AggregateError` for several.
+ * Checks of the gateway's settings, each by itself so that one fault hides no other. They start
+ * nothing, and throw the fault with the text for the operator.
  */
-export async function checkHttp(config: CompleteAgentConfig): Promise<void> {
-  const { readToken } = await readHttpSecrets(config);
-  const listen = parseListenAddress(config.httpAddress, HTTP_PORT);
-  // Only the start reads the file of the RPC token, so its path stands for what is in it.
-  checkHttpAccess({ listen, token: config.rpcAuth || config.rpcAuthFile, readToken });
-}
+export const gatewayChecks: Readonly<
+  Record<
+    "httpFiles" | "httpAddress" | "dnsAddress" | "dnsDomain",
+    (config: CompleteAgentConfig) => unknown
+  >
+> = {
+  httpFiles: readHttpSecrets,
+  async httpAddress(config) {
+    const listen = parseListenAddress(config.httpAddress, HTTP_PORT);
+    // `httpFiles` reports such a fault.
+    const { readToken } = await readHttpSecrets(config).catch(() => ({ readToken: "" }));
+    // Only the start reads the file of the RPC token, so its path stands for what is in it.
+    checkHttpAccess({ listen, token: config.rpcAuth || config.rpcAuthFile, readToken });
+  },
+  dnsAddress: ({ dnsAddress }) => parseListenAddress(dnsAddress, DNS_PORT),
+  dnsDomain: ({ dnsDomain }) => parseDnsDomain(dnsDomain),
+};
 
 /**
  * Starts the configured parts of the gateway.
@@ -89,7 +101,7 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
     if (config.dnsAddress !== "") {
       dns = await startDnsServer({
         agent,
-        listen: parseListenAddress(config.dnsAddress, 8653),
+        listen: parseListenAddress(config.dnsAddress, DNS_PORT),
         domain: config.dnsDomain,
         ttlSeconds: config.dnsTtlSeconds,
         onFault,

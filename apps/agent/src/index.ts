@@ -6,3 +6,5 @@
 export { runAgentProgram } from "./agent-program.ts";
 export type { AgentWorld } from "./agent-world.ts";
 export { processWorld } from "./process-world.ts";
+export { validateConfig } from "./validate.ts";
+export type { Validation } from "./validate.ts";

@@ -1,5 +1,5 @@
 /** `serf-agent`: an agent as a separate program, for process managers. */
-import { agentFlags, exactWords, flagHelp, hideSecrets, readEncryptWord } from "@x/agent/flags";
+import { agentFlags, exactWords, flagHelp, hideSecrets } from "@x/agent/flags";
 import { runAgentProgram } from "./agent-program.ts";
 import { processWorld } from "./process-world.ts";
 
@@ -20,17 +20,7 @@ export function main(words: readonly string[], version: () => string): void {
     const given = exactWords(words);
     hideSecrets();
     const world = processWorld(usage);
-    const run = async (): Promise<number> => {
-      let complete: readonly string[];
-      try {
-        complete = await readEncryptWord(given);
-      } catch (error) {
-        world.writeOut(`==> Error reading the encryption key: ${(error as Error).message}\n`);
-        return 1;
-      }
-      return runAgentProgram(complete, world);
-    };
-    void run().then(async (exitCode) => {
+    void runAgentProgram(given, world).then(async (exitCode) => {
       await world.written();
       process.exit(exitCode);
     });

@@ -11,27 +11,26 @@ import {
   type Agent,
   type AgentLog,
   type CompleteAgentConfig,
-  type ConfigChanges,
   configChanges,
   examineConfig,
+  isLogLevel,
   type LogLevel,
+  type ReloadOutcome,
   reloadedConfig,
 } from "@x/agent";
 import type { RunningGateway } from "./gateway.ts";
+import type { ProgramOutput } from "./program-output.ts";
 import { runChecks, startChecks } from "./start-checks.ts";
+import { readAuthKey, StartFailure } from "./start-parts.ts";
 
 /** The parts that a reload changes. */
 export interface ReloadedParts {
   readonly agent: Agent;
   readonly log: AgentLog;
   readonly gateway: RunningGateway | undefined;
-}
-
-/** What a reload has done. */
-export interface ReloadOutcome extends ConfigChanges {
-  readonly notices: readonly string[];
-  /** Empty if the reload has succeeded. */
-  readonly faults: readonly string[];
+  readonly output: ProgramOutput;
+  /** The token that the RPC server has got. */
+  readonly authKey: string;
 }
 
 interface ReloadStep {
@@ -54,10 +53,11 @@ const STEPS: readonly ReloadStep[] = [
   },
 ];
 
-/** Reloads one agent. */
+/** Reloads one agent, and prints what it has done. */
 export class Reloader {
   readonly #words: readonly string[];
   readonly #parts: ReloadedParts;
+  #last: Promise<unknown> = Promise.resolve();
 
   /** @param words - the command line of the agent. */
   constructor(words: readonly string[], parts: ReloadedParts) {
@@ -65,19 +65,38 @@ export class Reloader {
     this.#parts = parts;
   }
 
-  /** Applies nothing of a configuration that has a fault. */
-  async reload(): Promise<ReloadOutcome> {
+  /** Applies nothing of a configuration that has a fault. Reloads run one after the other. */
+  reload(): Promise<ReloadOutcome> {
+    const reloaded = this.#last.then(async () => {
+      const { output } = this.#parts;
+      output.say("Reloading configuration...");
+      const outcome = await this.#apply();
+      for (const notice of outcome.notices) output.say(notice, "WARN");
+      for (const fault of outcome.faults) output.say(fault, "ERR");
+      for (const key of outcome.restartKeys) {
+        output.say(`Warning: '${key}' has changed, and is not applied until a restart`, "WARN");
+      }
+      return outcome;
+    });
+    this.#last = reloaded.catch(() => undefined);
+    return reloaded;
+  }
+
+  async #apply(): Promise<ReloadOutcome> {
     const { agent, log } = this.#parts;
-    const examined = examineConfig(this.#words, hostname, { keepLevel: log.level });
+    const examined = examineConfig(this.#words, hostname);
     const { notices } = examined;
-    const config = reloadedConfig(agent.config, examined.config);
+    // As in the reference, an unknown log level is the one fault that lets all else be applied.
+    const isLevelKnown = isLogLevel(examined.config.logLevel.toUpperCase());
+    const next = isLevelKnown ? examined.config : { ...examined.config, logLevel: log.level };
+    const config = reloadedConfig(agent.config, next);
     const checks = startChecks.filter(({ isForReload }) => isForReload);
     const faults = [...examined.faults, ...(await runChecks(checks, { ...examined, config }))];
-    if (faults.length > 0) {
+    if (faults.length > (isLevelKnown ? 0 : 1)) {
       faults.push("Failed to reload configs");
       return { notices, faults, reloadedKeys: [], restartKeys: [] };
     }
-    const changes = configChanges(agent.config, examined.config);
+    const { reloadedKeys, restartKeys } = configChanges(agent.config, next);
     for (const { failure, apply } of STEPS) {
       try {
         await apply(config, this.#parts);
@@ -85,6 +104,23 @@ export class Reloader {
         faults.push(`${failure}: ${(error as Error).message}`);
       }
     }
-    return { notices, faults, ...changes };
+    const tokenKeys = this.#hasNewToken() ? ["rpc_auth_file"] : [];
+    return {
+      notices,
+      faults,
+      reloadedKeys,
+      restartKeys: [...new Set([...restartKeys, ...tokenKeys])],
+    };
+  }
+
+  /** Whether the file of the RPC token no longer has the token that the port asks for. */
+  #hasNewToken(): boolean {
+    const { agent, authKey } = this.#parts;
+    try {
+      return readAuthKey(agent.config) !== authKey;
+    } catch (error) {
+      if (!(error instanceof StartFailure)) throw error;
+      return true;
+    }
   }
 }

@@ -9,9 +9,12 @@ import {
   type AgentConfig,
   AgentError,
   checkServices,
+  checkSetup,
   type CompleteAgentConfig,
+  defaultAgentConfig,
   type ExaminedConfig,
 } from "@x/agent";
+import type { gatewayChecks } from "./gateway.ts";
 import { openNetwork, readAuthKey, StartFailure } from "./start-parts.ts";
 
 /** One check of a configuration. */
@@ -29,17 +32,27 @@ export interface StartCheck {
 
 /** In the order of a start. */
 export const startChecks: readonly StartCheck[] = [
-  { run: openNetwork },
+  // Each by itself, since the first fault of an address would hide the others.
+  { run: ({ bind, interfaceName }) => openNetwork({ ...defaultAgentConfig, bind, interfaceName }) },
+  { run: ({ advertise }) => openNetwork({ ...defaultAgentConfig, advertise }) },
+  { run: ({ mdnsInterface }) => openNetwork({ ...defaultAgentConfig, mdnsInterface }) },
+  { run: checkSetup },
   { run: readAuthKey },
   { field: "services", isForReload: true, run: checkServices },
-  { run: checkHttpServer, isForReload: true },
+  { isForReload: true, run: ofGateway("httpAddress", "httpFiles") },
+  { field: "httpAddress", isForReload: true, run: ofGateway("httpAddress", "httpAddress") },
+  { field: "dnsAddress", run: ofGateway("dnsAddress", "dnsAddress") },
+  { field: "dnsDomain", run: ofGateway("dnsAddress", "dnsDomain") },
 ];
 
 /** The gateway is loaded only if it is used. */
-async function checkHttpServer(config: CompleteAgentConfig): Promise<void> {
-  if (config.httpAddress === "") return;
-  const { checkHttp } = await import("./gateway.ts");
-  await checkHttp(config);
+function ofGateway(
+  address: "httpAddress" | "dnsAddress",
+  check: keyof typeof gatewayChecks,
+): StartCheck["run"] {
+  return async (config) => {
+    if (config[address] !== "") await (await import("./gateway.ts")).gatewayChecks[check](config);
+  };
 }
 
 /** @returns every fault, each with the flag, or the key and file, of its value. */

@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { Agent } from "@x/agent";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { runAgentProgram } from "../src/agent-program.ts";
-import type { AgentWorld } from "../src/agent-world.ts";
+import { FakeWorld } from "./support/fake-world.ts";
 
 let folder = "";
 beforeEach(() => {
@@ -19,41 +19,6 @@ function file(name: string, content: string): string {
   const path = join(folder, name);
   writeFileSync(path, content);
   return path;
-}
-
-/** A process that remembers what it printed, and gets the signals a test sends. */
-class FakeWorld implements AgentWorld {
-  readonly usage = "Usage: serf agent [options]";
-  stdout = "";
-  stderr = "";
-  #handler: (signal: NodeJS.Signals) => void = () => {};
-
-  writeOut(text: string): void {
-    this.stdout += text;
-  }
-
-  writeErr(text: string): void {
-    this.stderr += text;
-  }
-
-  onSignal(handler: (signal: NodeJS.Signals) => void): () => void {
-    this.#handler = handler;
-    return () => {};
-  }
-
-  send(signal: NodeJS.Signals): void {
-    this.#handler(signal);
-  }
-
-  async prints(text: string): Promise<void> {
-    const deadline = performance.now() + 20_000;
-    while (!(this.stdout + this.stderr).includes(text)) {
-      if (performance.now() > deadline) {
-        throw new Error(`waited in vain for ${text}; so far:\n${this.stdout}`);
-      }
-      await new Promise((resolve) => setTimeout(resolve, 5));
-    }
-  }
 }
 
 const words = ["-node=foo", "-bind=127.0.0.1:", "-rpc-addr=127.0.0.1:0", "-profile=local"];
@@ -278,7 +243,7 @@ describe("runAgentProgram", () => {
     expect(world.stdout).not.toContain("maximum retry join attempts made");
   });
 
-  it("says what to do when it loses its name, also to a host with a new address", async () => {
+  it("says what to do when it loses its name", async () => {
     const port = await freePort();
     const [first, old, renewed] = [new FakeWorld(), new FakeWorld(), new FakeWorld()];
     const join = `-join=127.0.0.1:${port}`;
@@ -292,8 +257,7 @@ describe("runAgentProgram", () => {
     await Promise.all(programs);
 
     expect(code).toBe(1);
-    expect(renewed.stdout).toContain("Choose a unique -node name");
-    expect(renewed.stdout).toContain("has just come back with a new address");
+    expect(renewed.stdout).toContain("Stop it, or choose a unique -node name");
   });
 
   it("ends with 1 when its retries are used up", async () => {

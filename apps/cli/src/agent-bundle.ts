@@ -7,7 +7,7 @@ import { processWorld, runAgentProgram } from "@x/agent-app";
 import { agentCommand } from "./agent-command.ts";
 import { processTerminal } from "./process-terminal.ts";
 
-export { processWorld, runAgentProgram } from "@x/agent-app";
+export { processWorld, runAgentProgram, validateConfig } from "@x/agent-app";
 
 /** @param words - the arguments after `agent`. */
 export function main(words: readonly string[]): void {

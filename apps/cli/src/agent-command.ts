@@ -2,7 +2,7 @@
 import type { Command } from "@x/cli";
 // Not from the index, which would make the bundle of the agent prepare for all other commands.
 import { usage } from "@x/cli/usage";
-import { agentFlags, hideSecrets, readEncryptWord } from "@x/agent/flags";
+import { agentFlags, hideSecrets } from "@x/agent/flags";
 import type { processWorld, runAgentProgram } from "@x/agent-app";
 
 /** The agent program, as exported by its package. */
@@ -22,15 +22,8 @@ export function agentCommand(load: () => AgentApp | Promise<AgentApp>): Command 
     description: "Runs a full node until it is told to stop.",
     flags: agentFlags,
     takesRawWords: true,
-    async run({ words: given, terminal }) {
+    async run({ words }) {
       hideSecrets();
-      let words: readonly string[];
-      try {
-        words = await readEncryptWord(given);
-      } catch (error) {
-        terminal.writeOut(`==> Error reading the encryption key: ${(error as Error).message}\n`);
-        return 1;
-      }
       const { processWorld, runAgentProgram } = await load();
       const world = processWorld(() => usage(command));
       const exitCode = await runAgentProgram(words, world);

@@ -10,7 +10,14 @@ const agentEntry: CommandEntry = {
   load: () => Promise.resolve(agentCommand(() => import("@x/agent-app"))),
 };
 
+const validateEntry: CommandEntry = {
+  name: "validate",
+  synopsis: "Checks the flags and files of an agent without starting it",
+  load: async () => (await import("./validate-command.ts")).validateCommand,
+};
+
 const terminal = processTerminal();
-void runCli(exactWords(process.argv.slice(2)), terminal, { moreCommands: [agentEntry] }).then(
-  (exitCode) => terminal.end(exitCode),
+const moreCommands = [agentEntry, validateEntry];
+void runCli(exactWords(process.argv.slice(2)), terminal, { moreCommands }).then((exitCode) =>
+  terminal.end(exitCode),
 );

@@ -1,6 +1,7 @@
 /** What a program passes to an agent. */
 import type { AgentNetwork } from "./agent-network.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
+import type { ReloadOutcome } from "./config/running-config.ts";
 import type { AgentLog } from "./log/agent-log.ts";
 import type { Metrics } from "./telemetry/metrics.ts";
 
@@ -14,6 +15,8 @@ export interface AgentParts {
   readonly metrics: Metrics;
   /** Called when an RPC client asks the agent to stop. */
   readonly onShutdownRequest: () => void;
+  /** Called when an RPC client asks for a reload. Absent = such a client gets an error. */
+  readonly onReloadRequest?: () => Promise<ReloadOutcome>;
 }
 
 /** The same, after the missing fields of the configuration have got their defaults. */

@@ -32,7 +32,8 @@ function fault(message: string, cause?: unknown): AgentError {
   return new AgentError("setup-failed", message, { cause });
 }
 
-async function readTags({ tags, tagsFile: path }: AgentConfig, log: Log): Promise<Tags> {
+/** @throws {AgentError} `setup-failed`. */
+export async function readTags({ tags, tagsFile: path }: AgentConfig, log: Log): Promise<Tags> {
   if (path === "") return tags;
   if (Object.keys(tags).length > 0) throw fault("Tags config not allowed while using tag files");
   let file: TagsFile | undefined;
@@ -47,7 +48,8 @@ async function readTags({ tags, tagsFile: path }: AgentConfig, log: Log): Promis
   return file.tags;
 }
 
-async function readKeyring(config: AgentConfig, log: Log): Promise<Keyring | undefined> {
+/** @throws {AgentError} `setup-failed`. */
+export async function readKeyring(config: AgentConfig, log: Log): Promise<Keyring | undefined> {
   const { encryptKey, keyringFile: path } = config;
   // The size of a single key is checked at the start of the member, which has the reference's text.
   if (path === "") return undefined;

@@ -13,6 +13,7 @@ import { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
 import type { AgentNetwork } from "./agent-network.ts";
 import { type AgentStartOptions, completeParts } from "./agent-defaults.ts";
+import { operatorCommands } from "./agent-operator.ts";
 import type { CompleteAgentParts } from "./agent-parts.ts";
 import { setUpAgent } from "./agent-setup.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
@@ -35,6 +36,7 @@ import type { Readiness } from "./readiness.ts";
 import { ReadinessWatch } from "./readiness-watch.ts";
 import { isPublicAddress, rpcWarnings } from "./security-warnings.ts";
 import { startFault } from "./start-fault.ts";
+import { answersVersionQuery } from "./version-query.ts";
 
 /** A running agent. */
 export class Agent {
@@ -89,6 +91,7 @@ export class Agent {
       agentStats: () => tags.drainStats(),
       onJoined: () => this.#retries?.noteJoined(),
       readiness: () => this.readiness,
+      operator: operatorCommands(this, parts),
       leave: () => this.leave(),
       shutdown: parts.onShutdownRequest,
     });
@@ -144,6 +147,7 @@ export class Agent {
     const agent: Agent = new Agent(parts, serf, events, ownTags);
     readiness = agent.#readiness;
     deliver = (event) => {
+      if (answersVersionQuery(event, parts)) return;
       if (event.kind !== "query" || !ownTags.answers(event)) events.handle(event);
     };
     for (const event of early.splice(0)) deliver(event);

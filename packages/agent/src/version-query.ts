@@ -6,12 +6,12 @@
  */
 import { programVersion } from "./config/program-version.ts";
 import type { AgentEvent } from "./agent-event.ts";
-import type { LogLevel } from "./log/log-level.ts";
+import type { AgentLog } from "./log/agent-log.ts";
 
 /** The name of the query. */
 export const VERSION_QUERY = "serf.version";
 /** How this program calls itself in its answer. */
-export const PROGRAM_NAME = "TypeScript Serf";
+const PROGRAM_NAME = "TypeScript Serf";
 
 /** The answer, as JSON. */
 export interface VersionAnswer {
@@ -22,25 +22,27 @@ export interface VersionAnswer {
   readonly packet_size: number;
 }
 
+/** What an answer needs of the agent. */
+interface AnsweringParts {
+  readonly config: { readonly packetSizeBytes: number };
+  readonly log: Pick<AgentLog, "log">;
+}
+
 /** @returns whether the event was this query. Scripts do not get it then. */
-export function answerVersionQuery(
-  event: AgentEvent,
-  packetSizeBytes: number,
-  log: (level: LogLevel, text: string) => void,
-): boolean {
+export function answersVersionQuery(event: AgentEvent, { config, log }: AnsweringParts): boolean {
   if (event.kind !== "query" || event.name !== VERSION_QUERY) return false;
   const { bun } = process.versions;
   const answer: VersionAnswer = {
     program: PROGRAM_NAME,
     version: programVersion,
     runtime: bun === undefined ? `node ${process.version}` : `bun v${bun}`,
-    packet_size: packetSizeBytes,
+    packet_size: config.packetSizeBytes,
   };
   try {
     event.respond(JSON.stringify(answer));
   } catch (error) {
     // Others choose the deadline of a query, so this must not fill the log.
-    log("DEBUG", `Failed to answer ${VERSION_QUERY}: ${(error as Error).message}`);
+    log.log("DEBUG", "agent", `Failed to answer ${VERSION_QUERY}: ${(error as Error).message}`);
   }
   return true;
 }

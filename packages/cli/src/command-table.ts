@@ -13,6 +13,11 @@ export const commandTable: readonly CommandEntry[] = [
     load: async () => (await import("./commands/check.ts")).checkCommand,
   },
   {
+    name: "config",
+    synopsis: "Prints the configuration of a running agent, without secrets",
+    load: async () => (await import("./commands/config.ts")).configCommand,
+  },
+  {
     name: "dns",
     synopsis: "Answers DNS queries about the members of a cluster",
     load: async () => (await import("./commands/dns.ts")).dnsCommand,
@@ -83,6 +88,11 @@ export const commandTable: readonly CommandEntry[] = [
     load: async () => (await import("./commands/reachability.ts")).reachabilityCommand,
   },
   {
+    name: "reload",
+    synopsis: "Makes the agent read its configuration again",
+    load: async () => (await import("./commands/reload.ts")).reloadCommand,
+  },
+  {
     name: "render",
     synopsis: "Writes configuration files, and updates them when members change",
     load: async () => (await import("./commands/render.ts")).renderCommand,
@@ -116,5 +126,10 @@ export const commandTable: readonly CommandEntry[] = [
     name: "version",
     synopsis: "Prints the Serf version",
     load: async () => (await import("./commands/version.ts")).versionCommand,
+  },
+  {
+    name: "versions",
+    synopsis: "Shows the program and version of each member",
+    load: async () => (await import("./commands/versions.ts")).versionsCommand,
   },
 ];

@@ -19,6 +19,7 @@ export { RemoteAgent } from "./agent/remote-agent.ts";
 export type { RemoteAgentOptions } from "./agent/remote-agent.ts";
 export { dnsLimits, startDnsServer } from "./dns/dns-server.ts";
 export type { DnsServer, DnsServerOptions } from "./dns/dns-server.ts";
+export { parseDnsDomain } from "./dns/zone.ts";
 export { httpLimits } from "./http/http-limits.ts";
 export { readHttpSecrets } from "./http/http-secrets.ts";
 export type { HttpSecrets, HttpSecretSources, TlsIdentity } from "./http/http-secrets.ts";

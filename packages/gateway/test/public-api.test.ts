@@ -11,6 +11,7 @@ it("exports the adapters, the servers and their limits, and templates", () => {
     "checkHttpAccess",
     "dnsLimits",
     "httpLimits",
+    "parseDnsDomain",
     "parseListenAddress",
     "parseTemplateSpec",
     "readHttpSecrets",

@@ -1,166 +1,172 @@
-/**
- * Causes one trouble after the other in a cluster of four hosts, and prints what `serf doctor` on the
- * first host finds each time, as one JSON object per line.
- *
- *     unshare --net node --import tsx doctor-scenes.ts '["serf"]' '["serf"]'
- *
- * The first word is our program, the second the program of the other agents.
- */
-import type { ChildProcess } from "node:child_process";
-import { once } from "node:events";
-import { mkdtempSync, rmSync } from "node:fs";
-import { tmpdir } from "node:os";
-import { join } from "node:path";
-import { text } from "node:stream/consumers";
-import { setTimeout as delay } from "node:timers/promises";
-import { createHosts, type TestHost } from "./test-network.ts";
+/** The faults that `serf doctor` is tested with. `doctor-play.ts` plays one. */
+import { CLUSTER_KEY, CLUSTER_LABEL, type DoctorLab, until } from "./doctor-lab.ts";
 
-type Words = readonly [string, ...string[]];
-
-const [ours, theirs] = process.argv.slice(2).map((word) => JSON.parse(word) as Words);
-if (ours === undefined || theirs === undefined) throw new Error("name two programs, as JSON lists");
-const folder = mkdtempSync(join(tmpdir(), "doctor-scenes-"));
-const started: ChildProcess[] = [];
-const patienceMs = 120_000;
-
-function run(host: TestHost, program: Words, words: readonly string[]): ChildProcess {
-  const [executable, ...first] = program;
-  const child = host.spawn(executable, [...first, ...words], {
-    stdio: ["ignore", "pipe", "ignore"],
-    cwd: folder,
-  });
-  started.push(child);
-  return child;
+/** One fault. */
+export interface Scene {
+  /** Starts the cluster, and makes `sick` sick. */
+  readonly cause: (lab: DoctorLab) => Promise<void>;
+  /** What the comment of a remedy asks for before its command. */
+  readonly repair?: (lab: DoctorLab) => Promise<void>;
 }
 
-function startAgent(host: TestHost, program: Words, words: readonly string[]): ChildProcess {
-  const child = run(host, program, ["agent", "-bind=0.0.0.0:7946", ...words]);
-  child.stdout?.resume();
-  return child;
-}
+const OTHER_KEY = Buffer.alloc(32, 2).toString("base64");
 
-/** What our command line prints on a host. */
-async function serf(host: TestHost, ...words: readonly string[]): Promise<string> {
-  const child = run(host, ours as Words, words);
-  return child.stdout === null ? "" : text(child.stdout);
-}
-
-async function until(what: string, holds: () => Promise<boolean>): Promise<void> {
-  const deadlineMs = performance.now() + patienceMs;
-  while (!(await holds())) {
-    if (performance.now() > deadlineMs) throw new Error(`not in time: ${what}`);
-    await delay(200);
-  }
-}
-
-const hosts = createHosts(4);
-const [first, second, third, fourth] = hosts as [TestHost, TestHost, TestHost, TestHost];
-
-async function examine(scene: string): Promise<readonly string[]> {
-  const { findings } = JSON.parse(await serf(first, "doctor", "-format=json")) as {
-    readonly findings: readonly { readonly kind: string; readonly member: string }[];
+/** A fault that comes to a healthy cluster. */
+function afterStart(fault: (lab: DoctorLab) => Promise<unknown>): Scene {
+  return {
+    async cause(lab) {
+      await lab.start();
+      await fault(lab);
+    },
   };
-  const found = findings.map(({ kind, member }) => `${kind} ${member}`);
-  process.stdout.write(`${JSON.stringify({ scene, found })}\n`);
-  return found;
 }
 
-/** Asks again until the trouble is seen: some of it shows only after a few probes. */
-async function expectFinding(scene: string, finding: string): Promise<void> {
-  await until(`${finding} in ${scene}`, async () => (await examine(scene)).includes(finding));
+/** `sick` has other settings than the cluster that it tries to join. */
+function outsider(clusterFlag: string, ownFlag: (lab: DoctorLab) => string): Scene {
+  return {
+    async cause(lab) {
+      await lab.start([lab.seed, lab.other], clusterFlag);
+      await lab.sick.start(ownFlag(lab));
+      await lab.sick.prints("Join failed");
+    },
+  };
 }
 
-async function aliveCount(host: TestHost, ...words: readonly string[]): Promise<number> {
-  return (await serf(host, "members", "-status=alive", ...words)).split("\n").filter(Boolean)
-    .length;
-}
-
-async function play(): Promise<void> {
-  for (const [index, host] of hosts.entries()) {
-    const words = [`-node=m${index + 1}`, `-advertise=${host.address}:7946`];
-    const seeds = index === 0 ? [] : [`-retry-join=${first.address}`, "-retry-interval=1s"];
-    startAgent(host, index === 0 ? (ours as Words) : (theirs as Words), [...words, ...seeds]);
-  }
-  await until("four members", async () => (await aliveCount(first)) === 4);
-  await examine("healthy");
-
-  first.drop([`ip saddr ${third.address} meta l4proto udp drop`]);
-  await expectFinding("no UDP from m3", "not-heard m3");
-  first.drop([]);
-
-  second.drop([`ip saddr ${first.address} meta l4proto udp drop`]);
-  await expectFinding("no UDP to m2", "cannot-reach m2");
-  second.drop([]);
-
-  third.drop(["meta l4proto udp meta length > 900 drop"]);
-  await expectFinding("large packets lost", "large-packets-lost m3");
-  third.drop([`meta l4proto udp drop`]);
-  await expectFinding("no UDP at all", "udp-blocked m3");
-  third.drop([]);
-
-  const double = startAgent(fourth, ours as Words, [
-    "-node=m2",
-    "-bind=0.0.0.0:7950",
-    `-advertise=${fourth.address}:7950`,
-    "-rpc-addr=127.0.0.1:7480",
-    `-join=${first.address}:7946`,
-  ]);
-  await expectFinding("two of a name", "duplicate-name m2");
-  double.kill();
-
-  const key = Buffer.alloc(32, 1).toString("base64");
-  const foreign = startAgent(fourth, ours as Words, [
-    "-node=k",
-    "-bind=0.0.0.0:7951",
-    `-advertise=${fourth.address}:7951`,
-    `-encrypt=${key}`,
-    "-rpc-addr=127.0.0.1:7481",
-    `-retry-join=${first.address}:7946`,
-    "-retry-interval=1s",
-  ]);
-  await expectFinding("another key", `other-key an agent at ${fourth.address}`);
-  foreign.kill();
-
-  const lost = startAgent(fourth, ours as Words, [
-    "-node=lost",
-    "-bind=0.0.0.0:7952",
-    "-advertise=172.17.0.9:7952",
-    "-rpc-addr=127.0.0.1:7482",
-    `-join=${first.address}:7946`,
-  ]);
-  await expectFinding("an address of Docker's", "private-address lost");
-  lost.kill();
-  await serf(first, "force-leave", "-prune", "lost");
-
-  const others = ["x1", "x2"].map((name, index) =>
-    startAgent(fourth, ours as Words, [
-      `-node=${name}`,
-      `-bind=0.0.0.0:${7953 + index}`,
-      `-advertise=${fourth.address}:${7953 + index}`,
-      `-rpc-addr=127.0.0.1:${7483 + index}`,
-      ...(index === 0 ? [] : [`-retry-join=${fourth.address}:7953`, "-retry-interval=1s"]),
-    ]),
+/** The switch cannot send larger packets to the host. Nobody tells the senders. */
+function smallMtu(bytes: number): Scene {
+  return afterStart(({ sick }) =>
+    sick.shell(`nsenter --net=/proc/${process.pid}/ns/net ip link set port3 mtu ${bytes}`),
   );
-  const theirAgent = "-rpc-addr=127.0.0.1:7483";
-  await until("another cluster", async () => (await aliveCount(fourth, theirAgent)) === 2);
-  await serf(fourth, "join", theirAgent, `${first.address}:7946`);
-  await expectFinding("two clusters", "merged x1, x2");
-  for (const agent of others) agent.kill();
-  for (const name of ["x1", "x2"]) await serf(first, "force-leave", "-prune", name);
-
-  for (const host of [third, fourth]) {
-    host.drop([`ip saddr { ${first.address}, ${second.address} } drop`]);
-  }
-  await expectFinding("a split", "split m1");
 }
 
-try {
-  await play();
-} finally {
-  const running = started.filter((child) => child.exitCode === null && child.signalCode === null);
-  const ended = running.map((child) => once(child, "exit"));
-  for (const child of running) child.kill("SIGKILL");
-  await Promise.all(ended);
-  for (const host of hosts) host.close();
-  rmSync(folder, { recursive: true, force: true });
-}
+/** By name. */
+export const scenes: Readonly<Record<string, Scene>> = {
+  healthy: afterStart(() => Promise.resolve()),
+  "no UDP in": afterStart(({ sick }) => sick.drop("input", "meta l4proto udp")),
+  "no UDP out": afterStart(({ sick }) => sick.drop("output", "meta l4proto udp")),
+  "no UDP in, in another table": afterStart(({ sick }) =>
+    sick.drop("input", "udp dport 7946", "firewall"),
+  ),
+  "no UDP from the seed": afterStart(({ seed, sick }) =>
+    sick.drop(
+      "input",
+      `${seed.address.includes(":") ? "ip6" : "ip"} saddr ${seed.address} meta l4proto udp`,
+    ),
+  ),
+  "no TCP in": afterStart(({ sick }) => sick.drop("input", "tcp dport 7946")),
+  "MTU 1100": smallMtu(1_100),
+  "MTU 1280": smallMtu(1_280),
+  "MTU 1400": smallMtu(1_400),
+  "MTU 900": smallMtu(900),
+  "large packets dropped": afterStart(({ sick }) =>
+    sick.drop("input", "meta l4proto udp meta length > 1200"),
+  ),
+  "wrong key": outsider(`-encrypt=${CLUSTER_KEY}`, () => `-encrypt=${OTHER_KEY}`),
+  "no key": outsider(`-encrypt=${CLUSTER_KEY}`, () => "-profile=lan"),
+  "wrong keyring": outsider(
+    `-encrypt=${CLUSTER_KEY}`,
+    (lab) => `-keyring-file=${lab.file("keyring", [OTHER_KEY])}`,
+  ),
+  "wrong label": outsider(`-label=${CLUSTER_LABEL}`, () => "-label=staging"),
+  "back with a wrong key": {
+    async cause(lab) {
+      await lab.start(lab.machines, `-encrypt=${CLUSTER_KEY}`);
+      await lab.sick.start(`-encrypt=${OTHER_KEY}`);
+      await lab.sick.prints("Join failed");
+    },
+  },
+  "seed refuses": {
+    async cause({ sick }) {
+      await sick.start("-retry-interval=1h");
+      await sick.prints("Join failed");
+    },
+    repair: ({ seed }) => seed.start(),
+  },
+  "seed restarted": afterStart(async ({ seed, sick }) => {
+    await seed.kill("SIGINT");
+    await sick.sees(1, "left");
+    await seed.start();
+  }),
+  "wrong address": {
+    async cause(lab) {
+      const { seed, sick } = lab;
+      await lab.start([seed, lab.other], "-log-level=debug");
+      await lab.idle.drop("input", "meta l4proto { tcp, udp }");
+      await sick.start(`-advertise=${lab.idle.endpoint}`);
+      await until(
+        "it keeps connecting",
+        () => seed.output.split(new RegExp(`connection from=\\[?${sick.address}`)).length > 4,
+      );
+    },
+  },
+  "vanished address": afterStart(async ({ sick }) => {
+    const [old, bits] = [sick.address, sick.address.includes(":") ? "64 nodad" : "24"];
+    sick.address = old.replace(/3$/, "33");
+    await sick.shell(
+      `ip address flush dev eth0 && ip address add dev eth0 ${sick.address}/${bits}`,
+    );
+  }),
+  "agent killed": afterStart(async ({ seed, sick }) => {
+    await sick.kill();
+    await seed.sees(1, "failed");
+  }),
+  "link down": afterStart(async ({ seed, sick }) => {
+    await sick.kill();
+    await sick.shell("ip link set eth0 down");
+    await seed.sees(1, "failed");
+  }),
+  "cut off": {
+    ...afterStart(async ({ sick }) => {
+      await sick.drop("input", "meta l4proto { tcp, udp }");
+      await sick.drop("output", "meta l4proto { tcp, udp }");
+    }),
+    repair: async ({ sick }) => void (await sick.shell("nft flush ruleset")),
+  },
+  paused: afterStart(async ({ sick }) => sick.signal("SIGSTOP")),
+  "failed while the seed was down": {
+    async cause(lab) {
+      const { other, seed, sick } = lab;
+      seed.flags.push(`-snapshot=${lab.folder}/snapshot`);
+      await lab.start();
+      await seed.kill("SIGTERM");
+      await sick.kill();
+      await other.sees(2, "failed");
+      await seed.start();
+      await seed.sees(2);
+    },
+  },
+  "same name": {
+    async cause(lab) {
+      await lab.start([lab.seed, lab.other]);
+      await lab.sick.start(
+        `-node=${lab.other.name}`,
+        `-config-file=${lab.file("a.json", { disable_name_resolution: true })}`,
+      );
+      await lab.seed.prints("Conflicting address");
+    },
+  },
+  "folder gone in its own mounts": {
+    async cause(lab) {
+      const { folder, sick } = lab;
+      const mounts = `mount -t tmpfs none ${folder} && mkdir ${folder}/state && exec "$@"`;
+      sick.prefix = ["unshare", "--mount", "sh", "-c", mounts, "sh"];
+      sick.flags.push(`-tags-file=${folder}/state/tags`);
+      // Outside, the folder is there all the time.
+      await sick.shell(`mkdir ${folder}/state`);
+      await lab.start();
+      await sick.shell(
+        `rm -r /proc/$(ss -Hltnp 'sport = :7946' | grep -o 'pid=[0-9]*' | cut -c5-)/root${folder}/state`,
+      );
+    },
+  },
+  "few open files": {
+    async cause(lab) {
+      lab.sick.prefix = ["prlimit", "--nofile=128:8192"];
+      await lab.start();
+      // Node raises its own limit at its start.
+      await lab.sick.shell(
+        "prlimit --nofile=128:8192 --pid $(ss -Hltnp 'sport = :7946' | grep -o 'pid=[0-9]*' | cut -c5-)",
+      );
+    },
+  },
+};

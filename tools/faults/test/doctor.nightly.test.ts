@@ -1,65 +1,64 @@
-/** `serf doctor` beside real troubles, with agents of ours and of the reference. */
-import { execFile, execFileSync } from "node:child_process";
-import { fileURLToPath } from "node:url";
-import { promisify } from "node:util";
+/** `serf doctor` beside every fault of `doctor-scenes.ts`, with the remedy of each host that has one. */
 import { describe, expect, it } from "vitest";
-import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
+import type { Play } from "../src/doctor-play.ts";
+import { scenes } from "../src/doctor-scenes.ts";
+import { canPlay, expected, play, PLAY_LIMIT_MS } from "./doctor-plays.ts";
 
-const scenes = fileURLToPath(new URL("../src/doctor-scenes.ts", import.meta.url));
-const ours = ourProgram();
-const reference = referenceProgram();
+/** From there, a remedy cannot know the firewall, keyring file or new address of the sick host. */
+const ONLY_BY_SICK = new Set(["wrong keyring", "vanished address", "cut off"]);
 
-/** Why this machine cannot play the scenes, if so. */
-function obstacle(): string | undefined {
-  try {
-    execFileSync("unshare", ["--net", "nft", "list", "ruleset"], { stdio: "ignore" });
-    return undefined;
-  } catch {
-    return "network namespaces need Linux, root, and the programs unshare and nft";
-  }
+/** The scene, and each host whose remedy is typed. */
+function plays(names: readonly string[]): (readonly [string, Play["by"]])[] {
+  return names.flatMap((scene) =>
+    (["sick", "seed"] as const)
+      .filter((by) => (scene === "healthy" ? by === "sick" : expected[scene]?.[by]?.length))
+      .filter((by) => by === "sick" || !ONLY_BY_SICK.has(scene))
+      .map((by) => [scene, by] as const),
+  );
 }
 
-const why = obstacle();
-if (why !== undefined) console.warn(`SKIPPED: ${why}`);
+const SETUPS: readonly (readonly [string, Pick<Play, "theirs" | "isIpv6">, readonly string[]])[] = [
+  ["our agents", {}, Object.keys(scenes)],
+  [
+    "IPv6",
+    { isIpv6: true },
+    ["healthy", "no UDP in", "MTU 1280", "wrong key", "wrong address", "agent killed"],
+  ],
+  [
+    "our agent among HashiCorp's",
+    { theirs: ["seed", "other"] },
+    ["healthy", "no UDP out", "wrong key", "back with a wrong key"],
+  ],
+  [
+    "HashiCorp's agents among ours",
+    { theirs: ["other", "sick"] },
+    ["healthy", "MTU 900", "paused", "agent killed"],
+  ],
+  [
+    "HashiCorp's agents",
+    { theirs: ["seed", "other", "sick"] },
+    [
+      "healthy",
+      "no UDP in",
+      "MTU 900",
+      "wrong keyring",
+      "seed restarted",
+      "vanished address",
+      "few open files",
+    ],
+  ],
+];
 
-const wordsOf = ({ executable, words }: Program): string => JSON.stringify([executable, ...words]);
+it("expects something of every scene", () => {
+  expect(Object.keys(expected).sort()).toEqual(Object.keys(scenes).sort());
+});
 
-// Under CI the scenes fail instead, since a job that skips its only test would be green.
-describe.skipIf(why !== undefined && !process.env["CI"])("serf doctor", () => {
-  it.each([
-    ["ours", ours],
-    ["the reference's", reference],
-  ])(
-    "finds nothing in a healthy cluster and names each trouble, among agents of %s",
-    async (_name, others) => {
-      if (others === undefined) return;
-      const words = ["--net", process.execPath, "--import=tsx", scenes];
-
-      const { stdout } = await promisify(execFile)("unshare", [
-        ...words,
-        wordsOf(ours),
-        wordsOf(others),
-      ]);
-
-      // A scene ends when its trouble is named, so the last line of each tells what was found.
-      const found = new Map(
-        stdout
-          .trim()
-          .split("\n")
-          .map((line) => JSON.parse(line) as { readonly scene: string; readonly found: string[] })
-          .map((result) => [result.scene, result.found]),
-      );
-      expect(found.get("healthy")).toEqual([]);
-      expect(found.get("no UDP from m3")).toContain("not-heard m3");
-      expect(found.get("no UDP to m2")).toContain("cannot-reach m2");
-      expect(found.get("large packets lost")).toContain("large-packets-lost m3");
-      expect(found.get("no UDP at all")).toContain("udp-blocked m3");
-      expect(found.get("two of a name")).toContain("duplicate-name m2");
-      expect(found.get("another key")).toContain("other-key an agent at 10.77.0.4");
-      expect(found.get("an address of Docker's")).toContain("private-address lost");
-      expect(found.get("two clusters")).toContain("merged x1, x2");
-      expect(found.get("a split")).toContain("split m1");
+describe.skipIf(!canPlay()).each(SETUPS)("serf doctor with %s", (_, setup, names) => {
+  it.concurrent.for(plays(names))(
+    "names the cause once on each host: %s, with the remedy of %s",
+    { timeout: PLAY_LIMIT_MS },
+    async ([scene, by], context) => {
+      context.expect(await play(scene, by, setup)).toEqual(expected[scene]);
     },
-    600_000,
   );
 });

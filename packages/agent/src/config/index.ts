@@ -31,5 +31,6 @@ export {
 export { LineLimit } from "../log/line-limit.ts";
 export { harmless } from "../log/log-line.ts";
 export { readInputFile } from "./input-file.ts";
+export { programVersion } from "./program-version.ts";
 export { hideSecrets, readEncryptWord, readSecret } from "./secret-words.ts";
 export { parseTag, TagError } from "./tag-text.ts";

@@ -1,4 +1,4 @@
-/** The configuration of a running agent: what a reload changes in it, and how it is shown. */
+/** The configuration of a running agent: what a reload changes in it. */
 import { isDeepStrictEqual } from "node:util";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { completeConfig } from "./complete-config.ts";
@@ -10,6 +10,14 @@ export interface ConfigChanges {
   readonly reloadedKeys: readonly string[];
   /** Those that keep their old value until a restart. */
   readonly restartKeys: readonly string[];
+}
+
+/** What a reload has done. */
+export interface ReloadOutcome extends ConfigChanges {
+  /** Warnings about the configuration. */
+  readonly notices: readonly string[];
+  /** Empty if the reload has succeeded. */
+  readonly faults: readonly string[];
 }
 
 /** @returns `running`, with those values of `next` that a reload applies. */

@@ -1,54 +1,65 @@
 /**
- * Finds the agent's process if it runs on this machine. This works on Linux, as root or as the
- * agent's user.
+ * Finds the process of an agent that cannot examine itself, if it runs on this machine. This works on
+ * Linux, as root or as the agent's user.
  *
  * Source: proc(5).
  */
-import { readdirSync, readFileSync, readlinkSync } from "node:fs";
-import { isIP } from "node:net";
-import { splitHostPort, parsePort } from "../go-text/host-port.ts";
-
-/** What the system shows about the process. */
-export interface AgentProcess {
-  readonly pid: number;
-  /** Its command line, without the program. */
-  readonly words: readonly string[];
-  readonly userId: number;
-  readonly groupIds: readonly number[];
-}
+import { readdirSync, readFileSync, readlinkSync, type Stats } from "node:fs";
+import { lookupHost } from "@x/swim/node";
+import { addressBytes } from "@x/swim/wire";
+import { readAgentFlags } from "../config/agent-flags.ts";
+import { readConfigFiles } from "../config/config-file.ts";
+import { defaultAgentConfig } from "../config/config-keys.ts";
+import { mergeConfig } from "../config/config-merge.ts";
+import { parsePort, splitHostPort } from "../go-text/host-port.ts";
+import { ownAddresses } from "./examine.ts";
+import type { AgentProcess } from "./host-findings.ts";
+import { isLoopback } from "./own-networks.ts";
 
 const LISTENING = "0A";
 
-/** @param rpcAddress - the address of the agent's RPC port. */
-export function findAgentProcess(rpcAddress: string): AgentProcess | undefined {
+/**
+ * @param rpcAddress - the address of the agent's RPC port.
+ * @returns `undefined` if the agent is elsewhere, or its process or settings cannot be read.
+ */
+export async function findAgentProcess(rpcAddress: string): Promise<AgentProcess | undefined> {
   try {
     const { host, port } = splitHostPort(rpcAddress);
-    if (isIP(host) !== 0 && !/^(?:127\.|::1$)/.test(host)) return undefined;
-    const inodes = listeningSockets(parsePort(port));
-    const pid = inodes.size === 0 ? undefined : ownerOf(inodes);
+    const own = ownAddresses();
+    const addresses = await lookupHost(host === "" || host === "0.0.0.0" ? "127.0.0.1" : host);
+    if (!addresses.every((address) => isLoopback(address) || own.has(address))) return undefined;
+    const pid = ownerOf(listeningSockets(addresses, parsePort(port)));
     return pid === undefined ? undefined : describe(pid);
   } catch {
-    // Not Linux, or a process of another user.
+    // Not Linux, a socket file, or a process of another user. The caller says what was not checked.
     return undefined;
   }
 }
 
-/** Inodes of the sockets that listen on a TCP port. */
-function listeningSockets(port: number): ReadonlySet<string> {
-  const ending = `:${port.toString(16).toUpperCase().padStart(4, "0")}`;
+/** The sockets that would accept a connection to one of the addresses. */
+function listeningSockets(addresses: readonly string[], port: number): ReadonlySet<string> {
+  const wanted = addresses.map(procAddress);
   const inodes = new Set<string>();
   for (const table of ["tcp", "tcp6"]) {
     for (const line of readFileSync(`/proc/self/net/${table}`, "utf8").split("\n").slice(1)) {
-      const fields = line.trim().split(/\s+/);
-      if (fields[1]?.endsWith(ending) === true && fields[3] === LISTENING) {
-        inodes.add(`socket:[${fields[9]}]`);
-      }
+      const [, local = "", , state, , , , , , inode] = line.trim().split(/\s+/);
+      const [address = "", hexPort = ""] = local.split(":");
+      const isMeant = /^0+$/.test(address) || wanted.includes(address);
+      if (state === LISTENING && Number.parseInt(hexPort, 16) === port && isMeant)
+        inodes.add(`socket:[${inode}]`);
     }
   }
   return inodes;
 }
 
+/** An address as words of 32 bits in the byte order of the machine. */
+function procAddress(address: string): string {
+  const words = new Uint32Array(Uint8Array.from(addressBytes(address)).buffer);
+  return [...words].map((word) => word.toString(16).toUpperCase().padStart(8, "0")).join("");
+}
+
 function ownerOf(sockets: ReadonlySet<string>): number | undefined {
+  if (sockets.size === 0) return undefined;
   const pids = readdirSync("/proc").filter((name) => /^\d+$/.test(name));
   return pids.map(Number).find((pid) => {
     try {
@@ -56,24 +67,42 @@ function ownerOf(sockets: ReadonlySet<string>): number | undefined {
         sockets.has(readlinkSync(`/proc/${pid}/fd/${fd}`)),
       );
     } catch {
+      // It has ended, or belongs to another user.
       return false;
     }
   });
 }
 
-function describe(pid: number): AgentProcess {
+/** @returns `undefined` for a process that is no agent, such as a tunnel to one. */
+function describe(pid: number): AgentProcess | undefined {
   const text = readFileSync(`/proc/${pid}/cmdline`, "utf8").replace(/\0+$/, "");
   // If a title has replaced the command line (see `secret-words.ts`), its words are separated by
   // spaces.
   const words = text.split(text.includes("\0") ? "\0" : " ");
+  if (!words.includes("agent")) return undefined;
+  // The agent may have mounts of its own, as in a container or with systemd's sandbox.
+  const locate = (path: string): string =>
+    `/proc/${pid}/${path.startsWith("/") ? "root" : "cwd/"}${path}`;
+  const flags = readAgentFlags(words.slice(words.indexOf("agent") + 1));
+  const files = readConfigFiles(flags.configPaths.map(locate));
+  if (files.faults.length > 0) return undefined;
+  const parts = [...files.configs.map(({ config }) => config), flags.config];
+
   const status = readFileSync(`/proc/${pid}/status`, "utf8");
   const numbersOf = (name: string): readonly number[] =>
-    (new RegExp(`^${name}:\\s*(.*)$`, "m").exec(status)?.[1] ?? "").split(/\s+/).map(Number);
+    (new RegExp(`^${name}:(.*)$`, "m").exec(status)?.[1]?.match(/\d+/g) ?? []).map(Number);
+  // Real, effective, saved, and file system ID. The last one is used for access to files.
+  const userId = numbersOf("Uid")[3] ?? 0;
+  const groupIds = [numbersOf("Gid")[3] ?? 0, ...numbersOf("Groups")];
+  const mayWrite = ({ uid, gid, mode }: Stats): boolean => {
+    if (userId === 0) return true;
+    if (uid === userId) return (mode & 0o200) !== 0;
+    return (mode & (groupIds.includes(gid) ? 0o020 : 0o002)) !== 0;
+  };
   return {
     pid,
-    words: words.slice(words.indexOf("agent") + 1),
-    // Real, effective, saved, and file system ID. The last one is used for access to files.
-    userId: numbersOf("Uid")[3] ?? 0,
-    groupIds: [numbersOf("Gid")[3] ?? 0, ...numbersOf("Groups")],
+    userId,
+    config: parts.reduce(mergeConfig, defaultAgentConfig),
+    writer: { locate, mayWrite },
   };
 }

@@ -1,53 +1,77 @@
-/** Tests whether a program answers at the address that a member announces. */
+/** Tests whether a program accepts TCP connections at an address. */
 import { connect } from "node:net";
 
-/** `silent`: the system accepted the connection, but the program did not. */
-export type Contact = "answers" | "refused" | "timed-out" | "silent";
+/**
+ * - `refused`: the machine is there, but nothing listens.
+ * - `unanswered`: no answer, or no route.
+ * - `silent`: the system accepted the connection, but the program did not.
+ * - `untried`: this machine could not try it.
+ */
+export type Contact = "answers" | "refused" | "unanswered" | "silent" | "untried";
 
 /** Time limit for the connection, and then for the program that accepts it. */
 const DIAL_TIMEOUT_MS = 2_000;
 /** How many connections are tried at the same time. */
-const DIAL_PARALLELISM = 32;
-/** At most this many members of a large cluster are tried, which takes a few seconds. */
-export const CONTACT_LIMIT = 256;
+export const DIAL_PARALLELISM = 32;
+/** Errors that say nothing about the other side. */
+const OWN_ERRORS: ReadonlySet<unknown> = new Set(["EMFILE", "ENFILE", "ENOBUFS", "ENOMEM"]);
 
 /** An address to test. */
 export interface ContactTarget {
+  /** An IP address. */
   readonly address: string;
   readonly port: number;
 }
 
+/** The result of a test. */
+export interface ContactOutcome {
+  readonly tcp: Contact;
+  /** The address of this machine that the connection had. */
+  readonly sourceAddress: string | undefined;
+}
+
 /**
  * Opens a TCP connection, closes it without sending data, and waits until the other side closes it
- * too.
+ * too. Never rejects.
  */
-export function contact(target: ContactTarget): Promise<Contact> {
+export function contact({ address, port }: ContactTarget): Promise<ContactOutcome> {
   return new Promise((resolve) => {
+    // Members choose their own port.
+    if (port === 0) return resolve({ tcp: "refused", sourceAddress: undefined });
     let isConnected = false;
-    const socket = connect({ host: target.address, port: target.port, allowHalfOpen: true });
-    const finish = (outcome: Contact): void => {
+    let sourceAddress: string | undefined;
+    const socket = connect({ host: address, port, allowHalfOpen: true });
+    const finish = (tcp: Contact): void => {
       clearTimeout(timer);
       socket.destroy();
-      resolve(outcome);
+      resolve({ tcp, sourceAddress });
     };
-    const timer = setTimeout(() => finish(isConnected ? "silent" : "timed-out"), DIAL_TIMEOUT_MS);
+    const timer = setTimeout(() => finish(isConnected ? "silent" : "unanswered"), DIAL_TIMEOUT_MS);
     socket.once("connect", () => {
       isConnected = true;
+      sourceAddress = socket.localAddress;
+      timer.refresh();
       socket.end();
     });
     socket.once("end", () => finish("answers"));
-    socket.once("error", () => finish(isConnected ? "answers" : "refused"));
+    socket.on("error", ({ code }: NodeJS.ErrnoException) => {
+      if (isConnected) finish("answers");
+      else if (code === "ECONNREFUSED") finish("refused");
+      else finish(OWN_ERRORS.has(code) ? "untried" : "unanswered");
+    });
     socket.resume();
   });
 }
 
 /** Tests many targets. @returns the results in the order of the targets. */
-export async function contactAll(targets: readonly ContactTarget[]): Promise<readonly Contact[]> {
-  const outcomes: Contact[] = [];
-  for (let start = 0; start < targets.length; start += DIAL_PARALLELISM) {
-    outcomes.push(
-      ...(await Promise.all(targets.slice(start, start + DIAL_PARALLELISM).map(contact))),
-    );
-  }
+export async function contactAll(
+  targets: readonly ContactTarget[],
+): Promise<readonly ContactOutcome[]> {
+  const outcomes: ContactOutcome[] = [];
+  const waiting = targets.entries();
+  const work = async (): Promise<void> => {
+    for (const [index, target] of waiting) outcomes[index] = await contact(target);
+  };
+  await Promise.all(Array.from({ length: DIAL_PARALLELISM }, work));
   return outcomes;
 }

@@ -1,138 +1,150 @@
 /**
- * Finds problems in the agent's log. The patterns match the reference's sentences, which our agent
- * uses too.
+ * Finds problems that only the agent's log shows. The patterns match the reference's sentences, which
+ * our agent uses too. `log-lines.ts` says why each must match a whole line.
  */
-import type { Examination } from "./examination.ts";
+import { type Examination, isLiving } from "./examination.ts";
 import type { Finding } from "./finding.ts";
+import { ENDPOINT, type LogLine, RECENT_SECONDS, UNDECRYPTED } from "./log-lines.ts";
+import { giveKey, remedy, restartWith } from "./remedies.ts";
+import { at, quoted, shown } from "./wording.ts";
 
-/** Older lines may be about problems that are over. */
-const RECENT_MS = 30_000;
-
-interface LogRule {
-  readonly pattern: RegExp;
-  /** It happens once and stays true, so older lines count too. */
-  readonly isLasting?: true;
-  /** @param who - the first group of the pattern. An address is shown as `an agent at 10.0.0.1`. */
-  readonly finding: (who: string, match: RegExpExecArray) => Omit<Finding, "evidence" | "member">;
+/** The last line that a rule has matched about one subject. */
+interface Sighting {
+  /** The groups of the pattern. The first is the subject. */
+  readonly groups: readonly string[];
+  /** The lines after it. */
+  readonly later: readonly LogLine[];
 }
 
-const KEY_FIX = "serf keys -list    # then give that agent a key of this list with -encrypt";
+interface LogRule {
+  /** What follows the level, to the end of the line. */
+  readonly pattern: string;
+  /** How old a line may be. */
+  readonly withinSeconds: number;
+  /** @returns `undefined` if the problem is over, or has another finding. */
+  readonly finding: (
+    sighting: Sighting,
+    examination: Examination,
+  ) => Omit<Finding, "evidence"> | undefined;
+}
 
-const rules: readonly LogRule[] = [
+/** Three attempts of `retry_join` with its usual interval. */
+const RETRY_SECONDS = 90;
+/** A merge happens once. After this time it is taken to be wanted. */
+const MERGE_SECONDS = 600;
+/** Anybody who reaches the port can cause such lines. */
+const SUBJECT_LIMIT = 5;
+const PROTOCOL_FIX = remedy(
+  "serf version",
+  "there: run a version that speaks a common protocol, or set -protocol",
+);
+
+const RULES: readonly LogRule[] = [
   {
-    pattern: /Conflicting address for (.+?)\. Mine: (\S+) Theirs: (\S+)/,
-    finding: (who, match) => ({
-      kind: "duplicate-name",
-      problem: `Two members are called ${who}: one at ${match[2]}, one at ${match[3]}.`,
-      fix: `serf agent -node=${who}-2 ...    # on one of the two: names must be unique`,
-    }),
+    pattern: String.raw`memberlist: Conflicting address for (.+)\. Mine: (\S+) Theirs: (\S+)(?: Old state: \d)?`,
+    withinSeconds: RECENT_SECONDS,
+    finding({ groups: [name = "", mine = "", theirs = ""] }, { members, paths, self }) {
+      // The newcomer has been accepted, under this name or another one.
+      if (members.some((member) => isLiving(member) && at(member) === theirs)) return undefined;
+      // A member that has come back at a new address is accepted when its old one has failed.
+      if (paths.some(({ member, udp }) => member.name === name && udp !== "works"))
+        return undefined;
+      // Each of the two takes the other for the newcomer.
+      const place = name === self.name ? `here or on ${shown(theirs)}` : `on ${shown(theirs)}`;
+      return {
+        kind: "duplicate-name",
+        member: name,
+        problem: `Two members are called ${shown(name)}: one at ${shown(mine)}, one at ${shown(theirs)}.`,
+        fix: remedy(restartWith(`-node=${name}-2`), `${place}: names must be unique`),
+      };
+    },
   },
   {
-    pattern:
-      /(?:No installed keys could decrypt the message|Encryption is configured but remote state is not encrypted|Remote state is encrypted and encryption is not configured|Decrypt packet failed: .*?) from=(\S+)/,
-    finding: (who) => ({
-      kind: "other-key",
-      problem: `Another encryption key, or none where this cluster has one: ${who}.`,
-      fix: KEY_FIX,
-    }),
+    pattern: UNDECRYPTED,
+    withinSeconds: RETRY_SECONDS,
+    finding: (sighting, examination) =>
+      aboutStranger(sighting, examination, (who) => ({
+        kind: "other-key",
+        member: who,
+        problem: `Another encryption key keeps ${who} out of this cluster.`,
+        fix: giveKey(sighting.groups[0] ?? "", examination),
+      })),
   },
   {
-    pattern: /(?:unacceptable label|the label is not that of this cluster).*?from=(\S+)/,
-    finding: (who) => ({
-      kind: "other-label",
-      problem: `Another cluster, with another label, contacts this one: ${who}.`,
-      fix: "serf agent -label=LABEL ...    # there: with this cluster's label, or without its addresses",
-    }),
+    pattern: `memberlist: (?:discarding \\w+ with unacceptable label .*|(?:failed to receive: )?the label is not that of this cluster) from=${ENDPOINT}`,
+    withinSeconds: RETRY_SECONDS,
+    finding: (sighting, examination) =>
+      aboutStranger(sighting, examination, (who) => ({
+        kind: "other-label",
+        member: who,
+        problem: `Another label keeps ${who} out of this cluster.`,
+        fix: remedy(
+          restartWith("-label=LABEL"),
+          `on ${sighting.groups[0]}, with the label that 'serf config' shows here; if it belongs to another cluster, take this address out of its settings`,
+        ),
+      })),
   },
   {
-    pattern: /Protocol versions of (.+?) from \S+ do not fit: (.*)/,
-    finding: (who, match) => ({
-      kind: "other-protocol",
-      problem: `${who} and this cluster have no common protocol version: ${match[2]}.`,
-      fix: "serf version    # there: run a version that speaks a common protocol, or set -protocol",
-    }),
+    pattern: String.raw`memberlist: Protocol versions of (.+) from \S+ do not fit: .*`,
+    withinSeconds: RECENT_SECONDS,
+    finding: protocolFinding,
   },
   {
-    pattern: /Node '(.+?)' protocol version \((\d+)\) is incompatible: (\[.*?\])/,
-    finding: (who, match) => ({
-      kind: "other-protocol",
-      problem: `${who} speaks protocol ${match[2]}; this cluster understands ${match[3]}.`,
-      fix: "serf version    # there: run a version that speaks a common protocol, or set -protocol",
-    }),
+    pattern: String.raw`memberlist: (?:Failed push/pull merge|Push/Pull with \S+ failed): Node '(.+)' (?:delegate )?protocol version \(\d+\) is incompatible: .*`,
+    withinSeconds: RECENT_SECONDS,
+    finding: protocolFinding,
   },
   {
-    pattern: /Two clusters have become one: (.+?) joined the (\d+) members here/,
-    isLasting: true,
-    finding: (who, match) => ({
+    pattern: String.raw`serf: Two clusters have become one: (.+) joined the (\d+) members here`,
+    withinSeconds: MERGE_SECONDS,
+    finding: ({ groups: [names = "", count] }) => ({
       kind: "merged",
-      problem: `Two clusters have become one: ${who} joined the ${match[2]} members that were here.`,
-      fix: "serf agent -label=LABEL ...    # if that was a mistake: restart all members of one cluster so, without addresses of the other",
-    }),
-  },
-  {
-    pattern:
-      /\[ERR\].*?(?:open|write|create|rename|sync) (\/[^:]+): (no space left on device|permission denied|read-only file system|disk quota exceeded)/,
-    finding: (path, match) => ({
-      kind: "file-not-writable",
-      problem: `The agent cannot write ${path}: ${match[2]}.`,
-      fix: `ls -ld ${path}; df ${path}`,
+      member: names,
+      problem: `Two clusters have become one: ${quoted(names)} joined the ${count} members that were here.`,
+      fix: remedy(
+        restartWith("-label=LABEL"),
+        "on all members of one of them, without addresses of the other, if that was a mistake; otherwise this finding ends by itself",
+      ),
     }),
   },
 ];
 
-/** @returns one finding for each rule and member. */
+/** @returns one finding for each rule and subject. */
 export function logFindings(examination: Examination): readonly Finding[] {
-  const { log, self } = examination;
-  const recent = recentLines(log);
-  return rules.flatMap((rule) => {
-    const matches = new Map<string, RegExpExecArray[]>();
-    for (const line of rule.isLasting === true ? log : recent) {
-      const match = rule.pattern.exec(line);
-      if (match === null) continue;
-      const who = senderOf(match[1] ?? "");
-      matches.set(who, [...(matches.get(who) ?? []), match]);
+  const { log } = examination;
+  return RULES.flatMap(({ pattern, withinSeconds, finding }) => {
+    const whole = new RegExp(String.raw`^\[(?:WARN|ERR|ERROR)\] ${pattern}$`);
+    const last = new Map<string, readonly [index: number, groups: readonly string[]]>();
+    for (const [index, { ageSeconds, text }] of log.entries()) {
+      const groups = ageSeconds <= withinSeconds ? whole.exec(text)?.slice(1) : undefined;
+      if (groups !== undefined) last.set(groups[0] ?? "", [index, groups]);
     }
-    return [...matches].flatMap(([who, found]): Finding[] => {
-      const last = found.at(-1);
-      if (last === undefined) return [];
-      const member = rule.pattern.source.startsWith("\\[ERR") ? self : who;
-      const times = found.length === 1 ? "once" : `${found.length} times`;
-      const when = rule.isLasting === true ? "" : ` ${times} in the last 30 s`;
-      const evidence = `The agent's log says${when}: ${last.input.trim()}`;
-      return [{ member, ...rule.finding(who, last), evidence }];
+    return [...last.values()].slice(-SUBJECT_LIMIT).flatMap(([index, groups]): Finding[] => {
+      const found = finding({ groups, later: log.slice(index + 1) }, examination);
+      const { ageSeconds = 0, text = "" } = log[index] ?? {};
+      const evidence = `${ageSeconds} s ago, the agent's log said ${quoted(text)}.`;
+      return found === undefined ? [] : [{ ...found, evidence, quotesLog: true }];
     });
   });
 }
 
-/**
- * Connections come from random ports, so an agent that is no member is identified by its address
- * only.
- */
-function senderOf(text: string): string {
-  const address = /^\[?([\d.]+|[\da-f:]+)\]?:\d+$/i.exec(text)?.[1];
-  return address === undefined ? text : `an agent at ${address}`;
+function protocolFinding({ groups: [name = ""] }: Sighting): Omit<Finding, "evidence"> {
+  const problem = `${shown(name)} and this cluster have no common protocol version.`;
+  return { kind: "other-protocol", member: name, problem, fix: PROTOCOL_FIX };
 }
 
-/** Lines of the last 30 s before the newest one. This examination itself writes some lines. */
-export function recentLines(log: readonly string[]): readonly string[] {
-  const times = log.map(lineTimeMs);
-  const newestMs = times.reduce<number>((newest, time) => Math.max(newest, time ?? 0), 0);
-  return log.filter((_, index) => newestMs - (times[index] ?? newestMs) <= RECENT_MS);
-}
-
-/** For each member, how many direct pings were not answered recently. */
-export function failedPings(log: readonly string[]): ReadonlyMap<string, number> {
-  const counts = new Map<string, number>();
-  for (const line of recentLines(log)) {
-    const name = /Failed (?:UDP )?ping: (.+) \(timeout reached\)/.exec(line)?.[1];
-    if (name !== undefined) counts.set(name, (counts.get(name) ?? 0) + 1);
-  }
-  return counts;
-}
-
-function lineTimeMs(line: string): number | undefined {
-  const match = /(\d{4})\/(\d\d)\/(\d\d) (\d\d):(\d\d):(\d\d)/.exec(line);
-  if (match === null) return undefined;
-  const [year = 0, month = 1, day, hour, minute, second] = match.slice(1).map(Number);
-  return Date.UTC(year, month - 1, day, hour, minute, second);
+/** Connections come from random ports, so an agent that is no member is known by its IP address only. */
+function aboutStranger(
+  { groups: [address = ""], later }: Sighting,
+  { paths }: Examination,
+  finding: (who: string) => Omit<Finding, "evidence">,
+): Omit<Finding, "evidence"> | undefined {
+  const hasJoined = later.some(
+    ({ text }) => text.startsWith("[INFO] serf: EventMemberJoin: ") && text.endsWith(` ${address}`),
+  );
+  const hasOwnFinding = paths.some(
+    ({ member, refusal }) =>
+      member.address === address && member.status !== "left" && refusal !== undefined,
+  );
+  return hasJoined || hasOwnFinding ? undefined : finding(`an agent at ${address}`);
 }

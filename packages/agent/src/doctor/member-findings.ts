@@ -1,201 +1,183 @@
-/** Finds problems in the connections between members, over UDP and over TCP. */
-import { BlockList, isIPv4 } from "node:net";
-import type { RpcMember } from "../rpc/client/client-records.ts";
-import { type Examination, isPrompt } from "./examination.ts";
-import type { Finding, FindingKind } from "./finding.ts";
-import { failedPings } from "./log-findings.ts";
+/** Findings about members that are not there, or not as members of this cluster. */
+import type { Examination, Path } from "./examination.ts";
+import type { Finding } from "./finding.ts";
+import { ownNetworkOf } from "./own-networks.ts";
+import { type AgentCommand, giveKey, remedy, restartWith } from "./remedies.ts";
+import type { Symptom } from "./symptom.ts";
+import { at, shown, someNames } from "./wording.ts";
 
-/**
- * When a member answers this much later than another one, others suspect it. If all answer late,
- * this machine or the network is busy.
- */
-const SLOW_ACK_MS = 1_000;
-/** This many unanswered direct pings within 30 s are not a coincidence, … */
-const LOST_PINGS = 2;
-/**
- * … and in a small cluster, which pings each member more often, half of all. With the usual
- * settings an agent sends 30 in this time.
- */
-const HALF_OF_PINGS = 15;
-/** With this health score, an agent waits several times as long before it suspects others. */
-const POOR_HEALTH_SCORE = 3;
-/** If this fraction of a cluster has failed, the cluster is probably split. */
+/** Some paths with the same symptom, which make one finding. */
+export interface Group {
+  readonly paths: readonly Path[];
+  /** For `member` of the finding. */
+  readonly member: string;
+  /** For its sentences. */
+  readonly names: string;
+}
+
+/** Up to so many members with the same symptom each get a finding. More probably share a cause. */
+const SEPARATE_LIMIT = 3;
+/** If this fraction of a cluster is gone, the cluster is probably split. */
 const SPLIT_SHARE = 0.25;
+/** A remedy names at most so many members. */
+const COMMAND_LIMIT = 5;
 
-export function memberFindings(examination: Examination): readonly Finding[] {
-  const { members, self } = examination;
-  const others = members.filter(({ name }) => name !== self);
-  return [
-    ...splitFindings(examination, others),
-    ...others
-      .filter(({ status }) => status === "alive" || (status === "failed" && !isSplit(others)))
-      .flatMap((member) => reachFindings(examination, member)),
-    ...addressFindings(members),
-    ...healthFindings(examination),
-  ];
+/** One group for all paths. */
+export function groupOf(paths: readonly Path[]): Group {
+  const names = paths.map(({ member }) => member.name);
+  return { paths, member: names.join(", "), names: someNames(names) };
 }
 
-function at({ address, port }: RpcMember): string {
-  return address.includes(":") ? `[${address}]:${port}` : `${address}:${port}`;
+/** A group for each of a few paths, or one for many. */
+export function groupsOf(paths: readonly Path[]): readonly Group[] {
+  return paths.length > SEPARATE_LIMIT ? [groupOf(paths)] : paths.map((path) => groupOf([path]));
 }
 
-/** Members that failed together, and single failed members that still answer. */
-function splitFindings(
-  { contacts, self }: Examination,
-  others: readonly RpcMember[],
+/** @returns nothing for the symptoms that are about the network. */
+export function memberFindings(
+  examination: Examination,
+  symptom: Symptom,
+  paths: readonly Path[],
+  serf: AgentCommand,
 ): readonly Finding[] {
-  const failed = others.filter(({ status }) => status === "failed");
-  const answering = failed.filter(({ name }) => contacts.get(name) === "answers");
-  const apart = isSplit(others) ? failed : answering;
-  if (apart.length === 0) return [];
-  const names = apart.map(({ name }) => name).join(", ");
-  const evidence =
-    answering.length > 0
-      ? `A program answers at ${answering.map(at).join(", ")} over TCP.`
-      : `${apart.length} of ${others.length + 1} members count as failed, and none answers here.`;
-  return [
-    {
-      kind: "split",
-      member: isSplit(others) ? self : names,
-      problem: isSplit(others)
-        ? `The cluster has split: ${names} are on the other side, or all down.`
-        : `${names} runs, but counts as failed here.`,
-      evidence,
-      fix: `serf join ${apart.slice(0, 3).map(at).join(" ")}    # once the network between them works`,
-    },
-  ];
-}
-
-function isSplit(others: readonly RpcMember[]): boolean {
-  const failedCount = others.filter(({ status }) => status === "failed").length;
-  return failedCount > 1 && failedCount >= others.length * SPLIT_SHARE;
-}
-
-function reachFindings(examination: Examination, member: RpcMember): readonly Finding[] {
-  const { contacts, direct, log, relayed, withoutLargePackets } = examination;
-  const { name, port, status } = member;
-  const outcome = contacts.get(name);
-  const make = (kind: FindingKind, problem: string, evidence: string, fix: string): Finding[] => [
-    { kind, member: name, problem, evidence, fix },
-  ];
-  const findDrop = (protocol: string, where: string): string =>
-    `nft list ruleset    # ${where}: find what drops ${protocol} port ${port}, also in firewalls on the way`;
-  if (outcome === "silent") {
-    return make(
-      "not-responding",
-      `${name} does not respond: its process hangs or is paused.`,
-      `The system at ${at(member)} accepts connections, but the agent does not take them.`,
-      "pkill -CONT -f 'serf.* agent'    # there; if that does not help, restart the agent",
-    );
-  }
-  const isHeard = relayed.has(name);
-  if ((outcome === "timed-out" || outcome === "refused") && !isHeard) {
-    const what = outcome === "refused" ? "Connections are refused" : "Nothing answers";
-    return make(
-      "unreachable-address",
-      `Nobody reaches ${name} at ${at(member)}, the address it tells the others.`,
-      `${what} there, over TCP and UDP.`,
-      `serf agent -advertise=ADDRESS ...    # there, if it runs; if it is gone: serf force-leave ${name}`,
-    );
-  }
-  if (status !== "alive") return [];
-  if (!isHeard) {
-    return make(
-      "udp-blocked",
-      `UDP packets between this agent and ${name} are lost, though TCP works.`,
-      "It acknowledged no query, while a TCP connection was answered.",
-      findDrop("UDP", "on both"),
-    );
-  }
-  if (outcome === "timed-out" || outcome === "refused") {
-    return make(
-      "tcp-blocked",
-      `TCP connections to ${name} fail, though UDP works.`,
-      `It acknowledged a query; a connection to ${at(member)} ${outcome === "refused" ? "was refused" : "got no answer"}.`,
-      findDrop("TCP", "there"),
-    );
-  }
-  const pingCount = failedPings(log).get(name) ?? 0;
-  const otherCount = examination.members.length - 1;
-  const arePingsLost = pingCount >= Math.max(LOST_PINGS, HALF_OF_PINGS / otherCount);
-  if (!direct.has(name) || (!isPrompt(direct, name) && arePingsLost)) {
-    return make(
-      "not-heard",
-      `${name} hears the cluster, but its UDP packets do not reach this agent.`,
-      "Its acknowledgement came only through other members, or over TCP.",
-      findDrop("UDP", `here and on ${name}`),
-    );
-  }
-  if (arePingsLost) {
-    return make(
-      "cannot-reach",
-      `${name} does not get this agent's UDP packets, though others reach it.`,
-      `It did not answer ${pingCount} direct pings of the last 30 s, but acknowledged a query at once.`,
-      findDrop("UDP", "there"),
-    );
-  }
-  if (withoutLargePackets.has(name)) {
-    return make(
-      "large-packets-lost",
-      `Packets of about 1,000 bytes do not reach ${name}; small ones do.`,
-      "Three times it acknowledged a small query, but not the large one before it.",
-      `ping -M do -s 972 ${member.address}    # no answer proves it; then on both: ip link set dev IFACE mtu 900`,
-    );
-  }
-  const delayMs = direct.get(name)?.delayMs ?? 0;
-  const otherDelays = [...direct].flatMap(([other, ack]) =>
-    other === name || other === examination.self ? [] : [ack.delayMs],
-  );
-  const fastestMs = otherDelays.length === 0 ? 0 : Math.min(...otherDelays);
-  if (delayMs - fastestMs < SLOW_ACK_MS) return [];
-  return make(
-    "slow",
-    `${name} answers slowly: others may take it for failed.`,
-    `Its fastest acknowledgement took ${Math.round(delayMs)} ms.`,
-    "top    # there: look for a busy processor or a machine without memory",
-  );
-}
-
-/** The usual addresses of networks that exist separately on every machine. */
-const OWN_NETWORKS: readonly (readonly [string, string, number])[] = [
-  ["the loopback network", "127.0.0.0", 8],
-  ["Docker's own network", "172.17.0.0", 16],
-  ["a link-local network", "169.254.0.0", 16],
-  ["a virtual machine's own network", "10.0.2.0", 24],
-  ["libvirt's own network", "192.168.122.0", 24],
-];
-
-/**
- * Addresses that lead to the wrong machine when others use them. If all members are in one such
- * network, that is no problem.
- */
-function addressFindings(members: readonly RpcMember[]): readonly Finding[] {
-  const alive = members.filter(({ status }) => status !== "left");
-  return OWN_NETWORKS.flatMap(([words, network, prefixBits]) => {
-    const list = new BlockList();
-    list.addSubnet(network, prefixBits, "ipv4");
-    const inside = alive.filter(({ address }) => isIPv4(address) && list.check(address));
-    if (inside.length === 0 || inside.length === alive.length) return [];
-    return inside.map((member) => ({
-      kind: "private-address" as const,
-      member: member.name,
-      problem: `${member.name} tells the others an address of ${words}: ${member.address}.`,
-      evidence: `${alive.length - inside.length} members have addresses outside of it.`,
-      fix: "serf agent -advertise=ADDRESS ...    # there, with an address that the others reach",
-    }));
+  if (symptom === "apart") return [apartFinding(groupOf(paths), serf)];
+  if (symptom === "gone") return goneFindings(examination, paths, serf);
+  return groupsOf(paths).flatMap((group): Finding[] => {
+    const { member, names } = group;
+    const places = someNames(group.paths.map((path) => at(path.member)));
+    if (symptom === "other-key") {
+      const problem = `The encryption key of ${names} is not that of this cluster.`;
+      const evidence = `An agent answers at ${places}, but its messages and ours cannot be decrypted by the other.`;
+      return [{ kind: "other-key", member, problem, evidence, fix: giveKey(names, examination) }];
+    }
+    if (symptom === "other-label") {
+      const problem = `The label of ${names} is probably not that of this cluster.`;
+      const evidence = `A program at ${places} accepts a connection, and closes it without an answer.`;
+      const fix = remedy(
+        restartWith("-label=LABEL"),
+        `on ${names}, with the label that 'serf config' shows here`,
+      );
+      return [{ kind: "other-label", member, problem, evidence, fix }];
+    }
+    if (symptom === "paused") {
+      const problem = `The agent of ${names} does not respond: its process hangs or is paused.`;
+      const evidence = `The system at ${places} accepts connections, but the agent does not take them.`;
+      const fix = remedy(
+        `kill -CONT $(${listenerOf(group)})`,
+        `on ${names}; if that does not help, restart the agent`,
+      );
+      return [{ kind: "not-responding", member, problem, evidence, fix }];
+    }
+    return symptom === "stopped"
+      ? [addressFinding(examination, group) ?? downFinding(group, serf)]
+      : [];
   });
 }
 
-function healthFindings({ figures, self }: Examination): readonly Finding[] {
-  const score = Number(figures["serf"]?.["health_score"] ?? 0);
-  if (!(score >= POOR_HEALTH_SCORE)) return [];
+/** A command that prints the process that listens on the member's port. */
+function listenerOf({ paths: [first] }: Group): string {
+  return `ss -Hltnp 'sport = :${first?.member.port}' | grep -o 'pid=[0-9]*' | cut -c5-`;
+}
+
+function apartFinding({ paths, member, names }: Group, serf: AgentCommand): Finding {
+  const addresses = paths.map((path) => at(path.member));
+  const statuses = [...new Set(paths.map((path) => path.member.status))].join(" or ");
+  return {
+    kind: "split",
+    member,
+    problem: `The cluster has split: ${names} ${paths.length === 1 ? "runs" : "run"} apart from this agent.`,
+    evidence: `An agent answers at ${someNames(addresses)}, but counts as ${statuses} here.`,
+    fix: remedy(
+      serf("join", [], ...addresses.slice(0, COMMAND_LIMIT)),
+      "here; if it belongs to another cluster now, use 'serf force-leave -prune' instead",
+    ),
+  };
+}
+
+function goneFindings(
+  examination: Examination,
+  paths: readonly Path[],
+  serf: AgentCommand,
+): readonly Finding[] {
+  const { self } = examination;
+  const misplaced = paths.map((path) => addressFinding(examination, groupOf([path])));
+  const gone = paths.filter((_, index) => misplaced[index] === undefined);
+  const others = examination.paths.filter(({ member }) => member.status !== "left");
+  const found = misplaced.filter((finding) => finding !== undefined).slice(0, COMMAND_LIMIT);
+  if (gone.length < 2 || gone.length < others.length * SPLIT_SHARE) {
+    return [...found, ...groupsOf(gone).map((group) => downFinding(group, serf))];
+  }
+  const { names } = groupOf(gone);
+  const addresses = gone.slice(0, COMMAND_LIMIT).map(({ member }) => at(member));
   return [
+    ...found,
     {
-      kind: "slow",
-      member: self,
-      problem: "This agent is slow, or loses many packets: it finds failures late.",
-      evidence: `Its health score is ${score}; 0 is healthy.`,
-      fix: "top    # here: look for a busy processor or a machine without memory",
+      kind: "split",
+      member: self.name,
+      problem:
+        gone.length === others.length
+          ? "This machine is cut off from the cluster, or all other members are down."
+          : `The network has split, or several machines are down: ${names}.`,
+      evidence: `Nothing answers at ${gone.length} of the ${others.length} other members.`,
+      fix: remedy(
+        serf("join", [], ...addresses),
+        "here, when the network works again; for machines that are gone for good, use 'serf force-leave'",
+      ),
     },
   ];
+}
+
+/** A member that seems down is only said to have a wrong address if something shows that. */
+function addressFinding(
+  examination: Examination,
+  { paths, member, names }: Group,
+): Finding | undefined {
+  const { answeringAddresses, callers, self } = examination;
+  const [path] = paths;
+  if (path === undefined || paths.length > 1 || path.member.status === "missing") return undefined;
+  const { address, port } = path.member;
+  const places = callers.map((caller) => at({ address: caller, port }));
+  const [real, ...further] = places.filter((place) => answeringAddresses.has(place));
+  const silentCount = examination.paths.filter(
+    (other) => other.member.status !== "left" && other.tcp !== "answers",
+  ).length;
+  const isFound = real !== undefined && further.length === 0 && silentCount === 1;
+  const network = ownNetworkOf(address);
+  const isPrivate = network !== undefined && network !== ownNetworkOf(self.address);
+  if (!isFound && !isPrivate) return undefined;
+  return {
+    kind: isPrivate ? "private-address" : "unreachable-address",
+    member,
+    problem: `${names} tells the others an address at which they cannot reach it: ${at(path.member)}.`,
+    evidence: isFound
+      ? `It does not answer there, but an agent at ${real}, which is no member's address, keeps connecting.`
+      : `It does not answer there, and the address is in ${network}.`,
+    fix: remedy(
+      restartWith(`-advertise=${isFound ? real : "ADDRESS"}`),
+      `on ${names}${isFound ? "" : "; 'serf doctor' there names the address"}`,
+    ),
+  };
+}
+
+function downFinding({ paths, member, names }: Group, serf: AgentCommand): Finding {
+  const places = someNames(paths.map((path) => at(path.member)));
+  const isStopped = paths.every(({ tcp }) => tcp === "refused");
+  const isMissing = paths.every((path) => path.member.status === "missing");
+  const verb = paths.length === 1 ? "is" : "are";
+  const since = isMissing
+    ? "It is in the snapshot, and has not been seen since this agent's start. "
+    : "";
+  const commands = paths
+    .slice(0, COMMAND_LIMIT)
+    .map((path) => serf("force-leave", [], path.member.name));
+  return {
+    kind: "unreachable-address",
+    member,
+    problem: `${names} ${verb} ${isMissing ? "missing" : "down"}: ${isStopped ? "the machine runs, but no agent" : "the machine is off, or cannot be reached"}.`,
+    evidence: `${since}${isStopped ? "Connections are refused" : "Nothing answers"} at ${places}.`,
+    fix: remedy(
+      commands,
+      `here, if it is gone for good; otherwise start ${isStopped ? "the agent" : "the machine"} of ${shown(paths[0]?.member.name ?? "")}${paths.length > 1 ? " and the others" : ""}`,
+    ),
+  };
 }

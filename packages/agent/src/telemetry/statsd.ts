@@ -59,7 +59,7 @@ class LineBatch {
 }
 
 /** @throws {AddressError} if the text is not `host:port`. */
-function daemonAddress(address: string): { readonly host: string; readonly port: number } {
+export function daemonAddress(address: string): { readonly host: string; readonly port: number } {
   const { host, port } = splitHostPort(address);
   const number = parsePort(port);
   if (number === 0) throw new AddressError(`address ${address}: missing port in address`);

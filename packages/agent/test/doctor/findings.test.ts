@@ -1,131 +1,303 @@
+import { instancesOf } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
-import type { Examination } from "../../src/doctor/examination.ts";
-import { logFindings } from "../../src/doctor/log-findings.ts";
-import { memberFindings } from "../../src/doctor/member-findings.ts";
-import type { RpcMember } from "../../src/rpc/client/client-records.ts";
+import { diagnosisOf } from "../../src/doctor/diagnosis.ts";
+import type { Examination, JoinAttempt, Path, SeenMember } from "../../src/doctor/examination.ts";
+import type { Finding } from "../../src/doctor/finding.ts";
+import { parseChains } from "../../src/doctor/firewall-chains.ts";
+import { failedPings, loggedJoinAttempts, readLog } from "../../src/doctor/log-lines.ts";
 
-function member(name: string, number: number, status = "alive"): RpcMember {
-  return {
-    name,
-    address: `10.0.0.${number}`,
-    addressBytes: Uint8Array.of(10, 0, 0, number),
-    port: 7946,
-    tags: {},
-    status,
-    versions: {
-      protocolMin: 1,
-      protocolMax: 5,
-      protocolCurrent: 2,
-      delegateMin: 2,
-      delegateMax: 5,
-      delegateCurrent: 5,
-    },
-  };
+function member(name: string, number: number, change: Partial<SeenMember> = {}): SeenMember {
+  return { name, address: `10.0.0.${number}`, port: 7946, status: "alive", tags: {}, ...change };
 }
 
-const members = [member("a", 1), member("b", 2), member("c", 3)];
-const promptly = new Map(members.map(({ name }) => [name, { delayMs: 5, isPrompt: true }]));
+const self = member("a", 1);
+const [b, c, d] = [member("b", 2), member("c", 3), member("d", 4)];
+const network = {
+  interfaces: new Map([["10.0.0.1", "ens5"]]),
+  tcp: "answers",
+  sourceAddress: "10.0.0.1",
+  chains: [],
+} as const;
 
-/** A healthy cluster as member `a` sees it, with changes. */
-function examination(change: Partial<Examination> = {}): Examination {
-  return {
-    self: "a",
-    members,
-    figures: { agent: { name: "a" }, serf: { health_score: "0" } },
-    direct: promptly,
-    relayed: promptly,
-    withoutLargePackets: new Set(),
-    contacts: new Map(members.map(({ name }) => [name, "answers"])),
+function path(to: SeenMember, change: Partial<Path> = {}): Path {
+  return { member: to, tcp: "answers", udp: "works", delayMs: 1, ...change };
+}
+
+const all = (change: Partial<Path>): Path[] => [b, c, d].map((to) => path(to, change));
+const onlyB = (change: Partial<Path>): Path[] => [path(b, change), path(c), path(d)];
+
+/** What member `a` finds in a healthy cluster of four, with changes. */
+function find(change: Partial<Examination> = {}, rpcAddress?: string): readonly Finding[] {
+  const { paths = all({}) } = change;
+  const examination: Examination = {
+    self,
+    members: [
+      self,
+      ...paths.map((each) => each.member).filter(({ status }) => status !== "missing"),
+    ],
+    paths,
+    isEncrypted: true,
+    healthScore: 0,
+    readiness: undefined,
+    joinAttempts: [],
+    answeringAddresses: new Set(),
+    callers: [],
+    network,
+    settings: { bind: "0.0.0.0", advertise: "", keyringFile: "" },
     log: [],
+    instances: [],
+    unchecked: [],
     ...change,
   };
+  return diagnosisOf(examination, { findings: [], unchecked: [] }, rpcAddress).findings;
 }
 
-const kinds = (given: Partial<Examination>): string[] =>
-  [...memberFindings(examination(given)), ...logFindings(examination(given))].map(
-    ({ kind, member: who }) => `${kind} ${who}`,
+/** Kind, member, and the command of the remedy. */
+function brief(change: Partial<Examination>, rpcAddress?: string): string[] {
+  return find(change, rpcAddress).map(
+    ({ kind, member: who, fix }) => `${kind} ${who}: ${fix.split("    # ")[0]}`,
   );
+}
 
-describe("findings", () => {
+function logOf(...lines: readonly string[]): Pick<Examination, "log"> {
+  const timed = lines.map((line) => (/^\d/.test(line) ? line : `10:00:00 ${line}`));
+  return {
+    log: readLog([...timed, "10:00:05 [DEBUG] agent: now"].map((line) => `2026/12/18 ${line}`)),
+  };
+}
+
+describe("findings about paths", () => {
   it("are none for a healthy cluster, nor for members that left", () => {
-    expect(kinds({})).toEqual([]);
-    expect(kinds({ members: [...members, member("gone", 9, "left")] })).toEqual([]);
+    const gone = member("gone", 9, { status: "left" });
+
+    expect(find()).toEqual([]);
+    expect(find({ paths: [path(b), path(gone, { tcp: "refused", udp: "lost" })] })).toEqual([]);
+    // Another cluster has got its address.
+    expect(find({ paths: [path(b), path(gone, { udp: "lost" })] })).toEqual([]);
   });
 
-  it("distinguish a slow member from one whose packets are lost", () => {
-    const late = new Map([...promptly, ["b", { delayMs: 1_500, isPrompt: false }]]);
-    const ping = "2026/12/18 10:00:00 [DEBUG] memberlist: Failed UDP ping: b (timeout reached)";
-    const half = Array.from({ length: 8 }, () => ping);
-
-    expect(kinds({ direct: late, relayed: late })).toEqual(["slow b"]);
-    expect(kinds({ direct: late, relayed: late, log: half })).toEqual(["not-heard b"]);
-    expect(kinds({ log: half })).toEqual(["cannot-reach b"]);
-    expect(kinds({ log: half.slice(1) })).toEqual([]);
-  });
-
-  it("distinguish a paused process, a blocked port and an unused address", () => {
-    const without = new Map([...promptly].filter(([name]) => name !== "b"));
-    const silent = { direct: without, relayed: without };
-
-    expect(kinds({ ...silent, contacts: new Map([["b", "silent"]]) })).toEqual([
-      "not-responding b",
+  it("blame this machine once if the same is lost with all members, and otherwise the member", () => {
+    expect(brief({ paths: all({ udp: "outward-lost" }), healthScore: 7 })).toEqual([
+      "udp-blocked a: nft insert rule inet filter output udp sport 7946 accept",
     ]);
-    expect(kinds({ ...silent, contacts: new Map([["b", "timed-out"]]) })).toEqual([
-      "unreachable-address b",
+    expect(brief({ paths: onlyB({ udp: "outward-lost" }) })).toEqual([
+      "udp-blocked b: nft insert rule inet filter input udp dport 7946 accept",
     ]);
-    expect(kinds({ contacts: new Map([["b", "timed-out"]]) })).toEqual(["tcp-blocked b"]);
-    expect(kinds({ withoutLargePackets: new Set(["b"]) })).toEqual(["large-packets-lost b"]);
+    expect(brief({ paths: all({ tcp: "unanswered" }) })).toEqual([
+      "tcp-blocked a: nft insert rule inet filter output tcp dport 7946 accept",
+    ]);
   });
 
-  it("name an agent with a poor health score, and a failed member that still runs", () => {
-    expect(kinds({ figures: { serf: { health_score: "5" } } })).toEqual(["slow a"]);
-    expect(
-      kinds({
-        members: [...members, member("d", 4, "failed")],
-        contacts: new Map([["d", "answers"]]),
-      }),
-    ).toEqual(["split d"]);
-  });
-
-  it("come from the log, in the words of both programs; old lines count only for what lasts", () => {
-    const at = (time: string, text: string): string => `2026/12/18 ${time} ${text}`;
-    const log = [
-      at(
-        "09:00:00",
-        "[WARN] serf: Two clusters have become one: x, y, z and 2 more joined the 7 members here",
-      ),
-      at(
-        "09:00:00",
-        "[ERR] memberlist: Conflicting address for old. Mine: x:1 Theirs: y:1 Old state: 0",
-      ),
-      at(
-        "10:00:00",
-        "[ERR] memberlist: Conflicting address for b. Mine: 10.0.0.2:7946 Theirs: 10.0.0.9:7946 Old state: 0",
-      ),
-      at(
-        "10:00:01",
-        "[ERR] memberlist: failed to receive: No installed keys could decrypt the message from=10.0.0.7:5123",
-      ),
-      at(
-        "10:00:02",
-        '[ERR] memberlist: discarding packet with unacceptable label "x": from=10.0.0.8:7946',
-      ),
-      at("10:00:03", "[ERR] memberlist: the label is not that of this cluster from=10.0.0.6:7946"),
-      at("10:00:03", "[ERR] memberlist: Protocol versions of d from 10.0.0.4:7946 do not fit: x"),
-      at(
-        "10:00:03",
-        "[ERR] agent: Failed to write tags file: open /var/serf/tags: no space left on device",
-      ),
+  it("do not let a member that is down hide a fault of this machine", () => {
+    const paths = [
+      path(b, { udp: "inward-lost" }),
+      path(c, { udp: "inward-lost" }),
+      path(d, { udp: "lost", tcp: "refused" }),
     ];
 
-    expect(kinds({ log })).toEqual([
+    expect(find({ paths }).map(({ kind, member: who }) => `${kind} ${who}`)).toEqual([
+      "udp-blocked a",
+      "unreachable-address d",
+    ]);
+  });
+
+  it("name the chains that this machine's firewall has, and use iptables for its own", () => {
+    const chains = parseChains(
+      "table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; policy drop;\n\t}\n" +
+        "\tchain ufw-user {\n\t}\n}\ntable inet host {\n\tchain in {\n\t\ttype filter hook input priority 0;\n\t}\n}\n",
+    );
+
+    expect(brief({ paths: all({ udp: "inward-lost" }), network: { ...network, chains } })).toEqual([
+      "udp-blocked a: iptables -t filter -I INPUT -p udp --dport 7946 -j ACCEPT && nft insert rule inet host in udp dport 7946 accept",
+    ]);
+  });
+
+  it("offer the packet size only where every member has that key", () => {
+    const paths = onlyB({ passingBytes: 1_050 });
+
+    expect(brief({ paths, canShrinkPackets: true })).toEqual([
+      "large-packets-lost b: serf agent -packet-size=1050 ...",
+    ]);
+    expect(brief({ paths, canShrinkPackets: false })).toEqual([
+      "large-packets-lost b: ip link set dev ens5 mtu 1078",
+    ]);
+  });
+
+  it("call a member slow only beside faster ones, and this agent only if nothing else is wrong", () => {
+    expect(brief({ paths: onlyB({ delayMs: 1_500 }) })).toEqual(["slow b: top"]);
+    expect(brief({ paths: all({ delayMs: 1_500 }) })).toEqual([]);
+    expect(brief({ healthScore: 5 })).toEqual(["slow a: top"]);
+  });
+});
+
+describe("findings about addresses", () => {
+  const silent = { udp: "lost", tcp: "unanswered" } as const;
+
+  it("take a silent member for down, unless something shows that its address is wrong", () => {
+    const docker = member("b", 2, { address: "172.17.0.2" });
+    const seen = { callers: ["10.0.0.7"], answeringAddresses: new Set(["10.0.0.7:7946"]) };
+
+    expect(brief({ paths: onlyB(silent) }, "127.0.0.1:7374")).toEqual([
+      "unreachable-address b: serf force-leave -rpc-addr=127.0.0.1:7374 b",
+    ]);
+    expect(brief({ paths: onlyB(silent), ...seen })).toEqual([
+      "unreachable-address b: serf agent -advertise=10.0.0.7:7946 ...",
+    ]);
+    expect(brief({ paths: [path(docker, silent), path(c)] })).toEqual([
+      "private-address b: serf agent -advertise=ADDRESS ...",
+    ]);
+    expect(brief({ paths: [path(docker), path(c)] })).toEqual([]);
+  });
+
+  it("are one for a wrong own address, and none behind a router that translates it", () => {
+    const moved = {
+      ...network,
+      interfaces: new Map([["10.0.0.9", "ens5"]]),
+      tcp: "unanswered",
+      sourceAddress: "10.0.0.9",
+    } as const;
+
+    expect(brief({ paths: all({ udp: "lost" }), network: moved })).toEqual([
+      "unreachable-address a: serf agent -advertise=10.0.0.9:7946 ...",
+    ]);
+    expect(brief({ network: moved })).toEqual([]);
+  });
+
+  it("show a member that only the snapshot knows as missing", () => {
+    const paths = [path(b), path(member("db", 5, { status: "missing" }), { tcp: "refused" })];
+
+    expect(find({ paths })).toMatchObject([
+      { member: "db", problem: expect.stringMatching(/^db is missing/) as string },
+    ]);
+  });
+});
+
+describe("findings about joins", () => {
+  const attempt = (kind: JoinAttempt["kind"]): JoinAttempt => ({
+    text: "seed",
+    address: "10.0.0.2:7946",
+    kind,
+    message: "no",
+  });
+
+  it("put a wrong key before a seed that is down, with a remedy for a keyring file too", () => {
+    const joinAttempts = [
+      { ...attempt("refused"), address: "10.0.0.3:7946" },
+      attempt("wrong-key"),
+    ];
+    const settings = { bind: "", advertise: "", keyringFile: "/etc/serf/keyring" };
+
+    expect(brief({ paths: [], joinAttempts })).toEqual([
+      "other-key a: serf agent -encrypt=KEY ...",
+    ]);
+    expect(brief({ paths: [], joinAttempts, settings })).toEqual([
+      "other-key a: serf keys -install=KEY && serf keys -use=KEY",
+    ]);
+  });
+
+  it("are none for a spare seed that is down, and one as soon as it runs apart", () => {
+    const joinAttempts = [{ ...attempt("refused"), address: "10.0.0.8:7946" }];
+
+    expect(brief({ joinAttempts })).toEqual([]);
+    expect(brief({ joinAttempts, answeringAddresses: new Set(["10.0.0.8:7946"]) })).toEqual([
+      "split a: serf join 10.0.0.8:7946",
+    ]);
+  });
+
+  it("come from the log of HashiCorp's agent, until a join has succeeded", () => {
+    const failed =
+      "[WARN] agent: Join failed: 2 errors occurred:\n\t* Failed to join 10.0.0.2: dial tcp 10.0.0.2:7946: connect: connection refused\n" +
+      "\t* Failed to resolve seed: lookup seed: no such host\n\n, retrying in 30s";
+
+    expect(
+      loggedJoinAttempts(logOf(failed).log).map(({ kind, text }) => `${kind} ${text}`),
+    ).toEqual(["refused 10.0.0.2", "unresolved seed"]);
+    expect(
+      loggedJoinAttempts(
+        logOf(failed, "[INFO] agent: Join completed. Synced with 1 initial agents").log,
+      ),
+    ).toEqual([]);
+  });
+});
+
+describe("findings from the log", () => {
+  const conflict =
+    "[ERR] memberlist: Conflicting address for b. Mine: 10.0.0.2:7946 Theirs: 10.0.0.9:7946 Old state: 0";
+  const otherKey =
+    "[ERR] memberlist: failed to receive: No installed keys could decrypt the message from=10.0.0.7:5123";
+  const lines = [
+    conflict,
+    otherKey,
+    '[ERR] memberlist: discarding packet with unacceptable label "x": from=[fd00::8]:7946',
+    "[ERR] memberlist: the label is not that of this cluster from=10.0.0.6:7946",
+    "[ERR] memberlist: Protocol versions of e from 10.0.0.5:7946 do not fit: x",
+    "[WARN] serf: Two clusters have become one: x, y, z and 2 more joined the 7 members here",
+  ];
+  const kinds = (...log: readonly string[]): string[] =>
+    find(logOf(...log)).map(({ kind, member: who }) => `${kind} ${who}`);
+
+  it("are in the words of both programs, and are marked as quoting it", () => {
+    expect(kinds(...lines)).toEqual([
       "duplicate-name b",
       "other-key an agent at 10.0.0.7",
-      "other-label an agent at 10.0.0.8",
+      "other-label an agent at fd00::8",
       "other-label an agent at 10.0.0.6",
-      "other-protocol d",
+      "other-protocol e",
       "merged x, y, z and 2 more",
-      "file-not-writable a",
     ]);
+    expect(find(logOf(...lines)).every(({ quotesLog }) => quotesLog)).toBe(true);
+  });
+
+  it("end when the line is old, or the agent has joined since", () => {
+    expect(kinds(...lines.map((line) => `09:00:00 ${line}`))).toEqual([]);
+    expect(kinds(otherKey, "[INFO] serf: EventMemberJoin: new 10.0.0.7")).toEqual([]);
+  });
+
+  it("are never caused by the name of an event, also with a line break in it", () => {
+    const ping = "[DEBUG] memberlist: Failed UDP ping: b (timeout reached)";
+    const events = [...lines, ping].flatMap((line) =>
+      ["", "x\n", "x\n2026/12/18 10:00:00 "].map(
+        (before) => `[INFO] agent: Received event: user-event: ${before}${line}`,
+      ),
+    );
+
+    expect(kinds(...events)).toEqual([]);
+    expect(failedPings(logOf(...events, ping).log)).toEqual(new Map([["b", 1]]));
+  });
+
+  it("quote a name in their command", () => {
+    expect(brief(logOf(conflict.replace("for b.", "for $(reboot) x.")))).toEqual([
+      "duplicate-name $(reboot) x: serf agent '-node=$(reboot) x-2' ...",
+    ]);
+  });
+});
+
+describe("findings about services", () => {
+  function withTags(...tags: readonly Record<string, string>[]): Partial<Examination> {
+    const members = [b, c, d].map((each, index) => ({ ...each, tags: tags[index] ?? {} }));
+    const instances = members
+      .flatMap(instancesOf)
+      .map((each) => ({ ...each, output: "HTTP 500\nrm -rf" }));
+    return { paths: members.map((each) => path(each)), instances };
+  }
+
+  it("are one for instances that fail alike, with the output on one line", () => {
+    const critical = { "service.web": "80:critical" };
+
+    expect(find(withTags(critical, critical, { "service.web": "80:passing" }))).toMatchObject([
+      {
+        service: "web",
+        member: "b, c",
+        problem: "The service web is critical on b, c.",
+        evidence: 'Its check says "HTTP 500\\nrm -rf".',
+      },
+    ]);
+  });
+
+  it("name a drain only if it leaves no instance", () => {
+    const drained = { "service.db": "5432:passing", "serf.drain.db": "backup" };
+
+    expect(brief(withTags(drained, { "service.db": "5432:passing" }))).toEqual([]);
+    expect(brief(withTags(drained))).toEqual(["not-responding b: serf drain -off -service=db"]);
   });
 });

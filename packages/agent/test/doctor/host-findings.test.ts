@@ -1,68 +1,99 @@
 import { type ChildProcess, spawn } from "node:child_process";
+import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { createServer } from "node:net";
-import type { AddressInfo } from "node:net";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterEach, describe, expect, it } from "vitest";
-import { type AgentProcess, findAgentProcess } from "../../src/doctor/agent-process.ts";
-import { hostFindings, readCounters } from "../../src/doctor/host-findings.ts";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { findAgentProcess } from "../../src/doctor/agent-process.ts";
+import type { SeenMember } from "../../src/doctor/examination.ts";
+import { dropFinding, watchHost } from "../../src/doctor/host-findings.ts";
 
-const folder = mkdtempSync(join(tmpdir(), "doctor-"));
+let folder = "";
 const children: ChildProcess[] = [];
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "doctor-"));
+});
 afterEach(() => {
   for (const child of children.splice(0)) child.kill("SIGKILL");
+  rmSync(folder, { recursive: true });
 });
 
-/** A process that may open so many files, said to be an agent with these words. */
-async function agent(openFiles: number, words: readonly string[]): Promise<AgentProcess> {
-  const command = `ulimit -n ${openFiles}; echo ready; exec sleep 60`;
-  const child = spawn("sh", ["-c", command], { stdio: ["ignore", "pipe", "ignore"] });
+/** Has a TCP and a UDP port, and reads no datagram. */
+const LISTENER = `
+  const udp = require("dgram").createSocket({ type: "udp4", recvBufferSize: 4096 }).bind(0, "127.0.0.1", () => {
+    const tcp = require("net").createServer().listen(0, "127.0.0.1", () => {
+      require("fs").writeSync(1, tcp.address().port + " " + udp.address().port);
+      Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 60000);
+    });
+  });`;
+
+/** A process with these words on its command line. */
+async function start(...words: readonly string[]) {
+  const child = spawn(process.execPath, ["-e", LISTENER, ...words], {
+    cwd: folder,
+    stdio: ["ignore", "pipe", "inherit"],
+  });
   children.push(child);
-  await once(child.stdout, "data");
-  return { pid: child.pid ?? 0, words, userId: 65_534, groupIds: [65_534] };
+  const [ports] = (await once(child.stdout, "data")) as [Buffer];
+  const [rpcPort = 0, port = 0] = ports.toString().split(" ").map(Number);
+  const self: SeenMember = { name: "a", address: "127.0.0.1", port, status: "alive", tags: {} };
+  return { pid: child.pid, rpcPort, cluster: { self, members: [self] } };
 }
 
-describe.skipIf(process.platform !== "linux")("findings of the agent's machine", () => {
-  const find = (process: AgentProcess, memberCount = 3): string[] =>
-    hostFindings(process, "a", memberCount, readCounters(process)).map(({ problem }) => problem);
+describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
+  it("is found only at an address of this machine on which it listens, and not behind a tunnel", async () => {
+    const [agent, tunnel] = await Promise.all([start("agent"), start("ssh")]);
 
-  it("are none where the agent may write its files and open enough of them", async () => {
-    const snapshot = join(folder, "snapshot");
-    writeFileSync(snapshot, "");
-    chmodSync(snapshot, 0o666);
-
-    expect(find(await agent(1_024, [`-snapshot=${snapshot}`]))).toEqual([]);
+    expect((await findAgentProcess(`localhost:${agent.rpcPort}`))?.pid).toBe(agent.pid);
+    expect(await findAgentProcess(`127.0.0.2:${agent.rpcPort}`)).toBeUndefined();
+    expect(await findAgentProcess(`192.0.2.1:${agent.rpcPort}`)).toBeUndefined();
+    expect(await findAgentProcess(`127.0.0.1:${tunnel.rpcPort}`)).toBeUndefined();
   });
 
-  it("name a file of somebody else, from flags and configuration files", async () => {
-    const tags = join(folder, "tags");
-    const config = join(folder, "agent.json");
-    writeFileSync(tags, "{}", { mode: 0o600 });
-    writeFileSync(config, JSON.stringify({ tags_file: tags }));
+  it("has its files checked, from flags and configuration files, and relative to its folder", async () => {
+    writeFileSync(join(folder, "agent.json"), '\ufeff{"tags_file": "my state/tags"}');
+    const { pid, rpcPort, cluster } = await start(
+      "agent",
+      "-config-file=agent.json",
+      "-snapshot=snapshot",
+    );
+    const agent = (await findAgentProcess(`127.0.0.1:${rpcPort}`))!;
 
-    expect(find(await agent(1_024, [`-config-file=${config}`]))).toEqual([
-      `The agent cannot write ${tags}.`,
+    const { findings, unchecked } = await (await watchHost(agent))(cluster);
+
+    expect(unchecked).toEqual([]);
+    expect(findings).toMatchObject([
+      {
+        problem: `The agent cannot write "${folder}/my state/tags".`,
+        fix: `install -d -o ${agent.userId} '/proc/${pid}/root${folder}/my state'    # here`,
+      },
     ]);
-    rmSync(folder, { recursive: true });
   });
 
-  it("name limits that are too low for files and for members", async () => {
-    expect(find(await agent(64, []), 10_000_000)).toEqual([
-      "The agent may open too few files: each connection is one.",
-      "The system remembers fewer machines of its network than the cluster has members.",
-    ]);
+  it("has the drops at its own socket counted, and what cannot be read is named", async () => {
+    const { rpcPort, cluster } = await start("agent");
+    const check = await watchHost((await findAgentProcess(`127.0.0.1:${rpcPort}`))!);
+    const socket = createSocket("udp4");
+    for (let count = 0; count < 50; count += 1) {
+      await new Promise((resolve) =>
+        socket.send(Buffer.alloc(1_400), cluster.self.port, "127.0.0.1", resolve),
+      );
+    }
+    socket.close();
+
+    expect((await check(cluster)).findings).toMatchObject([{ kind: "system-limit", member: "a" }]);
+    children[0]?.kill("SIGKILL");
+    await once(children[0]!, "exit");
+    expect((await check(cluster)).unchecked).toContainEqual(
+      expect.stringMatching(/^The limit of open files: /),
+    );
   });
+});
 
-  it("need the process, which is found by its port", async () => {
-    const server = createServer().listen(0, "127.0.0.1");
-    await once(server, "listening");
-    const { port } = server.address() as AddressInfo;
-
-    expect(findAgentProcess(`127.0.0.1:${port}`)?.pid).toBe(process.pid);
-    server.close();
-    await once(server, "close");
-    expect(findAgentProcess(`127.0.0.1:${port}`)).toBeUndefined();
+describe("dropped packets", () => {
+  it("ask for rmem_max, unless that is large enough", () => {
+    expect(dropFinding(5, 212_992).fix).toMatch(/^sysctl -w net\.core\.rmem_max=2097152 /);
+    expect(dropFinding(5, 4_194_304).fix).toMatch(/^top /);
   });
 });

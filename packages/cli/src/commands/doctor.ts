@@ -1,10 +1,12 @@
 /** Finds problems of the cluster and their solutions. The reference does not have this command. */
 import { jsonText } from "@x/agent/flags";
 import type { Diagnosis, Finding } from "@x/agent/doctor";
-import { agentAddress, connectionFlags, fail, withAgent } from "../agent-connection.ts";
-import { type Command, exitFailure, formatFlag, textFlag } from "../command.ts";
+import { agentAddress, connectionFlags, withAgent } from "../agent-connection.ts";
+import { type Command, exitFailure, formatFlag } from "../command.ts";
+import { formatColumns } from "../format/columns.ts";
 import { LiveLines, paint } from "../format/live-lines.ts";
-import { shownText } from "../format/shown-text.ts";
+import { withFormat } from "../output-format.ts";
+import { shownJson, shownText } from "../format/shown-text.ts";
 
 /** `serf doctor`. */
 export const doctorCommand: Command = {
@@ -12,47 +14,59 @@ export const doctorCommand: Command = {
   usageWords: "[options]",
   description:
     "Examines the cluster for some seconds, as the agent sees it. For each problem it prints " +
-    "the evidence, and a command that helps. Exits with 0 if it finds no problem, otherwise 1.",
+    "the evidence, and a command that helps. It names the checks that it could not make, as beside " +
+    "HashiCorp's agent. Exits with 0 if it finds no problem, otherwise 1.",
   flags: [formatFlag, ...connectionFlags],
-  async run(invocation) {
-    const { terminal, flags } = invocation;
-    const format = textFlag(flags, "format") || "text";
-    if (format !== "text" && format !== "json") {
-      return fail(terminal, `Invalid format: ${format}. Choose text or json`);
-    }
-    return withAgent(invocation, "Error examining the cluster", async (client) => {
-      const live = new LiveLines(terminal);
-      if (format === "text") live.show([paint(terminal, "faint", "Examining the cluster ...")]);
-      let diagnosis: Diagnosis;
-      try {
-        const { diagnose } = await import("@x/agent/doctor");
-        const { address: rpcAddress } = await agentAddress(invocation);
-        diagnosis = await diagnose(client, { rpcAddress, signal: terminal.interrupt });
-      } catch (error) {
-        if (terminal.interrupt.aborted) return exitFailure;
-        throw error;
-      } finally {
-        live.clear();
-      }
-      const { findings, memberCount } = diagnosis;
-      if (format === "json") {
-        const list = findings.map((finding) => ({ ...finding }));
-        terminal.writeOut(`${jsonText({ members: memberCount, findings: list })}\n`);
-      } else {
-        terminal.writeOut(shownText(terminal, diagnosisText(diagnosis)));
-      }
-      return findings.length === 0 ? 0 : exitFailure;
-    });
-  },
+  run: (invocation) =>
+    withFormat(invocation, (format) =>
+      withAgent(invocation, "Error examining the cluster", async (client) => {
+        const { terminal } = invocation;
+        const live = new LiveLines(terminal);
+        if (format === "text") live.show([paint(terminal, "faint", "Examining the cluster ...")]);
+        let diagnosis: Diagnosis;
+        try {
+          const { diagnose } = await import("@x/agent/doctor");
+          const { address: rpcAddress } = await agentAddress(invocation);
+          diagnosis = await diagnose(client, { rpcAddress, signal: terminal.interrupt });
+        } catch (error) {
+          if (terminal.interrupt.aborted) return exitFailure;
+          throw error;
+        } finally {
+          live.clear();
+        }
+        const { findings, memberCount, services = [], unchecked = [] } = diagnosis;
+        if (format === "json") {
+          const json = jsonText({ members: memberCount, services, findings, unchecked });
+          terminal.writeOut(`${shownJson(terminal, json)}\n`);
+        } else {
+          terminal.writeOut(shownText(terminal, diagnosisText(diagnosis)));
+        }
+        return findings.length === 0 ? 0 : exitFailure;
+      }),
+    ),
 };
 
-function diagnosisText({ findings, memberCount }: Diagnosis): string {
+function diagnosisText(diagnosis: Diagnosis): string {
+  const { findings, services = [], unchecked = [] } = diagnosis;
+  const counts = services.map(({ name, usable, total }) => [name, `${usable}/${total}`]);
+  const paragraphs = [
+    ...(counts.length === 0 ? [] : [formatColumns(counts)]),
+    summaryText(diagnosis),
+    ...findings.map(findingText),
+    ...(unchecked.length === 0 ? [] : [["Not checked:", ...unchecked].join("\n- ")]),
+  ];
+  return `${paragraphs.join("\n\n")}\n`;
+}
+
+function summaryText({ findings, memberCount, unchecked = [] }: Diagnosis): string {
   const members = memberCount === 1 ? "1 member" : `${memberCount} members`;
-  if (findings.length === 0) return `No problems found among ${members}.\n`;
-  const problems = findings.length === 1 ? "1 problem" : `${findings.length} problems`;
-  return `${problems} found among ${members}:\n${findings.map(findingText).join("")}`;
+  if (findings.length > 0) {
+    return `${findings.length === 1 ? "1 problem" : `${findings.length} problems`} found among ${members}:`;
+  }
+  if (unchecked.length > 0) return `The checks that could be made have passed among ${members}.`;
+  return `No problems found among ${members}.`;
 }
 
 function findingText({ problem, evidence, fix }: Finding, index: number): string {
-  return `\n${index + 1}. ${problem}\n   Known from: ${evidence}\n   What helps: ${fix}\n`;
+  return `${index + 1}. ${problem}\n   Known from: ${evidence}\n   What helps: ${fix}`;
 }

@@ -1,10 +1,11 @@
 /**
  * Prints the program's version. Source: CLI specification §5.14.
  */
+import { programVersion } from "@x/agent/flags";
 import type { Command } from "../command.ts";
 
-/** A test checks that this equals the version of the package. */
-export const programVersion = "0.1.0";
+export { programVersion };
+
 const PROTOCOL_SPOKEN = 5;
 const PROTOCOL_UNDERSTOOD = 2;
 

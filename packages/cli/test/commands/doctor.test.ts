@@ -9,13 +9,16 @@ beforeEach(async () => {
 });
 afterEach(() => agent.close());
 
+const UNCHECKED =
+  "Not checked:\n- The agent's files and system limits: run serf doctor on its machine (Linux), as root or as its user.\n";
+
 describe("serf doctor", () => {
-  it("finds nothing in a healthy cluster, and exits with 0", async () => {
+  it("says what it could not check in place of 'no problems', and exits with 0", async () => {
     agent.answers = [ack("a")];
 
     expect(await agent.serf(["doctor"])).toEqual({
       exitCode: 0,
-      stdout: "No problems found among 1 member.\n",
+      stdout: "The checks that could be made have passed among 1 member.\n\n" + UNCHECKED,
       stderr: "",
     });
   });
@@ -32,12 +35,20 @@ describe("serf doctor", () => {
       "1 problem found among 1 member:\n\n" +
         "1. This agent is slow, or loses many packets: it finds failures late.\n" +
         "   Known from: Its health score is 6; 0 is healthy.\n" +
-        "   What helps: top    # here: look for a busy processor or a machine without memory\n",
+        "   What helps: top    # here: look for a busy processor or a machine without memory\n\n" +
+        UNCHECKED,
     );
     expect(JSON.parse(json.stdout)).toMatchObject({
       members: 1,
       findings: [{ kind: "slow", member: "a", problem: expect.stringMatching(/slow/) as string }],
     });
+  });
+
+  it("shows the services first", async () => {
+    agent.answers = [ack("a")];
+    agent.memberList = [member("a", { tags: { "service.web": "80:passing", role: "db" } })];
+
+    expect((await agent.serf(["doctor"])).stdout).toMatch(/^db {3}1\/1\nweb {2}1\/1\n\nThe checks/);
   });
 
   it("refuses an unknown format, and says that no agent answers", async () => {

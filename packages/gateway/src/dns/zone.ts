@@ -42,11 +42,7 @@ export class Zone {
 
   /** @throws {RangeError} if the domain is invalid, or leaves no room for the names of members. */
   constructor(options: ZoneOptions) {
-    const { domain } = options;
-    const labels = domain.trim().toLowerCase().replace(/\.$/, "").split(".");
-    if (!fitsName([substituteLabel("x".repeat(255)), "node", ...labels])) {
-      throw new RangeError(`${JSON.stringify(domain)} is no domain: write one such as serf.`);
-    }
+    const labels = parseDnsDomain(options.domain);
     this.#options = options;
     this.#domain = labels;
     this.#domainBytes = nameBytes(labels);
@@ -122,4 +118,14 @@ function joined(labels: Labels): string {
 function endsWith(labels: Labels, end: Labels): boolean {
   const start = labels.length - end.length;
   return start >= 0 && end.every((label, index) => labels[start + index]?.toLowerCase() === label);
+}
+
+/**
+ * @returns the labels of a domain, in lower case.
+ * @throws {RangeError} if it is invalid, or leaves no room for the names of members.
+ */
+export function parseDnsDomain(domain: string): readonly string[] {
+  const labels = domain.trim().toLowerCase().replace(/\.$/, "").split(".");
+  if (fitsName([substituteLabel("x".repeat(255)), "node", ...labels])) return labels;
+  throw new RangeError(`${JSON.stringify(domain)} is no domain: write one such as serf.`);
 }

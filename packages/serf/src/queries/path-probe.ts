@@ -23,10 +23,11 @@ export interface PathProbe {
    * - `outward`: the query goes out in a datagram, and a small one brings the ack.
    * - `inward`: over TCP, the member is asked to relay an ack to this one. It sends a datagram. If
    *   that would be too long for its settings, one of our members opens a TCP connection instead.
+   * - `stream`: the query goes out over TCP, as long as the request of `inward` would be.
    * - `handshake`: an exchange of state without content, over TCP. If it fails, a response with the
    *   reason comes before the ack.
    */
-  readonly path: "outward" | "inward" | "handshake";
+  readonly path: "outward" | "inward" | "stream" | "handshake";
   /** In any status. Unknown names are skipped. */
   readonly names: readonly string[];
   /** The size of the datagram that is tested, with label and encryption. Absent = small. */
@@ -52,8 +53,9 @@ export function sendProbe(
 ): void {
   const { options, queues, registry, swim } = context;
   const overheadBytes = options.swim.datagramBytes - queues.payloadBytesLimit - COMPOUND_BYTES;
+  const random = (): number => context.random();
   const padded = (message: QueryMessage | QueryResponseMessage): Uint8Array =>
-    withLength(message, (packetBytes ?? 0) - overheadBytes, () => context.random());
+    withLength(message, (packetBytes ?? 0) - overheadBytes, random);
   const { lamportTime, id } = query;
   const ackOf = (from: string): QueryResponseMessage => {
     const flags = QueryResponseFlag.ack;
@@ -66,10 +68,11 @@ export function sendProbe(
     if (member === undefined) continue;
     const recipient: Recipient = { name, endpoint: member.endpoint };
     if (path === "outward") swim.sendBestEffort(recipient, padded(query), nowMs);
-    else if (path === "inward") {
+    else if (path === "inward" || path === "stream") {
       const relay = encodeSerfMessage({ kind: "relay", ...back, inner: padded(ackOf(name)) });
+      const request = path === "inward" ? relay : withLength(query, relay.length, random);
       // A failure shows as a missing ack.
-      swim.sendReliable(recipient, relay, nowMs, () => {});
+      swim.sendReliable(recipient, request, nowMs, () => {});
     } else {
       swim.sendState(recipient, new Uint8Array(0), nowMs, ({ failure }) => {
         if (failure !== undefined) {

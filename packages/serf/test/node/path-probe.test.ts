@@ -57,11 +57,12 @@ describe("a probe of a path", () => {
     expect(Math.max(...asker.sizes)).toBe(1_395);
   });
 
-  it("comes back over TCP if it is too long for a datagram", async () => {
-    const { asker, probe } = await pair();
+  it("goes out over TCP on request, and comes back that way if it is too long for a datagram", async () => {
+    const { asker, other, probe } = await pair();
 
     expect(await probe({ path: "inward", packetBytes: 4_000 })).toEqual(["ack"]);
-    expect(asker.sizes.filter((bytes) => bytes > 1_400)).toEqual([]);
+    expect(await probe({ path: "stream", packetBytes: 4_000 })).toEqual(["ack"]);
+    expect([...asker.sizes, ...other.sizes].filter((bytes) => bytes > 1_400)).toEqual([]);
   });
 
   it("says why a handshake has failed", async () => {

@@ -6,7 +6,20 @@ const agentStart = "tools/interop/test/agent-start.long.test.ts";
 const encryption = "packages/agent/test/node/encryption-rollout.test.ts";
 const turnsOn =
   "turns encryption on in a running cluster: each agent finds the others at every step";
-const doctor = "packages/cli/test/commands/doctor.test.ts";
+const operating = "tools/interop/test/operating.long.test.ts";
+const changes = [
+  operating,
+  "validates a change, reloads it, and reads the running configuration",
+] as const;
+const versions = [
+  operating,
+  "sees each member's program and version, through either agent",
+] as const;
+const healthy = [operating, "is told by the doctor that a healthy agent has no problems"] as const;
+const remedies = [
+  "tools/faults/test/doctor.long.test.ts",
+  "names the cause once on each host, and its remedy ends it: %s",
+] as const;
 const syslog = "packages/agent/test/log/syslog-socket.test.ts";
 const httpAccess = "tools/interop/test/gateway-access.long.test.ts";
 const readsOnly = "gives Prometheus less than everything, in the agent and beside HashiCorp's";
@@ -67,11 +80,18 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
     "packages/agent/test/node/readiness.test.ts",
     "begins when the agent has met another member, and is the same over RPC",
   ],
-  "command doctor": [doctor, "finds nothing in a healthy cluster, and exits with 0"],
-  "command doctor -format": [
-    doctor,
-    "reports problems, evidence and solutions, as text and as JSON",
-  ],
+  "command doctor": healthy,
+  "command doctor -format": remedies,
+  "rpc doctor": healthy,
+  "key packet_size": remedies,
+  "command reload": changes,
+  "command reload -format": changes,
+  "rpc reload": changes,
+  "command config": changes,
+  "command config -format": changes,
+  "rpc config": changes,
+  "command versions": versions,
+  "command versions -format": versions,
   "command keys -format": [
     "packages/cli/test/commands/keys.test.ts",
     "-format=json prints the gateway's object alone, with the exit code of the text",

@@ -5,6 +5,8 @@
  * `call-table.ts` (assigns messages to calls), `subscription.ts` (streams).
  */
 import type { Coordinate } from "@x/vivaldi";
+import type { ReloadOutcome } from "../../config/running-config.ts";
+import type { ShownConfig } from "../../config/shown-config.ts";
 import type { Readiness } from "../../readiness.ts";
 import { commandCodecs, recordCodecs, UNSUPPORTED_COMMAND } from "../codec/command.ts";
 import type {
@@ -25,12 +27,12 @@ import {
   numberOf,
   payloadOf,
   type RpcPayload,
-  type RpcTags,
   relayFactorOf,
   tagsOf,
   textOf,
   textsOf,
 } from "./arguments.ts";
+import type { MembersFilter, RpcQuery, SubscribeOptions, TagChange } from "./call-options.ts";
 import {
   decodeEvent,
   toAnswer,
@@ -43,33 +45,6 @@ import { RepeatedBody } from "./repeated-body.ts";
 import { RpcError } from "./rpc-error.ts";
 import type { Cancellable, RpcSession } from "./rpc-session.ts";
 import type { Subscription } from "./subscription.ts";
-
-export interface SubscribeOptions extends Cancellable {
-  /**
-   * How many items may wait for a slow reader. Further ones are dropped and counted. Default 1024.
-   */
-  readonly bufferLimit?: number;
-}
-
-export interface MembersFilter {
-  /** Tag → RE2 expression for its value. A missing tag counts as empty. */
-  readonly tags?: RpcTags;
-  readonly status?: string;
-  readonly name?: string;
-}
-
-export interface RpcQuery {
-  readonly name: string;
-  readonly payload?: RpcPayload;
-  readonly filterNodes?: readonly string[];
-  readonly filterTags?: RpcTags;
-  /** Ask every member for an ack. */
-  readonly ack?: boolean;
-  /** How many extra copies of each answer are relayed, 0 to 255. */
-  readonly relayFactor?: number;
-  /** 0 or absent: the agent's default. */
-  readonly timeoutMs?: number;
-}
 
 const QUERY_NAMES: readonly (keyof RpcQuery)[] = [
   "name",
@@ -188,13 +163,7 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /** Sets and deletes tags of the agent's own member. A tag that is in both lists is set. */
-  async updateTags(
-    change: {
-      readonly set?: RpcTags;
-      readonly deleted?: readonly string[];
-    },
-    options: Cancellable = {},
-  ): Promise<void> {
+  async updateTags(change: TagChange, options: Cancellable = {}): Promise<void> {
     checkOptions("updateTags", options);
     checkNames("change", change, ["set", "deleted"]);
     const body = {
@@ -254,6 +223,30 @@ export class RpcClient implements AsyncDisposable {
     checkOptions("readiness", options);
     const body = await this.#fetchIfKnown("readiness", null, options);
     return body && toReadiness(body);
+  }
+
+  /**
+   * Makes the agent read its configuration again, as the signal HUP does.
+   *
+   * @returns `undefined` if the agent has no such command, as HashiCorp's.
+   */
+  async reload(options: Cancellable = {}): Promise<ReloadOutcome | undefined> {
+    checkOptions("reload", options);
+    const body = await this.#fetchIfKnown("reload", null, options);
+    return body && (JSON.parse(body.Json) as ReloadOutcome);
+  }
+
+  /** The running configuration, without secrets. `undefined` as for `reload`. */
+  async config(options: Cancellable = {}): Promise<ShownConfig | undefined> {
+    checkOptions("config", options);
+    const body = await this.#fetchIfKnown("config", null, options);
+    return body && (JSON.parse(body.Json) as ShownConfig);
+  }
+
+  /** @internal For `diagnose` of `@x/agent/doctor`, which works with every agent. */
+  async selfDiagnosis(RpcAddr: string, options: Cancellable): Promise<unknown> {
+    const body = await this.#fetchIfKnown("doctor", { RpcAddr }, options);
+    return body && (JSON.parse(body.Json) as unknown);
   }
 
   /** @returns `undefined` if the agent does not know that member's coordinate. */

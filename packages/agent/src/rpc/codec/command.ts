@@ -171,6 +171,10 @@ export const commandBodies = {
       Suspects: "texts",
     },
   },
+  /** For operators, and not in the reference either. Each answers with one JSON object. */
+  reload: { request: null, response: { Json: "text" } },
+  config: { request: null, response: { Json: "text" } },
+  doctor: { request: { RpcAddr: "text" }, response: { Json: "text" } },
 } as const;
 
 const plainCodecs = {

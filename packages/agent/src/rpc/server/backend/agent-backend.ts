@@ -9,6 +9,7 @@ import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
 import { AgentError } from "../../../agent-error.ts";
 import { AgentStats } from "./agent-stats.ts";
+import type { OperatorCommands } from "./operator-commands.ts";
 import { goQuote } from "../../../config/flag-syntax.ts";
 import type { HandlerSpec } from "../../../handler/handler-spec.ts";
 import type { AgentLog } from "../../../log/agent-log.ts";
@@ -53,6 +54,7 @@ export interface AgentBackendParts {
   /** Called when a join has reached at least one member. */
   readonly onJoined?: () => void;
   readonly readiness?: () => Readiness;
+  readonly operator?: OperatorCommands;
   readonly leave: () => Promise<void>;
   readonly shutdown: () => void;
 }
@@ -90,6 +92,10 @@ export class AgentBackend implements RpcBackend {
       remove: async (key) => keysFor("key removal").remove(key),
       list: async () => keysFor("key listing").list(),
     };
+  }
+
+  get operator(): OperatorCommands | undefined {
+    return this.#parts.operator;
   }
 
   get memberRevision(): number {

@@ -12,6 +12,7 @@ import type { Codec } from "../../codec/record-codec.ts";
 import { compileMembersFilter } from "./members-filter.ts";
 import type { MembersBody } from "./members-body.ts";
 import type { StatsBody } from "./stats-body.ts";
+import { runOperatorCommand } from "../backend/operator-commands.ts";
 import type { RpcBackend } from "../backend/rpc-backend.ts";
 import { toWireCoordinate, toWireKeys, toWireMember } from "./wire-records.ts";
 
@@ -110,6 +111,10 @@ function carryOut(ports: RequestPorts, request: AgentRequest): Answer | Promise<
     }
     case "get-coordinate":
       return { body: toWireCoordinate(backend.coordinate(request.body.Node)) };
+    case "config":
+    case "doctor":
+    case "reload":
+      return runOperatorCommand(backend.operator, request).then((body) => ({ body }));
     case "readiness": {
       const readiness = backend.readiness?.();
       if (readiness === undefined) throw new Error(UNSUPPORTED_COMMAND);

@@ -1,0 +1,47 @@
+/**
+ * What the program prints besides its log: for people as the reference does, or, with `log_format`
+ * `json`, as log records.
+ *
+ * Source: agent specification §3.
+ */
+import { formatLogJson, type LogLevel } from "@x/agent";
+import type { AgentWorld } from "./agent-world.ts";
+
+/** Writes to the standard output and standard error of the program. */
+export class ProgramOutput {
+  readonly isJson: boolean;
+  readonly #world: Pick<AgentWorld, "writeOut" | "writeErr">;
+
+  constructor(world: Pick<AgentWorld, "writeOut" | "writeErr">, logFormat: string) {
+    this.#world = world;
+    this.isJson = logFormat === "json";
+  }
+
+  /** One step or fault of the program: `==> text`. */
+  say(text: string, level: LogLevel = "INFO"): void {
+    this.write(`==> ${text}\n`, level);
+  }
+
+  /** Text with its own layout. As JSON it is one record, without arrow and indentation. */
+  write(text: string, level: LogLevel = "INFO"): void {
+    const message = text.trim().replace(/^==> /, "").replaceAll(/\n +/g, "\n");
+    this.#world.writeOut(this.isJson ? recordOf(message, level) : text);
+  }
+
+  /** Writes to standard error. As JSON, each line is a record. */
+  writeErr(text: string, level: LogLevel): void {
+    const lines = text.split("\n").filter((line) => line !== "");
+    this.#world.writeErr(this.isJson ? lines.map((line) => recordOf(line, level)).join("") : text);
+  }
+}
+
+/** The format that a command line asks for, if it has a fault that keeps it from being read. */
+export function formatInWords(words: readonly string[]): string {
+  return (
+    [...words.join("\0").matchAll(/(?:^|\0)--?log-format[=\0]([^\0]*)/g)].at(-1)?.[1] ?? "text"
+  );
+}
+
+function recordOf(text: string, level: LogLevel): string {
+  return `${formatLogJson({ time: new Date(), level, component: "agent", text })}\n`;
+}

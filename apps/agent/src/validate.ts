@@ -1,0 +1,25 @@
+/** Finds every fault that would keep an agent from starting, and starts nothing. */
+import { readConfig } from "./read-config.ts";
+import { runChecks, startChecks } from "./start-checks.ts";
+
+/** What was found in a configuration. */
+export interface Validation {
+  /** Each with the flag, or the key and file, of its value. Empty if it is valid. */
+  readonly faults: readonly string[];
+  /** Warnings, which do not prevent a start. */
+  readonly notices: readonly string[];
+}
+
+/**
+ * Reads the agent's files and resolves its addresses. It does not try whether its ports are free, so
+ * it can run beside the agent that has them.
+ *
+ * @param words - the flags of `serf agent`.
+ * @throws {FlagError} if the words are not valid flags.
+ */
+export async function validateConfig(words: readonly string[]): Promise<Validation> {
+  const read = await readConfig(words);
+  // A check may find again what the values alone have shown.
+  const faults = new Set([...read.faults, ...(await runChecks(startChecks, read))]);
+  return { faults: [...faults], notices: read.notices };
+}

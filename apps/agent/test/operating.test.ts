@@ -1,0 +1,218 @@
+import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connectRpc } from "@x/agent/rpc-client";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { runAgentProgram } from "../src/agent-program.ts";
+import { validateConfig } from "../src/validate.ts";
+import { FakeWorld } from "./support/fake-world.ts";
+
+let folder = "";
+const stops: (() => Promise<unknown>)[] = [];
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "operating-"));
+});
+afterEach(async () => {
+  for (const stop of stops.splice(0)) await stop();
+  rmSync(folder, { recursive: true });
+});
+
+function file(name: string, content: unknown): string {
+  const path = join(folder, name);
+  writeFileSync(path, typeof content === "string" ? content : JSON.stringify(content));
+  return path;
+}
+
+const words = ["-node=foo", "-bind=127.0.0.1:", "-rpc-addr=127.0.0.1:0", "-profile=local"];
+
+async function start(config: object, authKey = "") {
+  const world = new FakeWorld();
+  const running = runAgentProgram([...words, `-config-file=${file("a.json", config)}`], world);
+  await world.prints("EventMemberJoin: foo");
+  const client = await connectRpc({
+    address: /RPC addr: '(.*?)'/.exec(world.stdout)![1]!,
+    authKey,
+  });
+  stops.push(async () => {
+    await client.close();
+    world.send("SIGTERM");
+    await running;
+  });
+  return { world, client };
+}
+
+/** The level and message of each line. @throws for a line that is not JSON. */
+function records(world: FakeWorld): string[] {
+  return (world.stdout + world.stderr)
+    .trimEnd()
+    .split("\n")
+    .map((line) => JSON.parse(line) as { level: string; message: string })
+    .map(({ level, message }) => `${level} ${message}`);
+}
+
+describe("a reload", () => {
+  it("applies what it can, and names the keys that need a restart until they are back", async () => {
+    const { client, world } = await start({ tags: { v: "1" } });
+
+    file("a.json", { tags: { v: "2" }, rpc_auth: "new", packet_size: 1_200 });
+    const [first, second] = await Promise.all([client.reload(), client.reload()]);
+
+    const restartKeys = ["rpc_auth", "packet_size"];
+    expect([first, second]).toContainEqual({
+      faults: [],
+      notices: [],
+      reloadedKeys: ["tags"],
+      restartKeys,
+    });
+    expect([first, second]).toContainEqual({
+      faults: [],
+      notices: [],
+      reloadedKeys: [],
+      restartKeys,
+    });
+    expect(await client.config()).toMatchObject({
+      tags: { v: "2" },
+      rpc_auth: "",
+      packet_size: 1_400,
+    });
+    expect(world.stdout).toContain(
+      "==> Warning: 'rpc_auth' has changed, and is not applied until a restart\n",
+    );
+    file("a.json", { tags: { v: "2" } });
+    expect(await client.reload()).toMatchObject({ restartKeys: [] });
+  });
+
+  it("applies nothing of a configuration with faults, and names them all", async () => {
+    const { client } = await start({ tags: { v: "1" } });
+
+    file("a.json", { tags: { v: "2" }, bnid: "x", services: ["web:none"] });
+
+    expect((await client.reload())?.faults).toEqual([
+      expect.stringContaining("invalid keys: bnid"),
+      expect.stringContaining("web:none"),
+      "Failed to reload configs",
+    ]);
+    expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
+  });
+
+  it("names a token that has changed inside its file", async () => {
+    const { client } = await start({ rpc_auth_file: file("token", "old\n") }, "old");
+
+    file("token", "old\r\n");
+    expect(await client.reload()).toMatchObject({ restartKeys: [] });
+    file("token", "new\n");
+    expect(await client.reload()).toMatchObject({ restartKeys: ["rpc_auth_file"] });
+  });
+});
+
+describe("log_format json", () => {
+  it("covers the start, signals, the metrics and a failed reload", async () => {
+    const { world } = await start({ log_format: "json", role: "web" });
+
+    file("a.json", "{");
+    world.send("SIGHUP");
+    world.send("SIGUSR1");
+    await world.prints("serf-agent.serf.member.join");
+
+    expect(records(world)).toEqual(
+      expect.arrayContaining([
+        "WARN Deprecation warning: 'Role' has been replaced with 'Tags'",
+        expect.stringMatching(/^INFO Serf agent running!\nNode name: 'foo'\n/),
+        "INFO Caught signal: hangup",
+        "ERR Failed to reload configs",
+      ]),
+    );
+  });
+
+  it.each([
+    [
+      "an unknown flag",
+      () => ["-log-format", "json", "-bnid=x"],
+      "ERR flag provided but not defined: -bnid",
+    ],
+    [
+      "an unknown key",
+      () => [`-config-file=${file("a.json", { log_format: "json", x: 1 })}`],
+      "ERR Error decoding",
+    ],
+    [
+      "a missing key file",
+      () => ["-log-format=json", `-encrypt=@${folder}/none`],
+      "ERR Error reading the encryption key",
+    ],
+    ["a failed join", () => ["-log-format=json", "-join=127.0.0.1:1"], "ERR 1 error occurred"],
+  ])("covers a start that ends with %s", async (_, more, expected) => {
+    const world = new FakeWorld();
+
+    expect(await runAgentProgram([...words, ...more()], world)).toBe(1);
+    expect(records(world)).toContainEqual(expect.stringContaining(expected));
+  });
+});
+
+describe("validateConfig", () => {
+  it("names every fault at once, each once and with its key", async () => {
+    mkdirSync(join(folder, "folder"));
+    const faulty = {
+      profile: "lann",
+      bind: "127.0.0.1:99999",
+      advertise: "[::1",
+      protocol: 9,
+      label: "x".repeat(256),
+      encrypt_key: "AAAA",
+      tags: { large: "x".repeat(600) },
+      user_event_size_limit: 10_000,
+      packet_size: 100,
+      snapshot_path: join(folder, "folder"),
+      rpc_addr: "nowhere",
+      rpc_auth_file: join(folder, "none"),
+      statsd_addr: "localhost",
+      services: ["web:none"],
+      http_addr: "127.0.0.1:x",
+      dns_addr: "127.0.0.1:y",
+      dns_domain: "a..b",
+    };
+
+    const { faults } = await validateConfig([
+      `-config-file=${file("a.json", { ...faulty, retry_jion: [] })}`,
+    ]);
+
+    expect(faults[0]).toContain('invalid keys: retry_jion. Did you mean "retry_join"?');
+    expect(
+      faults
+        .slice(1)
+        .map((fault) => /\(key '(\w+)' in /.exec(fault)?.[1] ?? fault)
+        .sort(),
+    ).toEqual(Object.keys(faulty).sort());
+  });
+
+  it("reads the files of tags and keys", async () => {
+    const { faults } = await validateConfig([
+      `-tags-file=${file("tags", "[")}`,
+      `-keyring-file=${file("keys", [])}`,
+    ]);
+
+    expect(faults).toEqual([
+      expect.stringMatching(/^Failed to decode tags file: .* \(flag -tags-file\)$/),
+      expect.stringMatching(/^Keyring file contains no keys: /),
+    ]);
+  });
+
+  it("passes beside the running agent, and writes and runs nothing", async () => {
+    const { world } = await start({});
+    const rpcAddress = /RPC addr: '(.*?)'/.exec(world.stdout)![1]!;
+    const script = `touch ${folder}/ran`;
+    const config = {
+      rpc_addr: rpcAddress,
+      snapshot_path: `${folder}/snapshot`,
+      tags_file: `${folder}/tags`,
+      retry_join: [`exec:${script}`],
+      services: [{ name: "web", port: 80, check: { script } }],
+    };
+
+    expect(await validateConfig([`-config-file=${file("a.json", config)}`])).toEqual({
+      faults: [],
+      notices: [],
+    });
+    expect(readdirSync(folder)).toEqual(["a.json"]);
+  });
+});

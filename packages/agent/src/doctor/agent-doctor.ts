@@ -1,0 +1,96 @@
+/**
+ * The doctor inside one of our agents. There it sees the agent's own network, files and settings,
+ * wherever the operator is, and can send from the member's socket.
+ */
+import type { RunningSerf } from "@x/serf/node";
+import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import type { Readiness } from "../readiness.ts";
+import type { Ask } from "./ask.ts";
+import { diagnosisOf } from "./diagnosis.ts";
+import type { Examination } from "./examination.ts";
+import { examine } from "./examine.ts";
+import type { Diagnosis } from "./finding.ts";
+import { type HostFindings, watchHost } from "./host-findings.ts";
+import type { Patient } from "./patient.ts";
+import { probePaths } from "./probed-paths.ts";
+import { proberOf } from "./prober.ts";
+
+/** What the doctor uses of its agent. */
+export interface ExaminedAgent {
+  readonly serf: RunningSerf;
+  readonly config: CompleteAgentConfig;
+  readonly readiness: Readiness;
+  readonly backend: {
+    stats(): Awaited<ReturnType<Patient["stats"]>>;
+    recentLogLines(): readonly string[];
+    log(level: "DEBUG", text: string): void;
+  };
+}
+
+/** Examines one agent. A failure is the caller's error, and does not touch the agent. */
+export class AgentDoctor {
+  readonly #agent: ExaminedAgent;
+  #running: Promise<readonly [Examination, HostFindings]> | undefined;
+
+  constructor(agent: ExaminedAgent) {
+    this.#agent = agent;
+  }
+
+  /**
+   * Callers that ask at the same time share one examination.
+   *
+   * @param rpcAddress - where the operator reaches the agent.
+   */
+  async diagnose(rpcAddress?: string): Promise<Diagnosis> {
+    this.#running ??= this.#examine().finally(() => (this.#running = undefined));
+    const [examination, host] = await this.#running;
+    return diagnosisOf(examination, host, rpcAddress);
+  }
+
+  async #examine(): Promise<readonly [Examination, HostFindings]> {
+    const { config } = this.#agent;
+    const checkHost = await watchHost({
+      pid: process.pid,
+      userId: process.geteuid?.() ?? 0,
+      config,
+    });
+    const examination = await examine(patientOf(this.#agent));
+    return [examination, await checkHost(examination)];
+  }
+}
+
+function patientOf(agent: ExaminedAgent): Patient {
+  const { backend, config, serf } = agent;
+  const ask: Ask = ({ name, payload, ...options }) => serf.query(name, payload, options);
+  // The log keeps only its last lines, and the tests write many.
+  const earlier = readMarkedLog(backend);
+  return {
+    isHere: true,
+    settings: config,
+    ask,
+    members: () =>
+      Promise.resolve(
+        serf.members.map(({ name, endpoint, status, tags }) => ({
+          name,
+          ...endpoint,
+          status,
+          tags,
+        })),
+      ),
+    stats: () => Promise.resolve(backend.stats()),
+    readiness: () => agent.readiness,
+    log() {
+      const now = readMarkedLog(backend);
+      const kept = new Set(now);
+      return [...earlier.filter((line) => !kept.has(line)), ...now];
+    },
+    testPaths: (input) =>
+      probePaths({ probe: proberOf(serf), ask, packetSizeBytes: config.packetSizeBytes }, input),
+  };
+}
+
+/** The age of a line is counted from the last one, so that must be of this moment. */
+function readMarkedLog(backend: ExaminedAgent["backend"]): readonly string[] {
+  backend.log("DEBUG", "The doctor reads the log");
+  return backend.recentLogLines();
+}

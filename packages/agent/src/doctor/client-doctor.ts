@@ -1,0 +1,70 @@
+/** The doctor beside an agent that cannot examine itself: HashiCorp's, or an older one of ours. */
+import type { RpcClient } from "../rpc/client/rpc-client.ts";
+import { findAgentProcess } from "./agent-process.ts";
+import { diagnosisOf } from "./diagnosis.ts";
+import { examine, ownAddresses } from "./examine.ts";
+import type { Diagnosis } from "./finding.ts";
+import { type HostFindings, watchHost } from "./host-findings.ts";
+import { isLoopback } from "./own-networks.ts";
+import type { Patient } from "./patient.ts";
+import { queryPaths } from "./queried-paths.ts";
+
+/** Options of `diagnose`. */
+export interface DiagnoseOptions {
+  /**
+   * The address of the agent's RPC port. Remedies name it. Beside HashiCorp's agent, files and limits
+   * are checked only if it is on this machine.
+   */
+  readonly rpcAddress?: string;
+  readonly signal?: AbortSignal;
+}
+
+const LOG_LINE_LIMIT = 8_192;
+
+const HOST_UNCHECKED: HostFindings = {
+  findings: [],
+  unchecked: [
+    "The agent's files and system limits: run serf doctor on its machine (Linux), as root or as its user.",
+  ],
+};
+
+/** @throws the client's error if the agent does not answer. */
+export async function diagnoseOverRpc(
+  client: RpcClient,
+  { rpcAddress, signal }: DiagnoseOptions,
+): Promise<Diagnosis> {
+  const cancellable = signal === undefined ? {} : { signal };
+  const agent = rpcAddress === undefined ? undefined : await findAgentProcess(rpcAddress);
+  const checkHost = agent && (await watchHost(agent));
+  const { agent: about } = await client.stats(cancellable);
+  const self = (await client.members(cancellable)).find(({ name }) => name === about?.["name"]);
+  const address = self?.address ?? "";
+
+  const monitor = client.monitor("DEBUG", { ...cancellable, bufferLimit: LOG_LINE_LIMIT });
+  const log: string[] = [];
+  const reading = (async () => {
+    for await (const line of monitor) if (log.length < LOG_LINE_LIMIT) log.push(line);
+  })();
+  // If the log ends early, the calls below report the reason.
+  reading.catch(() => undefined);
+  const patient: Patient = {
+    isHere: agent !== undefined || isLoopback(address) || ownAddresses().has(address),
+    settings: agent?.config,
+    ask: (query) => client.query(query, cancellable),
+    members: () => client.members(cancellable),
+    stats: () => client.stats(cancellable),
+    readiness: () => undefined,
+    log: () => log,
+    testPaths: (input) => queryPaths(patient, input),
+  };
+  try {
+    await monitor.ready;
+    const examination = await examine(patient);
+    return diagnosisOf(examination, (await checkHost?.(examination)) ?? HOST_UNCHECKED, rpcAddress);
+  } finally {
+    monitor.close();
+    // One more call, so that all earlier data of the agent has been read. Otherwise the agent would
+    // log a lost connection.
+    await client.stats(cancellable).catch(() => undefined);
+  }
+}

@@ -1,0 +1,61 @@
+/**
+ * Applies the rules to the facts, so that each cause has one finding, and what explains most comes
+ * first.
+ */
+import { servicesOf } from "@x/serf/services";
+import type { Examination } from "./examination.ts";
+import type { Diagnosis, Finding } from "./finding.ts";
+import type { HostFindings } from "./host-findings.ts";
+import { logFindings } from "./log-findings.ts";
+import { memberFindings } from "./member-findings.ts";
+import { healthFindings, networkFindings, ownNetworkFindings } from "./network-findings.ts";
+import { joinFindings, ownFault } from "./own-findings.ts";
+import { type AgentCommand, agentCommand } from "./remedies.ts";
+import { serviceFindings } from "./service-findings.ts";
+import { symptomsOf } from "./symptom.ts";
+
+/** @param rpcAddress - where the operator reaches the agent. */
+export function diagnosisOf(
+  examination: Examination,
+  host: HostFindings,
+  rpcAddress?: string,
+): Diagnosis {
+  const { members, self } = examination;
+  const serf = agentCommand(rpcAddress);
+  const cluster = clusterFindings(examination, serf);
+  return {
+    findings: [
+      // What this agent sees of services may be wrong because of these.
+      ...cluster.filter(({ member }) => member === self.name),
+      ...serviceFindings(examination, serf),
+      ...cluster.filter(({ member }) => member !== self.name),
+      ...host.findings,
+    ],
+    memberCount: members.length,
+    services: servicesOf(members).map(({ name, instances, usableCount }) => ({
+      name,
+      usable: usableCount,
+      total: instances.length,
+    })),
+    unchecked: [...examination.unchecked, ...host.unchecked],
+  };
+}
+
+function clusterFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
+  const own = ownFault(examination, serf);
+  if (own !== undefined) return [own];
+  const findings = [
+    ...joinFindings(examination, serf),
+    ...ownNetworkFindings(examination),
+    ...[...symptomsOf(examination)].flatMap(([symptom, paths]) =>
+      paths.length === 0
+        ? []
+        : [
+            ...memberFindings(examination, symptom, paths, serf),
+            ...networkFindings(examination, symptom, paths),
+          ],
+    ),
+    ...logFindings(examination),
+  ];
+  return findings.length > 0 ? findings : healthFindings(examination);
+}

@@ -1,0 +1,189 @@
+/** Collects the facts about a cluster. It takes a moment in a healthy one, and some seconds otherwise. */
+import { isIP } from "node:net";
+import { networkInterfaces } from "node:os";
+import { instancesOf } from "@x/serf/services";
+import { splitHostPort } from "../go-text/host-port.ts";
+import { fetchCheckOutputs } from "../services/check-query.ts";
+import { type Contact, contact, contactAll, type ContactTarget } from "./contact.ts";
+import {
+  type Examination,
+  isLiving,
+  type JoinAttempt,
+  type Path,
+  type SeenMember,
+} from "./examination.ts";
+import { readFirewallChains } from "./firewall-chains.ts";
+import { isPrompt, pingAll } from "./gossiped-pings.ts";
+import { frequentCallers, loggedJoinAttempts, readLog } from "./log-lines.ts";
+import type { Patient } from "./patient.ts";
+import { isLoopback } from "./own-networks.ts";
+import { at } from "./wording.ts";
+
+/** The paths to at most this many members are tested. */
+export const TARGET_LIMIT = 256;
+/** At most so many addresses of no member are contacted. */
+const STRANGER_LIMIT = 32;
+
+/** @throws the error of the agent if it does not answer, or cannot send queries. */
+export async function examine(patient: Patient): Promise<Examination> {
+  const [before, figures] = await Promise.all([patient.members(), patient.stats()]);
+  const self = before.find(({ name }) => name === figures["agent"]?.["name"]);
+  if (self === undefined) throw new Error("the agent is not among its own members");
+  // Read first, since the tests make members connect.
+  const known = new Set(before.map(({ address }) => address));
+  const callers = frequentCallers(readLog(patient.log())).filter((address) => !known.has(address));
+  const { paths, unchecked, sourceAddress, ...tests } = await testNetwork(patient, self, before);
+
+  const [members, { serf: counts }] = await Promise.all([patient.members(), patient.stats()]);
+  const readiness = patient.readiness();
+  const log = readLog(patient.log());
+  const joinAttempts = readiness?.joinAddresses ?? loggedJoinAttempts(log);
+  const strangers = patient.isHere ? strangersOf(members, paths, joinAttempts, callers) : [];
+  const isTroubled =
+    tests.acceptsTcp === false ||
+    paths.some(({ udp, tcp }) => udp !== "works" || tcp !== "answers");
+  const [contacted, instances, own, chains] = await Promise.all([
+    contactAll(strangers),
+    examineServices(patient, members),
+    patient.isHere ? contact(self) : undefined,
+    patient.isHere && isTroubled ? readFirewallChains() : [],
+  ]);
+  const statuses = new Map(members.map(({ name, status }) => [name, status]));
+  return {
+    ...tests,
+    self,
+    members,
+    // A member that has left or come back meanwhile was not tested as what it is now.
+    paths: paths.filter(({ member }) => isStill(member, statuses.get(member.name))),
+    isEncrypted: counts?.["encrypted"] === "true",
+    healthScore: Number(counts?.["health_score"] ?? 0),
+    readiness,
+    joinAttempts,
+    answeringAddresses: new Set(
+      strangers.filter((_, index) => contacted[index]?.tcp === "answers").map(at),
+    ),
+    callers,
+    network: own && { interfaces: ownAddresses(), tcp: own.tcp, sourceAddress, chains },
+    settings: patient.settings,
+    log,
+    instances,
+    unchecked,
+  };
+}
+
+async function testNetwork(patient: Patient, self: SeenMember, members: readonly SeenMember[]) {
+  const living = members.filter(isLiving);
+  const heard = pingAll(
+    patient.ask,
+    living.map(({ name }) => name),
+  );
+  // If it fails, the test of the paths reports that.
+  heard.catch(() => undefined);
+  const others = [...members.filter((member) => member !== self), ...missingMembers(patient)];
+  const unchecked: string[] = [];
+  let targets = others;
+  if (others.length > TARGET_LIMIT) {
+    const acks = await heard;
+    const rank = ({ name, status }: SeenMember): number =>
+      (status === "left" ? 2 : Number(isPrompt(acks, name))) + Math.random();
+    targets = others
+      .map((member) => [rank(member), member] as const)
+      .sort(([a], [b]) => a - b)
+      .slice(0, TARGET_LIMIT)
+      .map(([, member]) => member);
+    const restCount = others.length - TARGET_LIMIT;
+    unchecked.push(
+      `The paths to ${restCount} members: ${TARGET_LIMIT} were tested, first those that failed or did not answer a query at once.`,
+    );
+  }
+  // At the address of a former member, a living one would answer.
+  const taken = new Set(living.map(at));
+  const tried = patient.isHere
+    ? targets.filter((member) => isLiving(member) || !taken.has(at(member)))
+    : [];
+  const contacting = contactAll(tried);
+  const contacts = contacting.then(
+    (outcomes) =>
+      new Map<string, Contact>(
+        tried.map(({ name }, index) => [name, outcomes[index]?.tcp ?? "untried"]),
+      ),
+  );
+  const tests = await patient.testPaths({ self, members, targets, heard, contacts });
+  const tcp = await contacts;
+  if (!patient.isHere && others.length > 0) {
+    unchecked.push("TCP connections to other members: run serf doctor on the agent's machine.");
+  } else if ([...tcp.values()].includes("untried")) {
+    unchecked.push("TCP connections to some members: no more sockets could be opened.");
+  }
+  return {
+    ...tests,
+    paths: targets.map((member): Path => ({
+      member,
+      tcp: tcp.get(member.name) ?? "untried",
+      ...tests.paths.get(member.name),
+    })),
+    unchecked: [...tests.unchecked, ...unchecked],
+    // An address of the loopback network says nothing about the way to other machines.
+    sourceAddress: (await contacting)
+      .map((outcome) => outcome.sourceAddress)
+      .find((address) => address !== undefined && !isLoopback(address)),
+  };
+}
+
+function isStill({ status }: SeenMember, now = "missing"): boolean {
+  return now === status || (status === "alive" && now === "failed");
+}
+
+function missingMembers(patient: Patient): readonly SeenMember[] {
+  return (patient.readiness()?.missingMembers ?? []).flatMap(({ name, address }) =>
+    endpointOf(address).map((endpoint) => ({ name, ...endpoint, status: "missing", tags: {} })),
+  );
+}
+
+/** @returns nothing for a text that is not `ip:port`. */
+function endpointOf(text: string): readonly ContactTarget[] {
+  if (!/^(?:[\d.]+|\[[^\]]+\]):\d{1,5}$/.test(text)) return [];
+  const { host, port } = splitHostPort(text);
+  return isIP(host) === 0 || Number(port) > 65_535 ? [] : [{ address: host, port: Number(port) }];
+}
+
+/** Where a join has failed, and where a silent member may really be. */
+function strangersOf(
+  members: readonly SeenMember[],
+  paths: readonly Path[],
+  attempts: readonly JoinAttempt[],
+  callers: readonly string[],
+): readonly ContactTarget[] {
+  const silent = paths.filter(({ member, udp }) => member.status !== "left" && udp !== "works");
+  const ports = [...new Set(silent.map(({ member }) => member.port))];
+  const known = new Set(members.filter(isLiving).map(at));
+  return [
+    ...callers.flatMap((address) => ports.map((port) => ({ address, port }))),
+    ...attempts.flatMap(({ kind, address }) =>
+      kind === "refused" || kind === "unanswered" ? endpointOf(address) : [],
+    ),
+  ]
+    .filter((target) => !known.has(at(target)))
+    .slice(0, STRANGER_LIMIT);
+}
+
+async function examineServices(
+  patient: Patient,
+  members: readonly SeenMember[],
+): Promise<Examination["instances"]> {
+  const instances = members.filter(({ status }) => status === "alive").flatMap(instancesOf);
+  const outputs = await fetchCheckOutputs(instances, patient.ask);
+  return instances.map((instance) => {
+    const output = outputs.get(instance);
+    return output === undefined ? instance : { ...instance, output };
+  });
+}
+
+/** The addresses of this machine's interfaces that work, each with the name of its interface. */
+export function ownAddresses(): ReadonlyMap<string, string> {
+  return new Map(
+    Object.entries(networkInterfaces()).flatMap(([name, entries = []]) =>
+      entries.map(({ address }) => [address, name] as const),
+    ),
+  );
+}

@@ -1,0 +1,41 @@
+/**
+ * Finds the chains of this machine's firewall, so that a remedy can name the right ones.
+ *
+ * Source: nft(8). A packet must be accepted by every base chain of its hook.
+ */
+import { execFile } from "node:child_process";
+
+/** A base chain that filters packets for or from this machine. */
+export interface FirewallChain {
+  readonly family: string;
+  readonly table: string;
+  readonly name: string;
+  readonly hook: "input" | "output";
+}
+
+const TIMEOUT_MS = 2_000;
+
+/** @returns nothing without nftables, or without the right to read it. */
+export function readFirewallChains(): Promise<readonly FirewallChain[]> {
+  return new Promise((resolve) => {
+    execFile("nft", ["list", "chains"], { timeout: TIMEOUT_MS }, (error, output) =>
+      resolve(error === null ? parseChains(output) : []),
+    );
+  });
+}
+
+/** @param output - of `nft list chains`. */
+export function parseChains(output: string): readonly FirewallChain[] {
+  const chains: FirewallChain[] = [];
+  let [family, table, name] = ["", "", ""];
+  for (const line of output.split("\n")) {
+    const [first, second = "", third = "", fourth] = line.trim().split(" ");
+    if (first === "table") [family, table] = [second, third];
+    else if (first === "chain") name = second;
+    else if (first === "type" && second === "filter" && /^(?:inet|ip6?)$/.test(family)) {
+      if (fourth === "input" || fourth === "output")
+        chains.push({ family, table, name, hook: fourth });
+    }
+  }
+  return chains;
+}

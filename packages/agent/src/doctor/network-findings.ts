@@ -1,0 +1,225 @@
+/**
+ * Findings about packets that are lost between members that run.
+ *
+ * If the same is lost with all of several members, the cause is on this machine, and there is one
+ * finding about it.
+ */
+import { type Examination, isLiving, type Path } from "./examination.ts";
+import type { Finding, FindingKind } from "./finding.ts";
+import { isSendingForbidden } from "./log-lines.ts";
+import { type Group, groupOf, groupsOf } from "./member-findings.ts";
+import { openFirewall, type Opening, remedy, restartWith } from "./remedies.ts";
+import type { Symptom } from "./symptom.ts";
+import { shellWord } from "./wording.ts";
+
+/** A firewall's rule for a member's own port, or for that of the others. */
+type Rule = Omit<Opening, "port"> & { readonly isOwnPort: boolean };
+
+const UDP_IN: Rule = { hook: "input", protocol: "udp", side: "dport", isOwnPort: true };
+const UDP_OUT: Rule = { hook: "output", protocol: "udp", side: "sport", isOwnPort: true };
+const TCP_IN: Rule = { hook: "input", protocol: "tcp", side: "dport", isOwnPort: true };
+const TCP_OUT: Rule = { hook: "output", protocol: "tcp", side: "dport", isOwnPort: false };
+
+/** A kind of loss, as seen from one of its two ends. */
+interface Loss {
+  readonly kind: FindingKind;
+  /** @param who - `this machine`, or names of members. */
+  readonly problem: (who: string) => string;
+  readonly rules: readonly Rule[];
+}
+
+const NO_UDP: Loss = {
+  kind: "udp-blocked",
+  problem: (who) => `UDP packets to or from ${who} are lost, though TCP works.`,
+  rules: [UDP_IN, UDP_OUT],
+};
+const NO_UDP_IN: Loss = {
+  kind: "udp-blocked",
+  problem: (who) => `UDP packets do not reach ${who}.`,
+  rules: [UDP_IN],
+};
+const NO_UDP_OUT: Loss = {
+  kind: "udp-blocked",
+  problem: (who) => `UDP packets do not get out of ${who}.`,
+  rules: [UDP_OUT],
+};
+const NO_TCP_IN: Loss = {
+  kind: "tcp-blocked",
+  problem: (who) => `TCP connections to ${who} fail, though UDP works.`,
+  rules: [TCP_IN],
+};
+const NO_TCP_OUT: Loss = {
+  kind: "tcp-blocked",
+  problem: (who) => `TCP connections from ${who} fail, though UDP works.`,
+  rules: [TCP_OUT],
+};
+
+/** For each symptom: the loss if its cause is here, the loss if it is there, and what was seen. */
+const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidence: string]>> = {
+  lost: [NO_UDP, NO_UDP, "TCP connections were answered, but no datagram by"],
+  "outward-lost": [NO_UDP_OUT, NO_UDP_IN, "Datagrams from here were not answered by"],
+  "inward-lost": [NO_UDP_IN, NO_UDP_OUT, "Datagrams from here arrive, but none came directly from"],
+  "tcp-lost": [NO_TCP_OUT, NO_TCP_IN, "Datagrams were answered, but no TCP connection by"],
+};
+
+/** IP and UDP headers. Source: RFC 791, RFC 8200, RFC 768. */
+const HEADER_BYTES = { 4: 28, 6: 48 } as const;
+/** With a lower MTU, an interface loses its IPv6 addresses. Source: RFC 8200 §5. */
+const LEAST_IPV6_MTU = 1_280;
+/** With this health score, an agent waits several times as long before it suspects others. */
+const POOR_HEALTH_SCORE = 3;
+const ELSEWHERE = "or open the port in the firewall that you use, or in one on the way";
+
+/** @returns nothing for the symptoms that are about members. */
+export function networkFindings(
+  examination: Examination,
+  symptom: Symptom,
+  paths: readonly Path[],
+): readonly Finding[] {
+  const running = examination.paths.filter(
+    ({ member, tcp, udp, refusal }) =>
+      isLiving(member) &&
+      refusal === undefined &&
+      (udp !== "lost" || tcp === "answers" || tcp === "untried"),
+  );
+  const isForbidden = symptom === "outward-lost" && isSendingForbidden(examination.log);
+  const isHere = paths.length >= running.length && (paths.length > 1 || isForbidden);
+  if (symptom === "large-lost") return [largeFinding(examination, groupOf(paths), { isHere })];
+  if (symptom === "slow") return groupsOf(paths).map(slowFinding);
+  const losses = LOSSES[symptom];
+  if (losses === undefined) return [];
+  const [here, there, seen] = losses;
+  if (isHere) {
+    const which =
+      paths.length === 1 ? groupOf(paths).names : `any of the ${paths.length} other members`;
+    return [lossHere(examination, here, `${seen} ${which}.`)];
+  }
+  return groupsOf(paths).map((group) => {
+    const evidence = `${seen} ${group.names}.`;
+    if (
+      group.paths.every(({ worksWithOthers }) => worksWithOthers === true) &&
+      symptom !== "tcp-lost"
+    ) {
+      return pathFinding(examination, group, symptom, evidence);
+    }
+    // With one other member, nothing shows at which end the cause is.
+    const orHere =
+      running.length === 1 ? "; if that does not help, the cause is on this machine" : "";
+    return {
+      kind: there.kind,
+      member: group.member,
+      problem: there.problem(group.names),
+      evidence,
+      fix: remedy(openThere(group, there.rules), `on ${group.names}; ${ELSEWHERE}${orHere}`),
+    };
+  });
+}
+
+/** Findings about this agent that no single path shows. */
+export function ownNetworkFindings(examination: Examination): readonly Finding[] {
+  if (examination.acceptsTcp !== false) return [];
+  return [
+    lossHere(
+      examination,
+      NO_TCP_IN,
+      "Members were asked to connect to this agent, and none could.",
+    ),
+  ];
+}
+
+/** Many faults raise the health score, so it is only a finding if there is no other. */
+export function healthFindings({ healthScore, self }: Examination): readonly Finding[] {
+  if (!(healthScore >= POOR_HEALTH_SCORE)) return [];
+  return [
+    {
+      kind: "slow",
+      member: self.name,
+      problem: "This agent is slow, or loses many packets: it finds failures late.",
+      evidence: `Its health score is ${healthScore}; 0 is healthy.`,
+      fix: remedy("top", "here: look for a busy processor or a machine without memory"),
+    },
+  ];
+}
+
+function lossHere(
+  examination: Examination,
+  { kind, problem, rules }: Loss,
+  evidence: string,
+): Finding {
+  const fix = remedy(openHere(examination, rules), `here; ${ELSEWHERE}`);
+  return { kind, member: examination.self.name, problem: problem("this machine"), evidence, fix };
+}
+
+function openHere(
+  { network, paths, self }: Examination,
+  rules: readonly Rule[],
+): readonly string[] {
+  const theirs = new Set(
+    paths.filter(({ member }) => isLiving(member)).map(({ member }) => member.port),
+  );
+  const openings = rules.flatMap((rule) =>
+    (rule.isOwnPort ? [self.port] : [...theirs].slice(0, 3)).map((port) => ({ ...rule, port })),
+  );
+  return openFirewall(openings, network?.chains);
+}
+
+function openThere({ paths: [first] }: Group, rules: readonly Rule[]): readonly string[] {
+  return openFirewall(rules.map((rule) => ({ ...rule, port: first?.member.port ?? 0 })));
+}
+
+/** Only the way between this agent and that member is broken. Most firewalls filter what comes in. */
+function pathFinding(
+  examination: Examination,
+  group: Group,
+  symptom: Symptom,
+  evidence: string,
+): Finding {
+  const { member, names } = group;
+  if (symptom === "outward-lost") {
+    const problem = `UDP packets from this agent do not reach ${names}, though those of others do.`;
+    const fix = remedy(openThere(group, [UDP_IN]), `on ${names}; ${ELSEWHERE}`);
+    return { kind: "cannot-reach", member, problem, evidence, fix };
+  }
+  const problem = `UDP packets from ${names} reach others, but not this agent.`;
+  const fix = remedy(openHere(examination, [UDP_IN]), `here; ${ELSEWHERE}`);
+  return { kind: "not-heard", member, problem, evidence, fix };
+}
+
+function largeFinding(
+  examination: Examination,
+  group: Group,
+  { isHere }: { readonly isHere: boolean },
+): Finding {
+  const { canShrinkPackets, network, self } = examination;
+  const bytes = Math.min(...group.paths.map(({ passingBytes }) => passingBytes ?? Infinity));
+  const family = self.address.includes(":") ? 6 : 4;
+  const mtu = bytes + HEADER_BYTES[family];
+  const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
+  const needsMtu = canShrinkPackets !== true && (family === 4 || mtu >= LEAST_IPV6_MTU);
+  return {
+    kind: "large-packets-lost",
+    member: isHere ? self.name : group.member,
+    problem: `Large UDP packets between this machine and ${isHere ? "all others" : group.names} are lost, so events and news come late.`,
+    evidence: `Packets of ${bytes} bytes pass. Larger ones, as the agents send them, were lost each time.`,
+    fix: needsMtu
+      ? remedy(
+          `ip link set dev ${device} mtu ${mtu}`,
+          "on every member, since HashiCorp's agent has no packet_size; or repair the MTU of that path",
+        )
+      : remedy(
+          restartWith(`-packet-size=${bytes}`),
+          "on every member; or repair the MTU of that path",
+        ),
+  };
+}
+
+function slowFinding({ paths, member, names }: Group): Finding {
+  const delayMs = Math.min(...paths.map((path) => path.delayMs ?? Infinity));
+  return {
+    kind: "slow",
+    member,
+    problem: `The answers of ${names} are slow: others may take it for failed.`,
+    evidence: `The fastest acknowledgement took ${Math.round(delayMs)} ms.`,
+    fix: remedy("top", `on ${names}: look for a busy processor or a machine without memory`),
+  };
+}

@@ -1,0 +1,163 @@
+/**
+ * Finds the faults of the agent itself that keep it from the whole cluster: its address, its key, and
+ * joins that fail. Each of them also breaks the paths to all members, so it is looked for first.
+ */
+import { type Examination, isLiving, type JoinAttempt } from "./examination.ts";
+import type { Finding } from "./finding.ts";
+import { ownNetworkOf } from "./own-networks.ts";
+import { type AgentCommand, remedy, restartWith, takeKey } from "./remedies.ts";
+import { at, quoted, shown, someNames } from "./wording.ts";
+
+/** @returns the one fault that explains every broken path, if there is one. */
+export function ownFault(examination: Examination, serf: AgentCommand): Finding | undefined {
+  return addressFault(examination) ?? refusalFault(examination, serf);
+}
+
+function addressFault(examination: Examination): Finding | undefined {
+  const { acceptsTcp, network, paths, self, settings } = examination;
+  const present = paths.filter(({ member }) => member.status !== "left");
+  const isHeard = present.some(
+    ({ udp, refusal }) => (udp !== undefined && udp !== "lost") || refusal !== undefined,
+  );
+  if (network === undefined || isHeard || acceptsTcp === true) return undefined;
+  const { interfaces, sourceAddress, tcp } = network;
+  // Behind a router that translates addresses, only the silence of others shows a fault.
+  const isVanished =
+    !interfaces.has(self.address) &&
+    tcp !== "answers" &&
+    (present.length > 0 || settings?.advertise === "");
+  const isWrong =
+    sourceAddress !== undefined &&
+    sourceAddress !== self.address &&
+    present.some(({ udp, tcp: other }) => udp === "lost" && other === "answers");
+  if (!isVanished && !isWrong) return undefined;
+  const isSameFamily = (other: string): boolean =>
+    other.includes(":") === self.address.includes(":");
+  const address =
+    sourceAddress ??
+    [...interfaces.keys()].find(
+      (other) => isSameFamily(other) && ownNetworkOf(other) === undefined,
+    );
+  return {
+    kind: "unreachable-address",
+    member: self.name,
+    problem: `This agent tells the others an address at which they cannot reach it: ${at(self)}.`,
+    evidence: isVanished
+      ? "No working interface of this machine has that address, and nothing arrives there."
+      : `Nothing arrives there. This machine reaches the others from ${sourceAddress}.`,
+    fix:
+      address === undefined
+        ? remedy("ip address", "here: bring up the interface, or give it its address again")
+        : remedy(
+            restartWith(...addressFlags(examination, address)),
+            "here; or, if a router translates that address, forward the port for TCP and UDP",
+          ),
+  };
+}
+
+function addressFlags({ self, settings }: Examination, address: string): readonly string[] {
+  const endpoint = at({ address, port: self.port });
+  const isWildcard = /^(?:0\.0\.0\.0|\[::\]|)(?::\d*)?$/.test(settings?.bind ?? "unknown");
+  return [...(isWildcard ? [] : [`-bind=${endpoint}`]), `-advertise=${endpoint}`];
+}
+
+/** All members that answer refuse this agent, and it has nobody else. */
+function refusalFault(examination: Examination, serf: AgentCommand): Finding | undefined {
+  const { isEncrypted, joinAttempts, paths, self, settings } = examination;
+  if (paths.some(({ udp }) => udp !== undefined && udp !== "lost")) return undefined;
+  const refusing = (refusal: "key" | "label", kind: JoinAttempt["kind"]): readonly string[] => {
+    const members = paths.filter(
+      (path) => path.refusal === refusal && path.member.status !== "left",
+    );
+    const attempts = joinAttempts.filter((attempt) => attempt.kind === kind);
+    // Of two members, the one that has come back with other settings is the one that joins.
+    if (members.length > 1) return members.map(({ member }) => member.name);
+    return members.length === 1 ? [] : attempts.map(placeOf);
+  };
+  const [otherKey, otherLabel] = [refusing("key", "wrong-key"), refusing("label", "other-label")];
+  if (otherKey.length > 0) {
+    const hasKeyringFile = settings !== undefined && settings.keyringFile !== "";
+    return {
+      kind: "other-key",
+      member: self.name,
+      problem: isEncrypted
+        ? "This agent does not have the encryption key of the cluster."
+        : "The cluster is encrypted, and this agent has no key.",
+      evidence: `Messages between this agent and ${someNames(otherKey)} cannot be decrypted.`,
+      fix: remedy(
+        takeKey(serf, { hasKeyringFile }),
+        "here, with the KEY that 'serf keys -list' shows there; if there is none, start this agent without a key",
+      ),
+    };
+  }
+  if (otherLabel.length === 0) return undefined;
+  return {
+    kind: "other-label",
+    member: self.name,
+    problem: "This agent probably has another label than the cluster.",
+    evidence: `The connection is accepted and then closed without an answer by ${someNames(otherLabel)}.`,
+    fix: remedy(
+      restartWith("-label=LABEL"),
+      "here, with the label that 'serf config' shows there; if that is no agent, correct the address",
+    ),
+  };
+}
+
+const JOIN_FAULTS: readonly (readonly [JoinAttempt["kind"], what: string, first: string])[] = [
+  ["refused", "no agent listens at", "an agent runs there"],
+  ["unanswered", "nothing answers at", "that machine runs and its firewall lets this port through"],
+  ["unresolved", "no address is known for", "the name is known"],
+  ["failed", "the join fails at", "that is solved"],
+];
+
+/** The agent was told where to join, and has not. Addresses of known members have their own findings. */
+export function joinFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
+  const { answeringAddresses, joinAttempts, members, paths, readiness, self } = examination;
+  const known = new Set(
+    paths.filter(({ member }) => member.status !== "left").map(({ member }) => at(member)),
+  );
+  const attempts = joinAttempts.filter(({ address }) => !known.has(address));
+  const make = (problem: string, evidence: string, fix: string): Finding[] => [
+    { kind: "split", member: self.name, problem, evidence, fix },
+  ];
+  const left = new Set(paths.filter(({ udp }) => udp === "works").map(({ member }) => at(member)));
+  const back = attempts
+    .map(placeOf)
+    .filter((address) => answeringAddresses.has(address) && !left.has(address));
+  if (back.length > 0) {
+    return make(
+      `This agent has not joined ${someNames(back)}, though it was told to.`,
+      "The last attempt has failed, but a program answers there now.",
+      remedy(serf("join", [], ...back.slice(0, 3)), "here"),
+    );
+  }
+  if (members.some((member) => isLiving(member) && member.name !== self.name)) return [];
+  const notReady = readiness?.isReady === false ? ", so it is not ready" : "";
+  for (const [kind, what, first] of JOIN_FAULTS) {
+    const failed = attempts.filter((attempt) => attempt.kind === kind);
+    const [{ message = "", text = "" } = {}] = failed;
+    if (failed.length === 0) continue;
+    const place = kind === "unresolved" ? text : (failed.map(placeOf)[0] ?? "");
+    return make(
+      `This agent cannot join its cluster${notReady}: ${what} ${someNames(failed.map(placeOf))}.`,
+      `The last attempt at ${shown(place)} has ended with ${quoted(message)}.`,
+      remedy(
+        /^(?:file:|exec:|_)/.test(place) ? serf("reload", []) : serf("join", [], place),
+        `here, when ${first}; if the address is wrong, correct retry_join and run 'serf reload'`,
+      ),
+    );
+  }
+  if (readiness?.isInDoubt !== true || paths.length > 0) return [];
+  return make(
+    `This agent has not met another member${notReady}.`,
+    `It says: ${quoted(readiness.reason)}.`,
+    remedy(
+      serf("join", [], "ADDRESS"),
+      "here, with the address of a member; the first agent of a cluster only has to wait",
+    ),
+  );
+}
+
+function placeOf({ address, text }: JoinAttempt): string {
+  return address === "" ? text : address;
+}

@@ -1,0 +1,19 @@
+/** The usual addresses of networks that exist separately on every machine. */
+
+const OWN_NETWORKS: readonly (readonly [name: string, addresses: RegExp])[] = [
+  ["the loopback network", /^(?:127\.|::1$)/],
+  ["Docker's own network", /^172\.17\./],
+  ["a link-local network", /^(?:169\.254\.|fe80:)/],
+  ["a virtual machine's own network", /^10\.0\.2\./],
+  ["libvirt's own network", /^192\.168\.122\./],
+];
+
+/** @returns the name of such a network, if the address is in one. */
+export function ownNetworkOf(address: string): string | undefined {
+  return OWN_NETWORKS.find(([, addresses]) => addresses.test(address))?.[0];
+}
+
+/** Whether only this machine can be reached at an IP address. */
+export function isLoopback(address: string): boolean {
+  return ownNetworkOf(address) === OWN_NETWORKS[0]?.[0];
+}

@@ -1,0 +1,131 @@
+/** Finds the paths on which large datagrams are lost, and the largest size that passes. */
+import { defaultAgentConfig } from "../config/config-keys.ts";
+import type { MemberProgram } from "./member-programs.ts";
+import type { Prober } from "./prober.ts";
+
+/** What the test needs. */
+export interface SizeTest {
+  readonly probe: Prober;
+  /** The agent's `packet_size`. */
+  readonly ownBytes: number;
+  /** Members with which small datagrams pass in each direction. */
+  readonly outward: readonly string[];
+  readonly inward: readonly string[];
+  /** Asks all members for their program and packet size. That may start scripts, so it is a last resort. */
+  readonly programs: () => Promise<ReadonlyMap<string, MemberProgram>>;
+}
+
+type Direction = "outward" | "inward";
+
+/** Also the fixed size of HashiCorp's agent. */
+const USUAL_BYTES = defaultAgentConfig.packetSizeBytes;
+/** Members refuse queries of more than 9,216 bytes. */
+const LARGEST_PROBE_BYTES = 9_000;
+/** A member answers over TCP if the datagram would come closer than this to its packet size. */
+const INWARD_RESERVE_BYTES = 5;
+/** The sizes that a remedy may name, largest first. */
+const STEPS = [
+  8_000, 4_000, 1_400, 1_350, 1_300, 1_250, 1_200, 1_150, 1_100, 1_050, 1_000, 900, 800, 700, 600,
+  512,
+];
+/** A size must fail in so many more rounds, in each of which a smaller one has passed. */
+const ROUNDS = 3;
+const ROUND_TIMEOUT_MS = 700;
+/** The size is measured for so many members. Further ones probably share the cause. */
+const MEASURED_LIMIT = 8;
+
+/** What the test has found. */
+export interface PassingSizes {
+  /** For each member whose largest packets are lost, in either direction, a size that passes. */
+  readonly passing: ReadonlyMap<string, number>;
+  /** Members for which a direction could not be tested. */
+  readonly undecided: readonly string[];
+}
+
+/** @throws if the member has shut down. */
+export async function findPassingSizes(test: SizeTest): Promise<PassingSizes> {
+  const ownBytes = Math.min(test.ownBytes, LARGEST_PROBE_BYTES);
+  // With the usual size here, the others are assumed to have it too.
+  const programs = ownBytes === USUAL_BYTES ? undefined : await test.programs();
+  const bySize = new Map<number, string[]>();
+  for (const name of test.inward) {
+    const theirs = programs?.get(name)?.packetSizeBytes ?? USUAL_BYTES;
+    const bytes = Math.min(theirs, LARGEST_PROBE_BYTES);
+    bySize.set(bytes, [...(bySize.get(bytes) ?? []), name]);
+  }
+  const losses = await Promise.all([
+    findLosses(test.probe, "outward", test.outward, ownBytes),
+    ...[...bySize]
+      .slice(0, MEASURED_LIMIT)
+      .map(([bytes, names]) => findLosses(test.probe, "inward", names, bytes)),
+  ]);
+  const passing = new Map<string, number>();
+  const undecided = new Set([...bySize.values()].slice(MEASURED_LIMIT).flat());
+  for (const [name, bytes] of losses.flatMap((each) => [...each])) {
+    if (bytes === undefined) undecided.add(name);
+    else passing.set(name, Math.min(bytes, passing.get(name) ?? bytes));
+  }
+  return { passing, undecided: [...undecided].filter((name) => !passing.has(name)) };
+}
+
+/** For each member with which the full size has not passed: a size that does, if that is certain. */
+type Losses = Map<string, number | undefined>;
+
+async function findLosses(
+  probe: Prober,
+  path: Direction,
+  names: readonly string[],
+  packetSizeBytes: number,
+): Promise<Losses> {
+  const fullBytes = packetSizeBytes - (path === "inward" ? INWARD_RESERVE_BYTES : 0);
+  const timeoutsMs = [ROUND_TIMEOUT_MS, ROUND_TIMEOUT_MS];
+  const passed = await probe(names, { path, packetBytes: fullBytes, timeoutsMs });
+  const suspects = names.filter((name) => !passed.has(name));
+  const sizes = [fullBytes, ...STEPS.filter((bytes) => bytes < fullBytes)];
+  const losses = await measure(probe, path, suspects.slice(0, MEASURED_LIMIT), sizes);
+  if (path === "inward") {
+    // The request for a datagram is longer than that datagram, and may be what was lost.
+    const controls = [...losses].map(async ([name, bytes = Infinity]) => {
+      const packetBytes = sizes.findLast((size) => size > bytes) ?? fullBytes;
+      const asked = await probe([name], { path: "stream", packetBytes, timeoutsMs });
+      if (!asked.has(name)) losses.set(name, undefined);
+    });
+    await Promise.all(controls);
+  }
+  const certain = [...losses.values()].filter((bytes) => bytes !== undefined);
+  const sharedBytes = certain.length === MEASURED_LIMIT ? Math.min(...certain) : undefined;
+  for (const name of suspects.slice(MEASURED_LIMIT)) losses.set(name, sharedBytes);
+  return losses;
+}
+
+/**
+ * Sends all sizes side by side, so that a busy moment or random loss does not look like a limit.
+ *
+ * @param sizes - the full size, then smaller and smaller ones.
+ */
+async function measure(
+  probe: Prober,
+  path: Direction,
+  names: readonly string[],
+  sizes: readonly number[],
+): Promise<Losses> {
+  const rounds = new Map(names.map((name): [string, number[]] => [name, []]));
+  for (let round = 0; round < ROUNDS && rounds.size > 0; round += 1) {
+    const suspects = [...rounds.keys()];
+    const passed = await Promise.all(
+      sizes.map((packetBytes) =>
+        probe(suspects, { path, packetBytes, timeoutsMs: [ROUND_TIMEOUT_MS] }),
+      ),
+    );
+    for (const [name, largest] of rounds) {
+      if (passed[0]?.has(name) === true) rounds.delete(name);
+      else largest.push(sizes.find((_, index) => passed[index]?.has(name)) ?? 0);
+    }
+  }
+  return new Map(
+    [...rounds].map(([name, largest]) => [
+      name,
+      largest.includes(0) ? undefined : Math.max(...largest),
+    ]),
+  );
+}

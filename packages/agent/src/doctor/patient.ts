@@ -1,0 +1,32 @@
+/** What the doctor needs of an agent, whether it runs inside it or talks to it over RPC. */
+import type { Readiness } from "../readiness.ts";
+import type { Ask } from "./ask.ts";
+import type { Contact } from "./contact.ts";
+import type { KnownSettings, PathTests, SeenMember } from "./examination.ts";
+import type { Acks } from "./gossiped-pings.ts";
+
+/** What a test of the paths starts from. */
+export interface PathTestInput {
+  readonly self: SeenMember;
+  readonly members: readonly SeenMember[];
+  /** The members to test. */
+  readonly targets: readonly SeenMember[];
+  /** The acknowledgements of a gossiped query. */
+  readonly heard: Promise<Acks>;
+  /** By the name of a target. */
+  readonly contacts: Promise<ReadonlyMap<string, Contact>>;
+}
+
+/** An agent that is examined. */
+export interface Patient {
+  /** Whether the doctor sees the same network as the agent. */
+  readonly isHere: boolean;
+  readonly settings: KnownSettings | undefined;
+  readonly ask: Ask;
+  members(): Promise<readonly SeenMember[]>;
+  stats(): Promise<Readonly<Record<string, Readonly<Record<string, string>>>>>;
+  readiness(): Readiness | undefined;
+  /** The records of the log so far, oldest first. */
+  log(): readonly string[];
+  testPaths(input: PathTestInput): Promise<PathTests>;
+}

@@ -1,0 +1,137 @@
+/**
+ * Tests the paths to other members from inside one of our agents: each direction by itself, with small
+ * and with the largest packets. The other members may be HashiCorp's.
+ */
+import type { Ask } from "./ask.ts";
+import { isLiving, type PathTests, type UdpPath, type UdpState } from "./examination.ts";
+import { KEY_ERRORS } from "./log-lines.ts";
+import { fetchPrograms, type MemberProgram } from "./member-programs.ts";
+import { findPassingSizes } from "./packet-sizes.ts";
+import type { PathTestInput } from "./patient.ts";
+import { PROBE_TIMEOUTS_MS, type Prober } from "./prober.ts";
+import { someNames } from "./wording.ts";
+
+/** The parts of the agent that send. */
+export interface ProbeParts {
+  readonly probe: Prober;
+  readonly ask: Ask;
+  /** The agent's `packet_size`. */
+  readonly packetSizeBytes: number;
+}
+
+type Programs = () => Promise<ReadonlyMap<string, MemberProgram>>;
+
+const RELAY_FACTOR = 3;
+/** Too long for a datagram with any usual `packet_size`, so our members send it over TCP. */
+const STREAM_BYTES = 4_000;
+/** So many members are asked to open a connection. One that succeeds is enough. */
+const CALLER_LIMIT = 8;
+const HANDSHAKE_TIMEOUT_MS = 3_000;
+const KEY_FAILURE = new RegExp(`^(?:malformed|remote-error): .*(?:${KEY_ERRORS})`);
+
+/** @throws if the member has shut down. */
+export async function probePaths(
+  { probe, ask, packetSizeBytes }: ProbeParts,
+  { members, targets, heard, contacts }: PathTestInput,
+): Promise<PathTests> {
+  const alive = members.filter(isLiving).map(({ name }) => name);
+  let asked: ReturnType<Programs> | undefined;
+  const programs: Programs = () => (asked ??= fetchPrograms(ask, alive));
+  const living = targets.filter(isLiving).map(({ name }) => name);
+  const [acked, tcp] = await Promise.all([probe(living, { path: "outward" }), contacts]);
+  const answers = (name: string): boolean => tcp.get(name) === "answers";
+  const absent = targets
+    .filter((member) => !isLiving(member) && member.status !== "missing")
+    .map(({ name }) => name)
+    .filter(answers);
+  const silent = living.filter((name) => !acked.has(name));
+  const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
+  const [inward, relayed, returned, handshakes] = await Promise.all([
+    probe(living.filter(answers), { path: "inward" }),
+    probe(silent.filter(answers), { path: "outward", relayFactor }),
+    probe(absent, { path: "outward" }),
+    probe([...silent.filter(answers), ...absent], {
+      path: "handshake",
+      timeoutsMs: [HANDSHAKE_TIMEOUT_MS],
+    }),
+  ]);
+  const { passing, undecided } = await findPassingSizes({
+    probe,
+    programs,
+    ownBytes: packetSizeBytes,
+    outward: [...acked.keys()],
+    inward: [...inward.keys()].filter((name) => acked.has(name)),
+  });
+  const gossiped = await heard;
+
+  const pathOf = (name: string): UdpPath => {
+    const ack = acked.get(name) ?? returned.get(name);
+    const passingBytes = passing.get(name);
+    if (ack !== undefined) {
+      return {
+        udp: "works",
+        delayMs: ack.delayMs,
+        ...(passingBytes !== undefined && { passingBytes }),
+      };
+    }
+    const refusal = refusalOf(handshakes.get(name)?.failure);
+    if (refusal !== undefined) return { udp: "lost", refusal };
+    // Without datagrams from there, an ack of the gossiped query came over TCP. One of our members
+    // sends that after the agent has asked it again, in a datagram.
+    const isReached = relayed.has(name) || (gossiped.has(name) && !inward.has(name));
+    const worksWithOthers = inward.has(name) ? gossiped.has(name) : relayed.has(name);
+    return { udp: stateOf({ outward: isReached, inward: inward.has(name) }), worksWithOthers };
+  };
+  const tested = targets.filter(({ status }) => status !== "missing");
+  const paths = new Map(tested.map(({ name }) => [name, pathOf(name)]));
+  // Long messages over TCP may be lost where large datagrams are.
+  const callers = living
+    .filter((name) => answers(name) && !passing.has(name) && !undecided.includes(name))
+    .slice(0, CALLER_LIMIT);
+  const acceptsTcp = await testInwardTcp(probe, callers, async () => {
+    const relaying = callers.filter((name) => inward.has(name));
+    // HashiCorp's members answer in fragments of a datagram instead, so their silence proves nothing.
+    const known = relaying.length === 0 ? undefined : await programs();
+    return relaying.some((name) => known?.get(name)?.program !== undefined);
+  });
+  const known = passing.size === 0 ? undefined : await programs();
+  // A member relays nothing to an agent that it does not know under this name and address.
+  const untested = [
+    ...undecided,
+    ...[...acked.keys()].filter((name) => answers(name) && !inward.has(name)),
+  ];
+  const why =
+    "the test did not get through. If long TCP messages are lost there, only a correct MTU helps";
+  return {
+    paths,
+    ...(acceptsTcp !== undefined && { acceptsTcp }),
+    ...(known !== undefined && {
+      canShrinkPackets: alive.every((name) => known.get(name)?.packetSizeBytes !== undefined),
+    }),
+    unchecked: untested.length === 0 ? [] : [`Large packets from ${someNames(untested)}: ${why}.`],
+  };
+}
+
+function stateOf({ outward, inward }: Record<"outward" | "inward", boolean>): UdpState {
+  if (outward) return inward ? "works" : "inward-lost";
+  return inward ? "outward-lost" : "lost";
+}
+
+function refusalOf(failure = ""): UdpPath["refusal"] {
+  if (KEY_FAILURE.test(failure)) return "key";
+  // A member hangs up without a word if the label is not its own.
+  return /^(?:closed|reset): /.test(failure) ? "label" : undefined;
+}
+
+/** @param isSilenceTelling - whether one of the members would have connected if it could. */
+async function testInwardTcp(
+  probe: Prober,
+  names: readonly string[],
+  isSilenceTelling: () => Promise<boolean>,
+): Promise<boolean | undefined> {
+  for (const timeoutMs of PROBE_TIMEOUTS_MS) {
+    const test = { path: "inward", packetBytes: STREAM_BYTES, timeoutsMs: [timeoutMs] } as const;
+    if ((await probe(names, test)).size > 0) return true;
+  }
+  return (await isSilenceTelling()) ? false : undefined;
+}

@@ -1,0 +1,64 @@
+/** Findings about services on alive members. A member that is down has its own finding. */
+import { servicesOf } from "@x/serf/services";
+import type { Examination } from "./examination.ts";
+import type { Finding } from "./finding.ts";
+import { type AgentCommand, agentCommand, remedy } from "./remedies.ts";
+import { quoted, shown, someNames } from "./wording.ts";
+
+/** Other members decide how many services there are. */
+const FINDING_LIMIT = 32;
+
+/** One finding for the instances of a service that have the same state and the same output. */
+export function serviceFindings(
+  { instances, members }: Examination,
+  serf: AgentCommand,
+): readonly Finding[] {
+  const unusable = new Set(
+    servicesOf(members)
+      .filter(({ usableCount }) => usableCount === 0)
+      .map(({ name }) => name),
+  );
+  const groups = new Map<string, Examination["instances"][number][]>();
+  for (const instance of instances) {
+    const { service, state, output } = instance;
+    // A drain is on purpose, unless it leaves nothing.
+    if (state === "passing" || (state === "draining" && !unusable.has(service))) continue;
+    const key = JSON.stringify([state, service, output]);
+    groups.set(key, [...(groups.get(key) ?? []), instance]);
+  }
+  // `critical`, then `draining`, then `warning`.
+  const sorted = [...groups].sort(([left], [right]) => (left < right ? -1 : 1));
+  return sorted.slice(0, FINDING_LIMIT).flatMap(([, group]): Finding[] => {
+    const [first] = group;
+    if (first === undefined) return [];
+    const { drainReason = "", output, service, state } = first;
+    const names = group.map(({ member }) => member.name);
+    const where = someNames(names);
+    const about = { kind: "not-responding", member: names.join(", "), service } as const;
+    const none = unusable.has(service) ? ", and no instance is usable" : "";
+    if (state === "draining") {
+      const isAlone = first.member.tags["serf.drain"] === undefined;
+      const command = agentCommand()("drain", [
+        "-off",
+        ...(isAlone ? [`-service=${service}`] : []),
+      ]);
+      const problem = `The service ${shown(service)} is drained on ${where}${none}.`;
+      const evidence = `The reason for the drain is ${quoted(drainReason)}.`;
+      return [{ ...about, problem, evidence, fix: remedy(command, `on ${where}`) }];
+    }
+    return [
+      {
+        ...about,
+        problem: `The service ${shown(service)} is ${state} on ${where}${none}.`,
+        evidence:
+          output === undefined
+            ? "Its check does not pass, and its output did not come."
+            : `Its check says ${quoted(output)}.`,
+        fix: remedy(
+          serf("services", [], service),
+          `here, shows when it passes again; repair or start the service on ${where}`,
+        ),
+      },
+    ];
+  });
+}

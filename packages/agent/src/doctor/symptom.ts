@@ -1,0 +1,62 @@
+/** Decides what is wrong with the path to one member. Each path has at most one symptom. */
+import { type Examination, isLiving, type Path } from "./examination.ts";
+import { at } from "./wording.ts";
+
+/** In the order of the findings: what explains more comes first. */
+export const SYMPTOMS = [
+  "other-key",
+  "other-label",
+  /** It runs, but not as a member of this cluster. */
+  "apart",
+  /** Nothing answers at its address. */
+  "gone",
+  /** Its machine answers, but no agent runs. */
+  "stopped",
+  "paused",
+  "lost",
+  "outward-lost",
+  "inward-lost",
+  "tcp-lost",
+  "large-lost",
+  "slow",
+] as const;
+
+/** See {@link SYMPTOMS}. */
+export type Symptom = (typeof SYMPTOMS)[number];
+
+/**
+ * When a member answers this much later than another one, others suspect it. If all answer late,
+ * this machine or the network is busy.
+ */
+const SLOW_ACK_MS = 1_000;
+
+/** @returns the paths by their symptom. Those without one are left out. */
+export function symptomsOf(examination: Examination): ReadonlyMap<Symptom, readonly Path[]> {
+  const { joinAttempts, paths } = examination;
+  const joinAddresses = new Set(joinAttempts.map(({ address }) => address));
+  const delays = paths.flatMap(({ delayMs }) => delayMs ?? []);
+  const fastestMs = delays.length > 1 ? Math.min(...delays) : 0;
+  const symptomOf = (path: Path): Symptom | undefined => {
+    const { delayMs = 0, member, passingBytes, refusal, tcp, udp } = path;
+    if (member.status === "left") {
+      // Its address may have gone to another cluster. Then it answers under another name.
+      const isSame = udp !== "lost" || joinAddresses.has(at(member));
+      return tcp === "answers" && refusal === undefined && isSame ? "apart" : undefined;
+    }
+    if (member.status === "leaving") return undefined;
+    if (refusal !== undefined) return `other-${refusal}`;
+    if (!isLiving(member) || udp === "lost") {
+      if (tcp === "answers") return isLiving(member) ? "lost" : "apart";
+      if (tcp === "refused") return "stopped";
+      return tcp === "silent" ? "paused" : "gone";
+    }
+    if (udp === "outward-lost" || udp === "inward-lost") return udp;
+    if (tcp === "refused" || tcp === "unanswered") return "tcp-lost";
+    if (passingBytes !== undefined) return "large-lost";
+    return delayMs - fastestMs >= SLOW_ACK_MS ? "slow" : undefined;
+  };
+  const symptoms = paths.map(symptomOf);
+  return new Map(
+    SYMPTOMS.map((symptom) => [symptom, paths.filter((_, index) => symptoms[index] === symptom)]),
+  );
+}

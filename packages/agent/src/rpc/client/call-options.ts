@@ -1,0 +1,36 @@
+/** The arguments of the client's calls. */
+import type { RpcPayload, RpcTags } from "./arguments.ts";
+import type { Cancellable } from "./rpc-session.ts";
+
+export interface SubscribeOptions extends Cancellable {
+  /**
+   * How many items may wait for a slow reader. Further ones are dropped and counted. Default 1024.
+   */
+  readonly bufferLimit?: number;
+}
+
+export interface MembersFilter {
+  /** Tag → RE2 expression for its value. A missing tag counts as empty. */
+  readonly tags?: RpcTags;
+  readonly status?: string;
+  readonly name?: string;
+}
+
+export interface RpcQuery {
+  readonly name: string;
+  readonly payload?: RpcPayload;
+  readonly filterNodes?: readonly string[];
+  readonly filterTags?: RpcTags;
+  /** Ask every member for an ack. */
+  readonly ack?: boolean;
+  /** How many extra copies of each answer are relayed, 0 to 255. */
+  readonly relayFactor?: number;
+  /** 0 or absent: the agent's default. */
+  readonly timeoutMs?: number;
+}
+
+/** A change of tags. */
+export interface TagChange {
+  readonly set?: RpcTags;
+  readonly deleted?: readonly string[];
+}

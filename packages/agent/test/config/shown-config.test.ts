@@ -1,0 +1,43 @@
+import { describe, expect, it } from "vitest";
+import { decodeConfig } from "../../src/config/config-decode.ts";
+import { defaultAgentConfig, fieldKeys } from "../../src/config/config-keys.ts";
+import { shownConfig } from "../../src/config/shown-config.ts";
+
+describe("shownConfig", () => {
+  it("is a configuration file that gives the same configuration", () => {
+    const config = {
+      ...defaultAgentConfig,
+      retryIntervalMs: 1_500,
+      mdnsInterface: "eth0",
+      tags: { a: "b" },
+      services: ["web:80"],
+    };
+
+    expect(decodeConfig(shownConfig(config))).toEqual(config);
+  });
+
+  it("hides keys, tokens, and passwords in URLs", () => {
+    const services = [
+      { name: "web", port: 80, check: { http: "http://me:s3cret@@localhost/a@b" } },
+    ];
+    const config = {
+      ...defaultAgentConfig,
+      encryptKey: "s3cret",
+      rpcAuth: "s3cret",
+      httpReadToken: "s3cret",
+      services,
+    };
+
+    expect(JSON.stringify(shownConfig(config))).not.toContain("s3cret");
+    expect(shownConfig(config)).toMatchObject({
+      rpc_auth: "(hidden)",
+      services: [{ check: { http: "http://(hidden)@localhost/a@b" } }],
+    });
+  });
+
+  it("treats every key that sounds like a secret as one", () => {
+    const sounding = fieldKeys.filter(({ key }) => /(?:key|token|auth|password|secret)$/.test(key));
+
+    expect(sounding.filter(({ isSecret }) => isSecret !== true)).toEqual([]);
+  });
+});

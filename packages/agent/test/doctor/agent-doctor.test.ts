@@ -1,0 +1,102 @@
+import { afterEach, describe, expect, it } from "vitest";
+import { diagnoseOverRpc } from "../../src/doctor/client-doctor.ts";
+import { diagnose, fetchPrograms } from "../../src/doctor/index.ts";
+import { connectRpc } from "../../src/rpc/client/connect-rpc.ts";
+import { freePort, type RunningAgent, RunningAgents } from "../support/running-agents.ts";
+
+const agents = new RunningAgents();
+afterEach(() => agents.close());
+
+async function clientOf({ agent }: RunningAgent) {
+  await agent.startRpc("");
+  return connectRpc({ address: `127.0.0.1:${agent.rpcPort}` });
+}
+
+describe("the doctor in a running agent", () => {
+  it("names an instance that does not pass, with the output of its check, and nothing else", async () => {
+    const seed = await agents.start("ip-10-0-1-185.eu-west-1.compute.internal");
+    const services = [
+      {
+        name: "web",
+        port: 80,
+        check: { script: "echo disk full; exit 2", timeout: "20s", interval: "1h" },
+      },
+    ];
+    await agents.start("web-1", { startJoin: [seed.address], services });
+    await using client = await clientOf(seed);
+    await expect.poll(() => seed.alive().length).toBe(2);
+
+    const { findings, services: counts } = await diagnose(client);
+
+    expect(counts).toEqual([{ name: "web", usable: 0, total: 1 }]);
+    expect(findings).toMatchObject([
+      { member: "web-1", service: "web", evidence: expect.stringContaining("disk full") as string },
+    ]);
+  });
+
+  it("says that an agent whose seed refuses is not ready", async () => {
+    const address = `127.0.0.1:${await freePort()}`;
+    const lonely = await agents.start("lonely", { retryJoin: [address] });
+    await using client = await clientOf(lonely);
+    await expect.poll(lonely.log).toContain("Join failed");
+
+    expect((await diagnose(client)).findings.map(({ problem }) => problem)).toEqual([
+      `This agent cannot join its cluster, so it is not ready: no agent listens at ${address}.`,
+    ]);
+  });
+
+  it("fails alone: the client gets the error, and the agent goes on", async () => {
+    const old = await agents.start("old", { protocol: 3 });
+    await using client = await clientOf(old);
+
+    await expect(diagnose(client)).rejects.toThrow("Feature not supported");
+    expect(await client.members()).toMatchObject([{ name: "old", status: "alive" }]);
+  });
+});
+
+describe("the doctor beside an agent", () => {
+  it.each([
+    [1_024, /^Packets of more than 1,000 bytes/],
+    [512, /^Large packets/],
+  ])(
+    "works with a long name and a limit of %i for queries, and says what it leaves out",
+    async (querySizeLimit, left) => {
+      const seed = await agents.start("x".repeat(128), { querySizeLimit });
+      await agents.start("other", { startJoin: [seed.address] });
+      await using client = await clientOf(seed);
+      await expect.poll(() => seed.alive().length).toBe(2);
+
+      const { findings, unchecked } = await diagnoseOverRpc(client, {});
+
+      expect(findings).toEqual([]);
+      expect(unchecked).toEqual([
+        expect.stringMatching(left),
+        expect.stringMatching(/^The agent's files/),
+      ]);
+    },
+  );
+});
+
+describe("fetchPrograms", () => {
+  it("takes the output of 'serf version' as a version, and other answers as none", async () => {
+    const answers = {
+      new: "Serf v0.10.2\nAgent Protocol: 5",
+      debian: "0.8.2-dev\nAgent Protocol: 5",
+      load: "0.15",
+      odd: "null",
+    };
+    async function* ask() {
+      for (const [from, text] of Object.entries(answers))
+        yield { kind: "response", from, payload: Buffer.from(text) } as const;
+    }
+
+    expect(
+      Object.fromEntries(await fetchPrograms(ask, [...Object.keys(answers), "silent"])),
+    ).toEqual({
+      new: { version: "0.10.2" },
+      debian: { version: "0.8.2-dev" },
+      load: {},
+      odd: {},
+    });
+  });
+});

@@ -1,0 +1,57 @@
+/** Makes an agent read its configuration again. The reference does not have this command. */
+import { jsonText } from "@x/agent/flags";
+import type { ReloadOutcome } from "@x/agent/rpc-client";
+import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
+import { type Command, exitFailure, formatFlag } from "../command.ts";
+import { withFormat } from "../output-format.ts";
+import { shownJson, shownText } from "../format/shown-text.ts";
+
+/** `serf reload`. */
+export const reloadCommand: Command = {
+  name: "reload",
+  usageWords: "[options]",
+  description:
+    "Makes the agent read its files again, as the signal HUP does. Prints what it has applied, and " +
+    "each changed key that needs a restart. Exits with 1 if the configuration has a fault. " +
+    "HashiCorp's agent has only the signal.",
+  flags: [formatFlag, ...connectionFlags],
+  run: (invocation) =>
+    withFormat(invocation, (format) =>
+      withAgent(invocation, "Error reloading", async (client) => {
+        const { terminal } = invocation;
+        const outcome = await client.reload();
+        if (outcome === undefined) {
+          return fail(
+            terminal,
+            "Error reloading: this agent cannot be reloaded over RPC, since it is HashiCorp's or an older release.\n" +
+              "Send it the signal HUP, as with `kill -HUP PID` or `systemctl reload serf`, and read its output.",
+          );
+        }
+        const { faults, notices, reloadedKeys, restartKeys } = outcome;
+        if (format === "json") {
+          const json = {
+            ok: faults.length === 0,
+            changed: reloadedKeys,
+            restart: restartKeys,
+            warnings: notices,
+            errors: faults,
+          };
+          terminal.writeOut(`${shownJson(terminal, jsonText(json))}\n`);
+          return faults.length === 0 ? 0 : exitFailure;
+        }
+        const text = outcomeText(outcome);
+        if (faults.length > 0) return fail(terminal, text);
+        terminal.writeOut(`${shownText(terminal, text)}\n`);
+        return 0;
+      }),
+    ),
+};
+
+function outcomeText({ faults, notices, reloadedKeys, restartKeys }: ReloadOutcome): string {
+  const changed = reloadedKeys.length === 0 ? "" : ` Changed: ${reloadedKeys.join(", ")}`;
+  return [
+    ...notices,
+    ...(faults.length > 0 ? faults : [`Configuration reloaded.${changed}`]),
+    ...(restartKeys.length === 0 ? [] : [`Not applied until a restart: ${restartKeys.join(", ")}`]),
+  ].join("\n");
+}

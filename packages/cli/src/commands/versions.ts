@@ -1,0 +1,81 @@
+/** Shows the program and version of each member. The reference does not have this command. */
+import type { MemberProgram } from "@x/agent/doctor";
+import { joinHostPort, jsonText } from "@x/agent/flags";
+import type { RpcMember } from "@x/agent/rpc-client";
+import { connectionFlags, withAgent } from "../agent-connection.ts";
+import { type Command, formatFlag } from "../command.ts";
+import { formatColumns } from "../format/columns.ts";
+import { shownJson, shownText } from "../format/shown-text.ts";
+import { withFormat } from "../output-format.ts";
+
+/** One member. `null` stands for what is not known. */
+interface Row {
+  readonly name: string;
+  readonly addr: string;
+  readonly status: string;
+  readonly program: string | null;
+  readonly version: string | null;
+  readonly runtime: string | null;
+}
+
+/** For a member that got the query, and did not name its program. */
+const OTHER_PROGRAM = "HashiCorp Serf or other";
+const OTHER_NOTE =
+  `\n"${OTHER_PROGRAM}" may also be an older release of this program, or one that uses its library.\n` +
+  "Such an agent tells its version with the handler 'query:serf.version=serf version'.\n";
+
+/** `serf versions`. */
+export const versionsCommand: Command = {
+  name: "versions",
+  usageWords: "[options]",
+  description:
+    "Asks every member for its program and version, to follow a rollout. Works beside any agent. " +
+    "HashiCorp's agents tell their version only with the handler 'query:serf.version=serf version'.",
+  flags: [formatFlag, ...connectionFlags],
+  run: (invocation) =>
+    withFormat(invocation, (format) =>
+      withAgent(invocation, "Error asking for versions", async (client) => {
+        const { fetchPrograms } = await import("@x/agent/doctor");
+        const members = (await client.members()).filter(({ status }) => status !== "left");
+        const alive = members.filter(({ status }) => status === "alive").map(({ name }) => name);
+        const programs = await fetchPrograms((query) => client.query(query), alive);
+        const rows = members
+          .toSorted((left, right) => (left.name < right.name ? -1 : 1))
+          .map((member) => rowOf(member, programs.get(member.name)));
+        const { terminal } = invocation;
+        if (format === "text") terminal.writeOut(shownText(terminal, rowsText(rows)));
+        else terminal.writeOut(`${shownJson(terminal, jsonText({ members: rows }))}\n`);
+        return 0;
+      }),
+    ),
+};
+
+function rowOf({ name, address, port, status }: RpcMember, said: MemberProgram | undefined): Row {
+  return {
+    name,
+    addr: joinHostPort(address, port),
+    status,
+    program: said === undefined ? null : (said.program ?? OTHER_PROGRAM),
+    version: said?.version ?? null,
+    runtime: said?.runtime ?? null,
+  };
+}
+
+/** A line for each member, and how many run each version. */
+function rowsText(rows: readonly Row[]): string {
+  const counts = new Map<string, number>();
+  const cells = rows.map(({ name, addr, status, program, version, runtime }) => {
+    const what = program ?? (status === "alive" ? "no answer" : status);
+    const shownVersion = version ?? (program === null ? "" : "unknown");
+    const kind = `${what} ${version ?? ""}`;
+    counts.set(kind, (counts.get(kind) ?? 0) + 1);
+    return [name, addr, what, shownVersion, runtime ?? ""];
+  });
+  const sums = [...counts].map(([kind, count]) => [String(count), kind]);
+  const table = (lines: readonly (readonly string[])[]): string =>
+    formatColumns(lines).replaceAll(/ +$/gm, "");
+  const needsNote = rows.some(
+    ({ program, version }) => program === OTHER_PROGRAM && version === null,
+  );
+  return `${table(cells)}\n\n${table(sums)}\n${needsNote ? OTHER_NOTE : ""}`;
+}

@@ -1,0 +1,13 @@
+/** Reads the flag `-format` of the commands that the reference does not have. */
+import { fail } from "./agent-connection.ts";
+import { type Invocation, textFlag } from "./command.ts";
+
+/** Runs the body with the chosen format. @returns its exit code, or 1 for an unknown format. */
+export async function withFormat(
+  { flags, terminal }: Invocation,
+  body: (format: "text" | "json") => Promise<number>,
+): Promise<number> {
+  const format = textFlag(flags, "format") || "text";
+  if (format === "text" || format === "json") return body(format);
+  return fail(terminal, `Invalid format: ${format}. Choose text or json`);
+}

@@ -1,0 +1,27 @@
+/** `serf doctor` beside the most common faults. `doctor.nightly.test.ts` has all of them. */
+import { describe, it } from "vitest";
+import { canPlay, expected, play, PLAY_LIMIT_MS } from "./doctor-plays.ts";
+
+describe.skipIf(!canPlay())("serf doctor", () => {
+  it.concurrent.for([
+    ["MTU 1100", "sick", {}],
+    ["large packets dropped", "sick", { isIpv6: true }],
+    ["no UDP out", "sick", {}],
+    ["no UDP in", "seed", { theirs: ["other", "sick"] }],
+    ["no TCP in", "sick", {}],
+    ["wrong keyring", "sick", {}],
+    ["back with a wrong key", "seed", {}],
+    ["seed restarted", "sick", {}],
+    ["wrong address", "seed", {}],
+    ["vanished address", "sick", { isIpv6: true }],
+    ["failed while the seed was down", "seed", {}],
+    ["seed refuses", "sick", { theirs: ["seed", "sick"] }],
+    ["folder gone in its own mounts", "sick", { theirs: ["sick"] }],
+  ] as const)(
+    "names the cause once on each host, and its remedy ends it: %s",
+    { timeout: PLAY_LIMIT_MS },
+    async ([scene, by, setup], { expect }) => {
+      expect(await play(scene, by, setup)).toEqual(expected[scene]);
+    },
+  );
+});

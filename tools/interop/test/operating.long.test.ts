@@ -1,0 +1,120 @@
+/** The commands with which an operator changes agents, as real programs and beside HashiCorp's. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { AgentGroup, runCommand } from "../src/agent-process.ts";
+import { ourProgram, referenceProgram } from "../src/programs.ts";
+
+const ours = ourProgram();
+const reference = referenceProgram();
+const folder = mkdtempSync(join(tmpdir(), "operating-"));
+const path = join(folder, "agent.json");
+const group = new AgentGroup();
+afterEach(() => group.close());
+afterAll(() => rmSync(folder, { recursive: true }));
+
+const node = "ip-10-0-1-185.eu-west-1.compute.internal";
+const write = (config: object): void => writeFileSync(path, JSON.stringify(config));
+
+describe("an operator", () => {
+  it("validates a change, reloads it, and reads the running configuration", async () => {
+    const key = Buffer.alloc(32, 7).toString("base64");
+    write({ encrypt_key: key });
+    const agent = await group.start(ours, { node, flags: [`-config-file=${path}`] });
+
+    write({ encrypt_key: key, profile: "lann", tgas: {} });
+    const invalid = await runCommand(ours, ["validate", `-config-file=${path}`]);
+    const refused = await agent.command(ours, ["reload"]);
+    write({ encrypt_key: key, tags: { version: "2" }, rpc_auth: "token" });
+    const valid = await runCommand(ours, ["validate", `-config-file=${path}`]);
+    const reloaded = await agent.command(ours, ["reload"]);
+    const again = await agent.command(ours, ["reload", "-format=json"]);
+    const config = await agent.command(ours, ["config", "-format=json"]);
+
+    expect([invalid.exitCode, refused.exitCode]).toEqual([1, 1]);
+    for (const { stdout } of [invalid, refused])
+      expect(stdout).toMatch(/tgas[^]*Unknown profile: lann/);
+    expect(valid).toMatchObject({ exitCode: 0, stdout: "The configuration is valid.\n" });
+    expect(reloaded).toMatchObject({
+      exitCode: 0,
+      stdout: "Configuration reloaded. Changed: tags\nNot applied until a restart: rpc_auth\n",
+    });
+    expect(JSON.parse(again.stdout)).toEqual({
+      ok: true,
+      changed: [],
+      restart: ["rpc_auth"],
+      warnings: [],
+      errors: [],
+    });
+    expect(JSON.parse(config.stdout)).toMatchObject({
+      node_name: node,
+      encrypt_key: "(hidden)",
+      tags: { version: "2" },
+    });
+  });
+
+  it("is told that a path without a flag is not validated", async () => {
+    expect(await runCommand(ours, ["validate", path])).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringContaining("is not a flag") as string,
+    });
+  });
+
+  it("is told by the doctor that a healthy agent has no problems", async () => {
+    const agent = await group.start(ours, { node });
+
+    expect(await agent.command(ours, ["doctor"])).toMatchObject({
+      exitCode: 0,
+      stdout: "No problems found among 1 member.\n",
+    });
+  });
+});
+
+describe.skipIf(reference === undefined)("an operator of a mixed cluster", () => {
+  it("sees each member's program and version, through either agent", async () => {
+    const agent = await group.start(ours, { node, flags: [`-event-handler=query=echo wrong`] });
+    const joining = `-join=${agent.bind}`;
+    const plain = await group.start(reference!, { node: "plain", flags: [joining] });
+    const handler = `-event-handler=query:serf.version=${reference!.executable} version`;
+    const telling = await group.start(reference!, { node: "telling", flags: [joining, handler] });
+    for (const each of [agent, plain])
+      await each.lists({ [node]: "alive", plain: "alive", telling: "alive" });
+    await telling.sees("Received event: member-");
+    const [ownVersion, theirVersion] = await Promise.all(
+      [ours, reference!].map(
+        async (program) => /\d\S+/.exec((await runCommand(program, ["version"])).stdout)?.[0],
+      ),
+    );
+
+    const json = await plain.command(ours, ["versions", "-format=json"]);
+    const text = await agent.command(ours, ["versions"]);
+
+    expect(JSON.parse(json.stdout)).toMatchObject({
+      members: [
+        { name: node, program: "TypeScript Serf", version: ownVersion },
+        { name: "plain", program: "HashiCorp Serf or other", version: null },
+        { name: "telling", program: "HashiCorp Serf or other", version: theirVersion },
+      ],
+    });
+    expect(text.stdout).toMatch(/^plain +\S+ +HashiCorp Serf or other +unknown$/m);
+    expect(text.stdout).toContain(`\n1  TypeScript Serf ${ownVersion}\n`);
+  });
+
+  it("is told what HashiCorp's agent cannot do, without an error in its log", async () => {
+    const agent = await group.start(reference!, { node });
+
+    const reload = await agent.command(ours, ["reload"]);
+    const config = await agent.command(ours, ["config"]);
+
+    expect(reload).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringMatching(/HashiCorp's[^]*kill -HUP/) as string,
+    });
+    expect(config).toMatchObject({
+      exitCode: 1,
+      stdout: expect.stringMatching(/HashiCorp's[^]*serf info/) as string,
+    });
+    expect(agent.output).not.toContain("not recognized");
+  });
+});
