@@ -99,7 +99,8 @@ describe.each([ours, reference].filter((program) => program !== undefined))(
 
       await restarted.command(ours, ["join", one.bind]);
       await until("it is trusted again", () => lists.render.output.includes("Connected"));
-      await Promise.all([one.kill(), two.kill()]);
+      await two.command(ours, ["leave"]);
+      await one.kill();
       await Promise.all([lists.render.sees("may be cut off"), lists.dns.sees("may be cut off")]);
       expect(await lists.answer()).toBe("[1]");
       expect(lists.loaded()).not.toContain("[]");
