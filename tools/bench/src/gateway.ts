@@ -8,6 +8,7 @@ import { execFileSync, spawn } from "node:child_process";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { plainList } from "../../../packages/gateway/src/agent/trusted-list.ts";
 import { Template } from "../../../packages/gateway/src/templates/template.ts";
 import { AgentProcess, freePort } from "../../interop/src/agent-process.ts";
 import { ourProgram } from "../../interop/src/programs.ts";
@@ -130,7 +131,7 @@ function renderTimes(): void {
     // As after a change: the members are new objects, but the template is the same.
     const fresh = structuredClone(members);
     const before = process.cpuUsage();
-    template.render(fresh);
+    template.render(plainList(fresh));
     return process.cpuUsage(before).user / 1_000;
   });
   tell("template over 1,000 members, ms on a processor", times);

@@ -1,12 +1,14 @@
 import { Agent, AgentLog, defaultAgentConfig, Metrics } from "@x/agent";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import type { GatewayAgent } from "../../src/agent/gateway-agent.ts";
-import { LocalAgent } from "../../src/agent/local-agent.ts";
+import { ScriptedBackend } from "../../../agent/test/support/scripted-backend.ts";
+import { type GatewayAgent, isNoRoom } from "../../src/agent/gateway-agent.ts";
+import { LocalAgent, type LocalAgentParts } from "../../src/agent/local-agent.ts";
 import { RemoteAgent } from "../../src/agent/remote-agent.ts";
 import type { FeedReader } from "../../src/records/record-feed.ts";
 
 const key = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
 let agent: Agent;
+let parts: LocalAgentParts;
 let stops = 0;
 const adapters = new Map<string, GatewayAgent>();
 
@@ -36,7 +38,8 @@ beforeAll(async () => {
     },
   });
   await agent.startRpc("secret");
-  adapters.set("of this process", new LocalAgent({ agent, log, metrics, authKey: "secret" }));
+  parts = { agent, log, metrics, authKey: "secret" };
+  adapters.set("of this process", new LocalAgent(parts));
   const address = `127.0.0.1:${agent.rpcPort}`;
   const onChange = (): void => {};
   adapters.set("over RPC", await RemoteAgent.open({ address, authKey: "secret", onChange }));
@@ -117,6 +120,19 @@ it("is not opened with another token", async () => {
   await expect(RemoteAgent.open({ address, authKey: "wrong" })).rejects.toMatchObject({
     code: "remote",
   });
+});
+
+it("refuses an event for which the agent in this process has no room", async () => {
+  const full = Object.assign(new ScriptedBackend(), { hasRoomForEvent: false });
+  const backend = full as unknown as Agent["backend"];
+  const { serf, rpcAddress } = agent;
+  const local = new LocalAgent({ ...parts, agent: { backend, serf, rpcAddress } });
+
+  const sent = local.userEvent("deploy", new Uint8Array(), { coalesce: false });
+
+  await expect(sent).rejects.toSatisfy(isNoRoom);
+  expect(full.calls).toEqual([]);
+  await local.close();
 });
 
 it("keeps its last data and says so when the connection is lost", async () => {
