@@ -69,7 +69,7 @@ async function follow(agent: AgentProcess) {
 describe.each([ours, reference].filter((program) => program !== undefined))(
   "beside an agent of $name",
   (program: Program) => {
-    it("lists follow checks and drains, and stay while it hangs, restarts or is cut off", async () => {
+    it("lists follow checks and drains, and stay while it hangs or restarts", async () => {
       const one = await web(1);
       const two = await web(2, `-join=${one.bind}`);
       const balancer = await group.start(program, {
@@ -98,8 +98,17 @@ describe.each([ours, reference].filter((program) => program !== undefined))(
       expect(await lists.answer()).toBe("[1]");
 
       await restarted.command(ours, ["join", one.bind]);
-      await until("it is trusted again", () => lists.render.output.includes("Connected"));
-      await two.command(ours, ["leave"]);
+      await two.command(ours, ["drain", "-off"]);
+      await lists.show("[12]");
+      expect(lists.loaded()).not.toContain("[]");
+    });
+
+    it("lists keep the last usable member when it is the only other one and fails", async () => {
+      const one = await web(1);
+      const flags = ["-profile=local", `-join=${one.bind}`];
+      const lists = await follow(await group.start(program, { node: "balancer", flags }));
+      await lists.show("[1]");
+
       await one.kill();
       await Promise.all([lists.render.sees("may be cut off"), lists.dns.sees("may be cut off")]);
       expect(await lists.answer()).toBe("[1]");
