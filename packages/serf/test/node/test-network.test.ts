@@ -52,6 +52,18 @@ it("lets `retryJoin` find a member that starts later", async () => {
   expect(statusOf(early, "web-2")).toBe("alive");
 });
 
+it("makes room for events as its clock moves", async () => {
+  await using network = createTestNetwork();
+  const [first] = await network.startCluster(["web-1", "web-2"]);
+  for (let number = 0; first.hasRoomForEvent; number += 1) first.userEvent("fill", `${number}`);
+  const startMs = network.clock.nowMs();
+
+  await network.until(first.roomForEvent());
+
+  expect(first.hasRoomForEvent).toBe(true);
+  expect(network.clock.nowMs()).toBeGreaterThan(startMs);
+});
+
 it("heals after a partition without a new join", async () => {
   await using network = createTestNetwork();
   const [first, , third] = await network.startCluster(["web-1", "web-2", "web-3"]);

@@ -41,6 +41,8 @@ describe("a member in a thread", () => {
     await expect
       .poll(() => plain.members, PATIENCE)
       .toEqual(expect.arrayContaining([...serf.members]));
+    await serf.roomForEvent();
+    expect(serf.hasRoomForEvent).toBe(true);
     serf.userEvent("deploy", "v2");
     const texts = async (answers: AsyncIterable<QueryAnswer>): Promise<string[]> =>
       (await all(answers)).map((each) => (each.kind === "ack" ? "" : payloadText(each))).sort();
