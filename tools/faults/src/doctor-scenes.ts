@@ -58,6 +58,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   "MTU 1280": smallMtu(1_280),
   "MTU 1400": smallMtu(1_400),
   "MTU 900": smallMtu(900),
+  "own MTU 1100": afterStart(({ sick }) => sick.shell("ip link set eth0 mtu 1100")),
   "large packets dropped": afterStart(({ sick }) =>
     sick.drop("input", "meta l4proto udp meta length > 1200"),
   ),

@@ -22,6 +22,7 @@ export const expected: Readonly<Record<string, Found>> = {
   "MTU 1100": both("large-packets-lost sick"),
   "MTU 1280": both("large-packets-lost sick"),
   "MTU 1400": both("large-packets-lost sick"),
+  "own MTU 1100": both("large-packets-lost sick"),
   "large packets dropped": both("large-packets-lost sick"),
   "wrong key": { sick: ["other-key sick"], seed: [`other-key ${STRANGER}`] },
   "no key": { sick: ["other-key sick"], seed: [`other-key ${STRANGER}`] },

@@ -5,6 +5,7 @@ import { canPlay, expected, play, PLAY_LIMIT_MS } from "./doctor-plays.ts";
 describe.skipIf(!canPlay())("serf doctor", () => {
   it.concurrent.for([
     ["MTU 1100", "sick", {}],
+    ["own MTU 1100", "seed", {}],
     ["large packets dropped", "sick", { isIpv6: true }],
     ["no UDP out", "sick", {}],
     ["no UDP in", "seed", { theirs: ["other", "sick"] }],

@@ -46,6 +46,8 @@ export interface PathTests {
   readonly acceptsTcp?: boolean;
   /** Whether all members are known to have `packet_size`. Only found out if large packets are lost. */
   readonly canShrinkPackets?: boolean;
+  /** Whether long TCP messages are lost where large packets are. */
+  readonly areStreamsLost?: boolean;
   readonly unchecked: readonly string[];
 }
 

@@ -9,23 +9,38 @@ import {
   type Examination,
   isLiving,
   type JoinAttempt,
+  type OwnNetwork,
   type Path,
+  type PathTests,
   type SeenMember,
 } from "./examination.ts";
 import { readFirewallChains } from "./firewall-chains.ts";
 import { isPrompt, pingAll } from "./gossiped-pings.ts";
 import { frequentCallers, loggedJoinAttempts, readLog } from "./log-lines.ts";
-import type { Patient } from "./patient.ts";
 import { isLoopback } from "./own-networks.ts";
-import { at } from "./wording.ts";
+import type { Patient } from "./patient.ts";
+import { at, someNames } from "./wording.ts";
 
 /** The paths to at most this many members are tested. */
-export const TARGET_LIMIT = 256;
+const TARGET_LIMIT = 256;
 /** At most so many addresses of no member are contacted. */
 const STRANGER_LIMIT = 32;
 
 /** @throws the error of the agent if it does not answer, or cannot send queries. */
 export async function examine(patient: Patient): Promise<Examination> {
+  const first = await examineOnce(patient);
+  // A member that has come back meanwhile may be well now, or may be about to fail again.
+  const { examination, returned } =
+    first.returned.length === 0 ? first : await examineOnce(patient);
+  if (returned.length === 0) return examination;
+  const note = `The paths to ${someNames(returned)}: came back during the tests. Run serf doctor again.`;
+  return { ...examination, unchecked: [...examination.unchecked, note] };
+}
+
+/** @returns the facts, and the members that are left out of them since they have come back. */
+async function examineOnce(
+  patient: Patient,
+): Promise<{ readonly examination: Examination; readonly returned: readonly string[] }> {
   const [before, figures] = await Promise.all([patient.members(), patient.stats()]);
   const self = before.find(({ name }) => name === figures["agent"]?.["name"]);
   if (self === undefined) throw new Error("the agent is not among its own members");
@@ -48,13 +63,13 @@ export async function examine(patient: Patient): Promise<Examination> {
     patient.isHere ? contact(self) : undefined,
     patient.isHere && isTroubled ? readFirewallChains() : [],
   ]);
-  const statuses = new Map(members.map(({ name, status }) => [name, status]));
-  return {
+  const now = new Map(members.map((member) => [member.name, member]));
+  const changed = paths.filter(({ member }) => !isStill(member, now.get(member.name)));
+  const examination: Examination = {
     ...tests,
     self,
     members,
-    // A member that has left or come back meanwhile was not tested as what it is now.
-    paths: paths.filter(({ member }) => isStill(member, statuses.get(member.name))),
+    paths: paths.filter((path) => !changed.includes(path)),
     isEncrypted: counts?.["encrypted"] === "true",
     healthScore: Number(counts?.["health_score"] ?? 0),
     readiness,
@@ -69,9 +84,22 @@ export async function examine(patient: Patient): Promise<Examination> {
     instances,
     unchecked,
   };
+  const returned = changed
+    .map(({ member }) => member.name)
+    .filter((name) => now.get(name)?.status === "alive");
+  return { examination, returned };
 }
 
-async function testNetwork(patient: Patient, self: SeenMember, members: readonly SeenMember[]) {
+/** The part of the facts that takes time. */
+interface NetworkTests extends Omit<PathTests, "paths">, Pick<OwnNetwork, "sourceAddress"> {
+  readonly paths: readonly Path[];
+}
+
+async function testNetwork(
+  patient: Patient,
+  self: SeenMember,
+  members: readonly SeenMember[],
+): Promise<NetworkTests> {
   const living = members.filter(isLiving);
   const heard = pingAll(
     patient.ask,
@@ -130,8 +158,11 @@ async function testNetwork(patient: Patient, self: SeenMember, members: readonly
   };
 }
 
-function isStill({ status }: SeenMember, now = "missing"): boolean {
-  return now === status || (status === "alive" && now === "failed");
+/** Whether a member was tested as what it is now. That it has failed since only confirms the tests. */
+function isStill(tested: SeenMember, now: SeenMember | undefined): boolean {
+  if (now === undefined) return tested.status === "missing";
+  const hasFailed = tested.status === "alive" && now.status === "failed";
+  return at(now) === at(tested) && (now.status === tested.status || hasFailed);
 }
 
 function missingMembers(patient: Patient): readonly SeenMember[] {

@@ -190,27 +190,35 @@ function largeFinding(
   group: Group,
   { isHere }: { readonly isHere: boolean },
 ): Finding {
-  const { canShrinkPackets, network, self } = examination;
   const bytes = Math.min(...group.paths.map(({ passingBytes }) => passingBytes ?? Infinity));
-  const family = self.address.includes(":") ? 6 : 4;
-  const mtu = bytes + HEADER_BYTES[family];
-  const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
-  const needsMtu = canShrinkPackets !== true && (family === 4 || mtu >= LEAST_IPV6_MTU);
+  const streams = examination.areStreamsLost === true ? " So were long TCP messages." : "";
   return {
     kind: "large-packets-lost",
-    member: isHere ? self.name : group.member,
+    member: isHere ? examination.self.name : group.member,
     problem: `Large UDP packets between this machine and ${isHere ? "all others" : group.names} are lost, so events and news come late.`,
-    evidence: `Packets of ${bytes} bytes pass. Larger ones, as the agents send them, were lost each time.`,
-    fix: needsMtu
-      ? remedy(
-          `ip link set dev ${device} mtu ${mtu}`,
-          "on every member, since HashiCorp's agent has no packet_size; or repair the MTU of that path",
-        )
-      : remedy(
-          restartWith(`-packet-size=${bytes}`),
-          "on every member; or repair the MTU of that path",
-        ),
+    evidence: `Packets of ${bytes} bytes pass. Larger ones, as the agents send them, were lost each time.${streams}`,
+    fix: largeRemedy(examination, bytes),
   };
+}
+
+/** Where long TCP messages are lost, an agent that is restarted may not be able to join again. */
+function largeRemedy(
+  { areStreamsLost, canShrinkPackets, network, self }: Examination,
+  bytes: number,
+): string {
+  const family = self.address.includes(":") ? 6 : 4;
+  const mtu = bytes + HEADER_BYTES[family];
+  const flag = `-packet-size=${bytes}`;
+  const isFlagEnough = canShrinkPackets === true && areStreamsLost !== true;
+  if (isFlagEnough || (family === 6 && mtu < LEAST_IPV6_MTU)) {
+    return remedy(restartWith(flag), "on every member; or repair the MTU of that path");
+  }
+  const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
+  const limit = canShrinkPackets === true ? "helps only UDP" : "is not known to HashiCorp's agent";
+  return remedy(
+    `ip link set dev ${device} mtu ${mtu}`,
+    `on every member; or repair the MTU of that path. The flag ${flag} (packet_size) ${limit}`,
+  );
 }
 
 function slowFinding({ paths, member, names }: Group): Finding {

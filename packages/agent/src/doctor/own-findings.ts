@@ -128,7 +128,10 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
     return make(
       `This agent has not joined ${someNames(back)}, though it was told to.`,
       "The last attempt has failed, but a program answers there now.",
-      remedy(serf("join", [], ...back.slice(0, 3)), "here"),
+      remedy(
+        serf("join", [], ...back.slice(0, 3)),
+        "here; if that times out, long TCP messages are lost on the way: correct the MTU",
+      ),
     );
   }
   if (members.some((member) => isLiving(member) && member.name !== self.name)) return [];

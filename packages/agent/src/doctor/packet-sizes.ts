@@ -31,6 +31,8 @@ const STEPS = [
 /** A size must fail in so many more rounds, in each of which a smaller one has passed. */
 const ROUNDS = 3;
 const ROUND_TIMEOUT_MS = 700;
+/** After a round in which nothing has passed, the time is doubled, at most so often. */
+const DOUBLINGS = 3;
 /** The size is measured for so many members. Further ones probably share the cause. */
 const MEASURED_LIMIT = 8;
 
@@ -40,6 +42,8 @@ export interface PassingSizes {
   readonly passing: ReadonlyMap<string, number>;
   /** Members for which a direction could not be tested. */
   readonly undecided: readonly string[];
+  /** Whether long TCP messages are lost on one of the paths too. */
+  readonly areStreamsLost: boolean;
 }
 
 /** @throws if the member has shut down. */
@@ -61,15 +65,22 @@ export async function findPassingSizes(test: SizeTest): Promise<PassingSizes> {
   ]);
   const passing = new Map<string, number>();
   const undecided = new Set([...bySize.values()].slice(MEASURED_LIMIT).flat());
-  for (const [name, bytes] of losses.flatMap((each) => [...each])) {
-    if (bytes === undefined) undecided.add(name);
+  const results = losses.flatMap((each) => [...each]);
+  for (const [name, bytes] of results) {
+    if (typeof bytes !== "number") undecided.add(name);
     else passing.set(name, Math.min(bytes, passing.get(name) ?? bytes));
   }
-  return { passing, undecided: [...undecided].filter((name) => !passing.has(name)) };
+  return {
+    passing,
+    undecided: [...undecided].filter((name) => !passing.has(name)),
+    areStreamsLost: results.some(
+      ([name, result]) => result === "request-lost" && passing.has(name),
+    ),
+  };
 }
 
 /** For each member with which the full size has not passed: a size that does, if that is certain. */
-type Losses = Map<string, number | undefined>;
+type Losses = Map<string, number | "request-lost" | "unclear">;
 
 async function findLosses(
   probe: Prober,
@@ -85,15 +96,16 @@ async function findLosses(
   const losses = await measure(probe, path, suspects.slice(0, MEASURED_LIMIT), sizes);
   if (path === "inward") {
     // The request for a datagram is longer than that datagram, and may be what was lost.
-    const controls = [...losses].map(async ([name, bytes = Infinity]) => {
+    const controls = [...losses].map(async ([name, bytes]) => {
+      if (typeof bytes !== "number") return;
       const packetBytes = sizes.findLast((size) => size > bytes) ?? fullBytes;
-      const asked = await probe([name], { path: "stream", packetBytes, timeoutsMs });
-      if (!asked.has(name)) losses.set(name, undefined);
+      const asked = await probe([name], { path: "stream", packetBytes });
+      if (!asked.has(name)) losses.set(name, "request-lost");
     });
     await Promise.all(controls);
   }
-  const certain = [...losses.values()].filter((bytes) => bytes !== undefined);
-  const sharedBytes = certain.length === MEASURED_LIMIT ? Math.min(...certain) : undefined;
+  const certain = [...losses.values()].filter((bytes) => typeof bytes === "number");
+  const sharedBytes = certain.length === MEASURED_LIMIT ? Math.min(...certain) : "unclear";
   for (const name of suspects.slice(MEASURED_LIMIT)) losses.set(name, sharedBytes);
   return losses;
 }
@@ -109,23 +121,27 @@ async function measure(
   names: readonly string[],
   sizes: readonly number[],
 ): Promise<Losses> {
+  /** For each member, the largest size of each round in which one has passed. */
   const rounds = new Map(names.map((name): [string, number[]] => [name, []]));
-  for (let round = 0; round < ROUNDS && rounds.size > 0; round += 1) {
-    const suspects = [...rounds.keys()];
+  for (let doublings = 0; doublings <= DOUBLINGS;) {
+    const open = [...rounds].filter(([, largest]) => largest.length < ROUNDS);
+    if (open.length === 0) break;
+    const timeoutsMs = [ROUND_TIMEOUT_MS * 2 ** doublings];
+    const suspects = open.map(([name]) => name);
     const passed = await Promise.all(
-      sizes.map((packetBytes) =>
-        probe(suspects, { path, packetBytes, timeoutsMs: [ROUND_TIMEOUT_MS] }),
-      ),
+      sizes.map((packetBytes) => probe(suspects, { path, packetBytes, timeoutsMs })),
     );
-    for (const [name, largest] of rounds) {
-      if (passed[0]?.has(name) === true) rounds.delete(name);
-      else largest.push(sizes.find((_, index) => passed[index]?.has(name)) ?? 0);
+    for (const [name, largest] of open) {
+      const bytes = sizes.find((_, index) => passed[index]?.has(name));
+      if (bytes === sizes[0]) rounds.delete(name);
+      else if (bytes !== undefined) largest.push(bytes);
     }
+    if (suspects.some((name) => !passed.some((acks) => acks.has(name)))) doublings += 1;
   }
   return new Map(
     [...rounds].map(([name, largest]) => [
       name,
-      largest.includes(0) ? undefined : Math.max(...largest),
+      largest.length < ROUNDS ? "unclear" : Math.max(...largest),
     ]),
   );
 }

@@ -55,7 +55,7 @@ export async function probePaths(
       timeoutsMs: [HANDSHAKE_TIMEOUT_MS],
     }),
   ]);
-  const { passing, undecided } = await findPassingSizes({
+  const { areStreamsLost, passing, undecided } = await findPassingSizes({
     probe,
     programs,
     ownBytes: packetSizeBytes,
@@ -106,6 +106,7 @@ export async function probePaths(
     paths,
     ...(acceptsTcp !== undefined && { acceptsTcp }),
     ...(known !== undefined && {
+      areStreamsLost,
       canShrinkPackets: alive.every((name) => known.get(name)?.packetSizeBytes !== undefined),
     }),
     unchecked: untested.length === 0 ? [] : [`Large packets from ${someNames(untested)}: ${why}.`],

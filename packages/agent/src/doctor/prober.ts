@@ -31,7 +31,7 @@ export function proberOf(serf: Pick<RunningSerf, "query">): Prober {
   return async (names, { relayFactor = 0, timeoutsMs = PROBE_TIMEOUTS_MS, ...what }) => {
     const results = new Map<string, ProbeResult>();
     // The other probes open a connection to each member.
-    const batchSize = what.path === "outward" ? 2 * DIAL_PARALLELISM : DIAL_PARALLELISM / 2;
+    const batchSize = what.path === "outward" ? 2 * DIAL_PARALLELISM : DIAL_PARALLELISM;
     for (const timeoutMs of timeoutsMs) {
       const silent = names.filter((name) => !results.has(name));
       for (let start = 0; start < silent.length; start += batchSize) {

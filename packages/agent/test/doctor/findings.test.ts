@@ -112,11 +112,14 @@ describe("findings about paths", () => {
     ]);
   });
 
-  it("offer the packet size only where every member has that key", () => {
+  it("offer the packet size only where every member has that key, and TCP needs no help", () => {
     const paths = onlyB({ passingBytes: 1_050 });
 
     expect(brief({ paths, canShrinkPackets: true })).toEqual([
       "large-packets-lost b: serf agent -packet-size=1050 ...",
+    ]);
+    expect(brief({ paths, canShrinkPackets: true, areStreamsLost: true })).toEqual([
+      "large-packets-lost b: ip link set dev ens5 mtu 1078",
     ]);
     expect(brief({ paths, canShrinkPackets: false })).toEqual([
       "large-packets-lost b: ip link set dev ens5 mtu 1078",
