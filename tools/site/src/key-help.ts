@@ -74,7 +74,7 @@ export const keyHelp: Readonly<Record<string, string>> = {
   http_cert_file: "Serves `http_addr` as HTTPS with this certificate chain (PEM).",
   http_key_file: "The private key of that certificate (PEM).",
   packet_size:
-    "Largest UDP packet in bytes, 512 to 65507. See [large packets](doctor.md#large-packets).",
+    "Largest UDP packet in bytes, 800 to 65507. See [large packets](doctor.md#large-packets).",
   tags: "Tags of this member, as an object of texts.",
   enable_compression: "Compresses what other members get.",
   dns_ttl: "How long resolvers may keep a DNS answer.",

@@ -5,6 +5,7 @@
  */
 import { Base64Error, decodeBase64 } from "@x/serf";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
+import { PACKET_BYTES } from "./config-keys.ts";
 import type { ValueOrigins } from "./value-origin.ts";
 import { AddressError, parsePort, splitHostOptionalPort } from "../go-text/host-port.ts";
 import { InvalidHandlerError, parseHandlerSpec } from "../handler/handler-spec.ts";
@@ -22,8 +23,6 @@ const DURATIONS = [
 ] as const;
 const SIZE_LIMITS = ["querySizeLimit", "queryResponseSizeLimit"] as const;
 const LARGEST_SIZE_LIMIT = 1_048_576;
-/** The range that a member accepts. The upper end is the limit of UDP over IPv4. */
-const PACKET_BYTES = { min: 512, max: 65_507 } as const;
 
 /** @returns `undefined` for a valid level. */
 export function logLevelFault(level: string): string | undefined {

@@ -59,6 +59,12 @@ function secret<Value>(plain: Setting<Value>): Setting<Value> {
   return { ...plain, isSecret: true };
 }
 
+/**
+ * The range of `packet_size`. The lower end has room for news about a member with 512 bytes of tags
+ * and a name of 128 bytes, encrypted. The upper end is the limit of UDP over IPv4.
+ */
+export const PACKET_BYTES = { min: 800, max: 65_507 } as const;
+
 /** The default address of the RPC server. */
 export const defaultRpcAddress = "127.0.0.1:7373";
 

@@ -4,6 +4,7 @@
  * If the same is lost with all of several members, the cause is on this machine, and there is one
  * finding about it.
  */
+import { PACKET_BYTES } from "../config/config-keys.ts";
 import { type Examination, isLiving, type Path } from "./examination.ts";
 import type { Finding, FindingKind } from "./finding.ts";
 import { isSendingForbidden } from "./log-lines.ts";
@@ -210,15 +211,15 @@ function largeRemedy(
   const mtu = bytes + HEADER_BYTES[family];
   const flag = `-packet-size=${bytes}`;
   const isFlagEnough = canShrinkPackets === true && areStreamsLost !== true;
-  if (isFlagEnough || (family === 6 && mtu < LEAST_IPV6_MTU)) {
-    return remedy(restartWith(flag), "on every member; or repair the MTU of that path");
-  }
   const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
+  const lowerMtu = `ip link set dev ${device} mtu ${mtu}`;
+  const place = "on every member; or repair the MTU of that path";
+  if (bytes < PACKET_BYTES.min) return remedy(lowerMtu, place);
+  if (isFlagEnough || (family === 6 && mtu < LEAST_IPV6_MTU)) {
+    return remedy(restartWith(flag), place);
+  }
   const limit = canShrinkPackets === true ? "helps only UDP" : "is not known to HashiCorp's agent";
-  return remedy(
-    `ip link set dev ${device} mtu ${mtu}`,
-    `on every member; or repair the MTU of that path. The flag ${flag} (packet_size) ${limit}`,
-  );
+  return remedy(lowerMtu, `${place}. The flag ${flag} (packet_size) ${limit}`);
 }
 
 function slowFinding({ paths, member, names }: Group): Finding {

@@ -1,4 +1,5 @@
 import { afterEach, describe, expect, it } from "vitest";
+import { PACKET_BYTES } from "../../src/config/config-keys.ts";
 import { diagnoseOverRpc } from "../../src/doctor/client-doctor.ts";
 import { diagnose, fetchPrograms } from "../../src/doctor/index.ts";
 import { connectRpc } from "../../src/rpc/client/connect-rpc.ts";
@@ -98,5 +99,28 @@ describe("fetchPrograms", () => {
       load: {},
       odd: {},
     });
+  });
+});
+
+describe("the smallest packet_size", () => {
+  it("has room for the largest tags of a member with a long name and a key", async () => {
+    const settings = {
+      packetSizeBytes: PACKET_BYTES.min,
+      encryptKey: "YWFhYWFhYWFhYWFhYWFhYQ==",
+      profile: "wan",
+    };
+    const seed = await agents.start("seed", settings);
+    const { agent } = await agents.start("x".repeat(128), {
+      ...settings,
+      startJoin: [seed.address],
+    });
+    const tags = { a: "y".repeat(505) };
+
+    await agent.backend.setTags(tags);
+
+    // With this profile, the next exchange of state is a minute away.
+    await expect
+      .poll(() => seed.agent.serf.members.map((member) => member.tags))
+      .toContainEqual(tags);
   });
 });
