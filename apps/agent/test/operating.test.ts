@@ -29,16 +29,14 @@ async function start(config: object, authKey = "") {
   const world = new FakeWorld();
   const running = runAgentProgram([...words, `-config-file=${file("a.json", config)}`], world);
   await world.prints("EventMemberJoin: foo");
-  const client = await connectRpc({
-    address: /RPC addr: '(.*?)'/.exec(world.stdout)![1]!,
-    authKey,
-  });
+  const address = /RPC addr: '(.*?)'/.exec(world.stdout)?.[1] ?? "";
+  const client = await connectRpc({ address, authKey });
   stops.push(async () => {
     await client.close();
     world.send("SIGTERM");
     await running;
   });
-  return { world, client };
+  return { world, client, address };
 }
 
 /** The level and message of each line. @throws for a line that is not JSON. */
@@ -198,8 +196,7 @@ describe("validateConfig", () => {
   });
 
   it("passes beside the running agent, and writes and runs nothing", async () => {
-    const { world } = await start({});
-    const rpcAddress = /RPC addr: '(.*?)'/.exec(world.stdout)![1]!;
+    const { address: rpcAddress } = await start({});
     const script = `touch ${folder}/ran`;
     const config = {
       rpc_addr: rpcAddress,

@@ -72,17 +72,19 @@ describe("an operator", () => {
 });
 
 describe.skipIf(reference === undefined)("an operator of a mixed cluster", () => {
+  const theirs = reference ?? ours;
+
   it("sees each member's program and version, through either agent", async () => {
     const agent = await group.start(ours, { node, flags: [`-event-handler=query=echo wrong`] });
     const joining = `-join=${agent.bind}`;
-    const plain = await group.start(reference!, { node: "plain", flags: [joining] });
-    const handler = `-event-handler=query:serf.version=${reference!.executable} version`;
-    const telling = await group.start(reference!, { node: "telling", flags: [joining, handler] });
+    const plain = await group.start(theirs, { node: "plain", flags: [joining] });
+    const handler = `-event-handler=query:serf.version=${theirs.executable} version`;
+    const telling = await group.start(theirs, { node: "telling", flags: [joining, handler] });
     for (const each of [agent, plain])
       await each.lists({ [node]: "alive", plain: "alive", telling: "alive" });
     await telling.sees("Received event: member-");
     const [ownVersion, theirVersion] = await Promise.all(
-      [ours, reference!].map(
+      [ours, theirs].map(
         async (program) => /\d\S+/.exec((await runCommand(program, ["version"])).stdout)?.[0],
       ),
     );
@@ -102,7 +104,7 @@ describe.skipIf(reference === undefined)("an operator of a mixed cluster", () =>
   });
 
   it("is told what HashiCorp's agent cannot do, without an error in its log", async () => {
-    const agent = await group.start(reference!, { node });
+    const agent = await group.start(theirs, { node });
 
     const reload = await agent.command(ours, ["reload"]);
     const config = await agent.command(ours, ["config"]);

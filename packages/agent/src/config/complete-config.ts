@@ -1,10 +1,13 @@
 /** Checks and completes a configuration that a program has created, perhaps in plain JavaScript. */
-import { shownValue } from "@x/swim";
+import { argumentKinds, checkOptions, shownValue } from "@x/swim";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys } from "./config-keys.ts";
 
+const FIELDS = Object.fromEntries(fieldKeys.map(({ field }) => [field, argumentKinds.unchecked]));
+
 /**
- * Gives each missing field its default. Fields that belong to no configuration are left out.
+ * Gives each missing field its default. Fields that belong to no configuration are left out, with a
+ * warning if one looks like a misspelt field.
  *
  * @throws {TypeError} naming a field of the wrong type.
  */
@@ -12,6 +15,7 @@ export function completeConfig(config: AgentConfig): CompleteAgentConfig {
   if (typeof config !== "object" || config === null) {
     throw new TypeError(`config is ${shownValue(config)}: begin with { ...defaultAgentConfig }`);
   }
+  checkOptions("a configuration", config, FIELDS);
   const complete: Record<string, unknown> = {};
   for (const { field, usual } of fieldKeys) {
     const value: unknown = config[field] === undefined ? usual : config[field];

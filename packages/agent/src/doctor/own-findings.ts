@@ -137,14 +137,15 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
   if (members.some((member) => isLiving(member) && member.name !== self.name)) return [];
   const notReady = readiness?.isReady === false ? ", so it is not ready" : "";
   for (const [kind, what, first] of JOIN_FAULTS) {
-    const failed = attempts.filter((attempt) => attempt.kind === kind);
-    const [{ message = "", text = "" } = {}] = failed;
-    if (failed.length === 0) continue;
-    const place = kind === "unresolved" ? text : (failed.map(placeOf)[0] ?? "");
+    const failed = attempts.filter((each) => each.kind === kind);
+    const [attempt] = failed;
+    if (attempt === undefined) continue;
+    const place = placeOf(attempt);
     return make(
       `This agent cannot join its cluster${notReady}: ${what} ${someNames(failed.map(placeOf))}.`,
-      `The last attempt at ${shown(place)} has ended with ${quoted(message)}.`,
+      `The last attempt at ${shown(place)} has ended with ${quoted(attempt.message)}.`,
       remedy(
+        // `serf join` takes no files, commands or SRV names.
         /^(?:file:|exec:|_)/.test(place) ? serf("reload", []) : serf("join", [], place),
         `here, when ${first}; if the address is wrong, correct retry_join and run 'serf reload'`,
       ),

@@ -1,5 +1,5 @@
 /** Findings about services on alive members. A member that is down has its own finding. */
-import { servicesOf } from "@x/serf/services";
+import { isDrained, servicesOf } from "@x/serf/services";
 import type { Examination } from "./examination.ts";
 import type { Finding } from "./finding.ts";
 import { type AgentCommand, agentCommand, remedy } from "./remedies.ts";
@@ -10,7 +10,7 @@ const FINDING_LIMIT = 32;
 
 /** One finding for the instances of a service that have the same state and the same output. */
 export function serviceFindings(
-  { instances, members }: Examination,
+  { instances, members, self }: Examination,
   serf: AgentCommand,
 ): readonly Finding[] {
   const unusable = new Set(
@@ -37,14 +37,13 @@ export function serviceFindings(
     const about = { kind: "not-responding", member: names.join(", "), service } as const;
     const none = unusable.has(service) ? ", and no instance is usable" : "";
     if (state === "draining") {
-      const isAlone = first.member.tags["serf.drain"] === undefined;
-      const command = agentCommand()("drain", [
-        "-off",
-        ...(isAlone ? [`-service=${service}`] : []),
-      ]);
+      const flags = ["-off", ...(isDrained(first.member) ? [] : [`-service=${service}`])];
+      const fix = names.includes(self.name)
+        ? remedy(serf("drain", flags), "here")
+        : remedy(agentCommand()("drain", flags), `on ${where}`);
       const problem = `The service ${shown(service)} is drained on ${where}${none}.`;
       const evidence = `The reason for the drain is ${quoted(drainReason)}.`;
-      return [{ ...about, problem, evidence, fix: remedy(command, `on ${where}`) }];
+      return [{ ...about, problem, evidence, fix }];
     }
     return [
       {

@@ -4,6 +4,7 @@ import { diagnoseOverRpc } from "../../src/doctor/client-doctor.ts";
 import { diagnose, fetchPrograms } from "../../src/doctor/index.ts";
 import { connectRpc } from "../../src/rpc/client/connect-rpc.ts";
 import { freePort, type RunningAgent, RunningAgents } from "../support/running-agents.ts";
+import { until } from "../support/until.ts";
 
 const agents = new RunningAgents();
 afterEach(() => agents.close());
@@ -25,7 +26,7 @@ describe("the doctor in a running agent", () => {
     ];
     await agents.start("web-1", { startJoin: [seed.address], services });
     await using client = await clientOf(seed);
-    await expect.poll(() => seed.alive().length).toBe(2);
+    await until("the seed knows both", () => seed.alive().length === 2);
 
     const { findings, services: counts } = await diagnose(client);
 
@@ -39,7 +40,7 @@ describe("the doctor in a running agent", () => {
     const address = `127.0.0.1:${await freePort()}`;
     const lonely = await agents.start("lonely", { retryJoin: [address] });
     await using client = await clientOf(lonely);
-    await expect.poll(lonely.log).toContain("Join failed");
+    await until("a failed join", () => lonely.log().includes("Join failed"));
 
     expect((await diagnose(client)).findings.map(({ problem }) => problem)).toEqual([
       `This agent cannot join its cluster, so it is not ready: no agent listens at ${address}.`,
@@ -65,7 +66,7 @@ describe("the doctor beside an agent", () => {
       const seed = await agents.start("x".repeat(128), { querySizeLimit });
       await agents.start("other", { startJoin: [seed.address] });
       await using client = await clientOf(seed);
-      await expect.poll(() => seed.alive().length).toBe(2);
+      await until("the seed knows both", () => seed.alive().length === 2);
 
       const { findings, unchecked } = await diagnoseOverRpc(client, {});
 
@@ -119,8 +120,8 @@ describe("the smallest packet_size", () => {
     await agent.backend.setTags(tags);
 
     // With this profile, the next exchange of state is a minute away.
-    await expect
-      .poll(() => seed.agent.serf.members.map((member) => member.tags))
-      .toContainEqual(tags);
+    const seen = () => seed.agent.serf.members.map((member) => member.tags);
+    await until("the tags arrive", () => seen().some((each) => "a" in each));
+    expect(seen()).toContainEqual(tags);
   });
 });

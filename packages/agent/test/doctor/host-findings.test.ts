@@ -38,7 +38,13 @@ async function start(...words: readonly string[]) {
   const [ports] = (await once(child.stdout, "data")) as [Buffer];
   const [rpcPort = 0, port = 0] = ports.toString().split(" ").map(Number);
   const self: SeenMember = { name: "a", address: "127.0.0.1", port, status: "alive", tags: {} };
-  return { pid: child.pid, rpcPort, cluster: { self, members: [self] } };
+  return { child, pid: child.pid, rpcPort, cluster: { self, members: [self] } };
+}
+
+async function processAt(rpcPort: number) {
+  const found = await findAgentProcess(`127.0.0.1:${rpcPort}`);
+  if (found === undefined) throw new Error("the process was not found");
+  return found;
 }
 
 describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
@@ -58,7 +64,7 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
       "-config-file=agent.json",
       "-snapshot=snapshot",
     );
-    const agent = (await findAgentProcess(`127.0.0.1:${rpcPort}`))!;
+    const agent = await processAt(rpcPort);
 
     const { findings, unchecked } = await (await watchHost(agent))(cluster);
 
@@ -72,8 +78,8 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
   });
 
   it("has the drops at its own socket counted, and what cannot be read is named", async () => {
-    const { rpcPort, cluster } = await start("agent");
-    const check = await watchHost((await findAgentProcess(`127.0.0.1:${rpcPort}`))!);
+    const { child, rpcPort, cluster } = await start("agent");
+    const check = await watchHost(await processAt(rpcPort));
     const socket = createSocket("udp4");
     for (let count = 0; count < 50; count += 1) {
       await new Promise((resolve) =>
@@ -83,8 +89,8 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
     socket.close();
 
     expect((await check(cluster)).findings).toMatchObject([{ kind: "system-limit", member: "a" }]);
-    children[0]?.kill("SIGKILL");
-    await once(children[0]!, "exit");
+    child.kill("SIGKILL");
+    await once(child, "exit");
     expect((await check(cluster)).unchecked).toContainEqual(
       expect.stringMatching(/^The limit of open files: /),
     );

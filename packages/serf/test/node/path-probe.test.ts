@@ -6,10 +6,8 @@ import {
   type StartSerfOptions,
 } from "@x/serf/node";
 
-const NAMES = [
-  "ip-10-0-1-185.eu-west-1.compute.internal",
-  "ip-10-0-2-7.eu-west-1.compute.internal",
-];
+const ASKER = "ip-10-0-1-185.eu-west-1.compute.internal";
+const OTHER = "ip-10-0-2-7.eu-west-1.compute.internal";
 const running: RunningSerf[] = [];
 afterEach(() => Promise.all(running.splice(0).map((serf) => serf.close())));
 
@@ -29,13 +27,13 @@ async function start(name: string, options: StartSerfOptions) {
 }
 
 async function pair(options: StartSerfOptions = {}) {
-  const [asker, other] = [await start(NAMES[0]!, options), await start(NAMES[1]!, options)];
+  const [asker, other] = [await start(ASKER, options), await start(OTHER, options)];
   await asker.serf.join(`127.0.0.1:${other.serf.localMember.endpoint.port}`);
   const probe = async (what: Omit<NonNullable<QueryOptions["probe"]>, "names">) => {
-    const options = { ack: true, timeoutMs: 20_000, probe: { ...what, names: [NAMES[1]!] } };
+    const options = { ack: true, timeoutMs: 20_000, probe: { ...what, names: [OTHER] } };
     const answers: string[] = [];
     for await (const answer of asker.serf.query("_serf_ping", undefined, options)) {
-      if (answer.from !== NAMES[1]) continue;
+      if (answer.from !== OTHER) continue;
       answers.push(answer.kind === "ack" ? "ack" : Buffer.from(answer.payload).toString());
     }
     return answers;
