@@ -58,7 +58,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
         text: ["x.example", "x.example"],
         claim: [true, true],
         switch: [false, false],
-        count: entry.key === "packet_size" ? [900, 900] : [7, 7],
+        count: [900, 900],
         duration: ["1m", 60_000],
         seconds: ["1m", 60],
         list: [["a"], ["a"]],
