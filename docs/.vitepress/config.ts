@@ -11,7 +11,16 @@ import { fileURLToPath } from "node:url";
 const root = fileURLToPath(new URL("../../", import.meta.url));
 const repository = process.env["REPOSITORY_URL"];
 
-const packages = ["vivaldi", "gossip-broadcast", "swim", "serf", "agent", "gateway", "cli"];
+const packages = [
+  "vivaldi",
+  "gossip-broadcast",
+  "swim",
+  "serf",
+  "shards",
+  "agent",
+  "gateway",
+  "cli",
+];
 
 interface Token {
   type: string;
@@ -124,7 +133,13 @@ export default {
           { text: "Install", link: "/docs/install" },
           { text: "Commands", link: "/docs/commands" },
           { text: "Configuration", link: "/docs/configuration" },
-          { text: "HTTP, DNS, metrics, templates", link: "/docs/gateway" },
+          { text: "Services, checks and drain", link: "/docs/services" },
+          { text: "DNS and templates", link: "/docs/gateway" },
+          { text: "HTTP and metrics", link: "/docs/http" },
+          { text: "Joining and restarts", link: "/docs/joining" },
+          { text: "Kubernetes", link: "/docs/kubernetes" },
+          { text: "Change an agent", link: "/docs/operating" },
+          { text: "Doctor", link: "/docs/doctor" },
           { text: "Dashboard", link: "/docs/dashboard" },
           { text: "RPC", link: "/docs/rpc" },
           { text: "Every HTTP and RPC call", link: "/docs/calls" },
@@ -137,7 +152,10 @@ export default {
       },
       {
         text: "Build on it",
-        items: packages.map((name) => ({ text: `@x/${name}`, link: `/packages/${name}/` })),
+        items: [
+          { text: "In a Node program", link: "/docs/library" },
+          ...packages.map((name) => ({ text: `@x/${name}`, link: `/packages/${name}/` })),
+        ],
       },
       {
         text: "Understand it",
@@ -149,6 +167,7 @@ export default {
           { text: "Limits", link: "/docs/limits" },
           { text: "Reference", link: "/docs/reference/" },
           { text: "Contributing", link: "/CONTRIBUTING" },
+          { text: "Releasing", link: "/docs/releasing" },
         ],
       },
     ],

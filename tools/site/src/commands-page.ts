@@ -40,6 +40,10 @@ export async function commandsPage(): Promise<string> {
     "",
     ...flagTable(agentFlags),
     "",
+    "## serf validate",
+    "",
+    "Takes the flags of `serf agent`, names every fault of that configuration, and starts nothing.",
+    "",
     ...sections,
   ].join("\n");
 }
