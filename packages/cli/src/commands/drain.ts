@@ -12,6 +12,7 @@ import {
 } from "@x/agent/services";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, numberFlag, textFlag } from "../command.ts";
+import { lineText } from "../format/service-line.ts";
 import { usage } from "../usage.ts";
 
 const DEFAULT_WAIT_MS = 10_000;
@@ -106,12 +107,12 @@ async function end(
     service === undefined ? isDrainTag(tag) : tag === drainTagName();
   for (const tag of Object.keys(tags).filter((each) => each !== own && isRelevant(each))) {
     const other = tag.slice(drainTagName("").length) || undefined;
-    const command = `serf drain -off${other === undefined ? "" : ` -service=${other}`}`;
-    terminal.writeErr(`Warning: ${subjectText(other)} is still drained: '${command}' ends that.\n`);
+    const how = other === undefined ? "without -service" : "with its name in -service";
+    terminal.writeErr(`Warning: ${subjectText(other)} is still drained: use -off ${how}.\n`);
   }
   return 0;
 }
 
 function subjectText(service: string | undefined): string {
-  return service === undefined ? "this member" : `the service ${service}`;
+  return service === undefined ? "this member" : `the service ${lineText(service)}`;
 }

@@ -1,11 +1,12 @@
 /** Lists the services of a cluster, or the instances of one. */
-import { didYouMean, harmless, jsonText } from "@x/agent/flags";
+import { didYouMean, jsonText } from "@x/agent/flags";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { fetchCheckOutputs, isSameService, serviceJson, servicesOf } from "@x/agent/services";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
 import { instanceCells, lineText, usableText } from "../format/service-line.ts";
+import { shownJson } from "../format/shown-text.ts";
 import { usage } from "../usage.ts";
 
 /** `serf services`. */
@@ -35,7 +36,8 @@ export const servicesCommand: Command = {
 async function listServices(client: RpcClient, { terminal, flags }: Invocation): Promise<number> {
   const services = servicesOf(await client.members());
   if (textFlag(flags, "format") === "json") {
-    terminal.writeOut(`${jsonText({ services: services.map((each) => serviceJson(each)) })}\n`);
+    const json = jsonText({ services: services.map((each) => serviceJson(each)) });
+    terminal.writeOut(`${shownJson(terminal, json)}\n`);
   } else if (services.length > 0) {
     const rows = services.map((each) => [lineText(each.name), usableText(each)]);
     terminal.writeOut(`${formatColumns(rows)}\n`);
@@ -56,11 +58,11 @@ async function listInstances(
     services.find((each) => isSameService(each.name, name));
   if (service === undefined) {
     const names = services.map((each) => each.name);
-    return fail(terminal, harmless(`No member has a service "${name}".${didYouMean(name, names)}`));
+    return fail(terminal, `No member has a service "${name}".${didYouMean(name, names)}`);
   }
   const outputs = await fetchCheckOutputs(service.instances, (query) => client.query(query));
   if (textFlag(flags, "format") === "json") {
-    terminal.writeOut(`${jsonText(serviceJson(service, outputs))}\n`);
+    terminal.writeOut(`${shownJson(terminal, jsonText(serviceJson(service, outputs)))}\n`);
   } else {
     const rows = serviceJson(service, outputs).instances.map(instanceCells);
     terminal.writeOut(`${formatColumns(rows)}\n`);

@@ -11,12 +11,20 @@ import type { DeclaredService } from "./declared-service.ts";
  * @param advertised - the member's IP address.
  */
 export function ownAddress(advertised: string): string {
-  const plain = (address: string): string => (isIPv6(address) ? urlHost(address) : address);
-  const isHere = Object.values(networkInterfaces())
-    .flatMap((addresses) => addresses ?? [])
-    .some(({ address }) => plain(address) === plain(advertised));
-  if (isHere || advertised.startsWith("127.")) return advertised;
+  if (advertised.startsWith("127.") || isOnThisMachine(advertised)) return advertised;
   return isIPv6(advertised) ? "::1" : "127.0.0.1";
+}
+
+function isOnThisMachine(wanted: string): boolean {
+  const plain = (address: string): string => (isIPv6(address) ? urlHost(address) : address);
+  try {
+    return Object.values(networkInterfaces())
+      .flatMap((addresses) => addresses ?? [])
+      .some(({ address }) => plain(address) === plain(wanted));
+  } catch {
+    // The system gives no list in some sandboxes, or without a free descriptor. This is the usual case.
+    return true;
+  }
 }
 
 /** One IPv6 address has many spellings, of which a URL keeps one. */

@@ -13,7 +13,8 @@ import type { Probe } from "./declared-service.ts";
 
 /** What one run has found. */
 export interface ProbeResult {
-  readonly state: CheckState;
+  /** `undefined` if this process has no descriptor for the run, which says nothing of the service. */
+  readonly state: CheckState | undefined;
   /** For people. Every member may ask for it. */
   readonly output: string;
 }
@@ -45,7 +46,8 @@ export async function runProbe(probe: Probe, signal: AbortSignal): Promise<Probe
       : probeHttp(probe, signal));
     return { state, output: `${probeText(probe)}: ${output}` };
   } catch (error) {
-    return { state: "critical", output: `${probeText(probe)}: ${failureText(error)}` };
+    const text = failureText(error);
+    return { state: failureState(text), output: `${probeText(probe)}: ${text}` };
   }
 }
 
@@ -112,9 +114,14 @@ async function probeScript(script: string, signal: AbortSignal): Promise<ProbeRe
   const text = Buffer.from(output.subarray(-OUTPUT_BYTES)).toString().trim();
   if (failure === undefined) return { state: "passing", output: text };
   return {
-    state: exitCode === 1 ? "warning" : "critical",
+    state: exitCode === 1 ? "warning" : failureState(failure),
     output: text === "" ? failure : `${text} (${failure})`,
   };
+}
+
+/** Otherwise a crowd of the agent's own clients could take a healthy service out of every list. */
+function failureState(failure: string): "critical" | undefined {
+  return /\bE[MN]FILE\b/.test(failure) ? undefined : "critical";
 }
 
 function failureText(error: unknown): string {

@@ -55,7 +55,7 @@ export class RunningCheck {
     if (this.#isClosed) return;
     const { state, isHeld } = this.#rules;
     this.#last = result;
-    this.#rules.observe(result.state, performance.now());
+    if (result.state !== undefined) this.#rules.observe(result.state, performance.now());
     const nextMs = startMs + periodMs * (this.#rules.hasFirstFailure ? CONFIRM_RATIO : 1);
     const next = (): void => void this.#runAndPlan(this.#check.intervalMs);
     this.#timer = setTimeout(next, Math.max(0, nextMs - performance.now()));
