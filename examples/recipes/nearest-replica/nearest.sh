@@ -4,10 +4,14 @@
 set -eu
 
 serf=${SERF:-serf}
-"$serf" members -status=alive -tag "role=${1:?usage: nearest.sh ROLE}" |
-  awk -F '  +' 'NF > 2 { print $1 "\t" $2 }' |
-  while IFS="$(printf '\t')" read -r name address; do
-    # "Estimated a <-> b rtt: 0.321 ms". Members without a coordinate yet come last.
-    milliseconds=$("$serf" rtt "$name" | sed -n 's/.* rtt: \([0-9.]*\) ms$/\1/p')
-    printf '%s\t%s\t%s\n' "${milliseconds:-999999}" "$name" "$address"
-  done | LC_ALL=C sort -n
+members=$("$serf" members -status=alive -tag "role=${1:?usage: nearest.sh ROLE}" -format=json)
+
+printf '%s' "$members" | jq -c '.members[]?' | while read -r member; do
+  name=$(printf '%s' "$member" | jq -r .name)
+  # A member chooses its own name. After "--" that cannot be taken for a flag.
+  # The answer ends with "rtt: 0.321 ms". Members without a coordinate yet come last.
+  answer=$("$serf" rtt -- "$name") || answer=
+  milliseconds=$(printf '%s\n' "$answer" | sed -n '$s/.* rtt: \([0-9.]*\) ms$/\1/p')
+  printf '%s' "$member" | jq -r --arg ms "${milliseconds:-999999}" \
+    '[$ms, (.name | gsub("[[:cntrl:]]"; "?")), .addr] | join("\t")'
+done | LC_ALL=C sort -n

@@ -7,19 +7,37 @@ serf=${SERF:-serf}
 install=${INSTALL:-./install.sh}
 read -r version || [ -n "$version" ]
 
-# The first living web server that does not run the version yet.
-next_server() {
-  "$serf" members -status=alive -tag role=web |
-    awk -F '  +' -v version="$version" '
-      { tags = "," $4 ","; if (index(tags, ",version=" version ",") == 0) print $1 }' |
-    LC_ALL=C sort | head -n 1
+# The value of one of this member's tags; empty if it has none.
+own_tag() {
+  info=$("$serf" info -format=json)
+  printf '%s' "$info" | jq -r --arg tag "$1" '.tags[$tag] // ""'
 }
 
-until [ "$(next_server)" = "$SERF_SELF_NAME" ]; do
-  # Nobody is left: this server runs the version already.
-  [ -n "$(next_server)" ] || exit 0
-  sleep 0.5
+# Whether this is the first living web server that does not run the version yet.
+is_next() {
+  next=$("$serf" services -format=json | jq --arg version "$version" '
+    [.services[] | select(.name == "web") | .instances[]
+      | select(.state != "failed" and .state != "left" and .tags.version != $version) | .name]
+    | min == env.SERF_SELF_NAME')
+  [ "$next" = true ]
+}
+
+installed=$(own_tag version)
+[ "$installed" != "$version" ] || exit 0
+until is_next; do sleep 1; done
+
+# A drain that somebody else has begun stays as it is.
+reason=$(own_tag serf.drain.web)
+"$serf" drain -service=web -reason="${reason:=deployment}" -wait="${DRAIN_WAIT:-10s}"
+"$install" "$version"
+
+# The check needs two runs to notice a version that does not work.
+sleep "${CHECK_SECONDS:-3}"
+tries=60
+while own_tag service.web | grep -q ':critical$'; do
+  [ $((tries -= 1)) -gt 0 ] || { echo "web does not pass its check with $version"; exit 1; }
+  sleep 1
 done
 
-"$install" "$version"
+[ "$reason" != deployment ] || "$serf" drain -off -service=web
 "$serf" tags -set "version=$version"

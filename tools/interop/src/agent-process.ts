@@ -59,6 +59,8 @@ export class AgentProcess extends RunningProgram {
   readonly node: string;
   readonly bindPort: number;
   readonly rpcPort: number;
+  /** Programs that run beside it, and are killed with it. */
+  readonly companions: RunningProgram[] = [];
 
   private constructor(program: Program, options: AgentOptions, bindPort: number, rpcPort: number) {
     const { env, flags = [], isBare, node } = options;
@@ -83,6 +85,11 @@ export class AgentProcess extends RunningProgram {
     const bindPort = options.bindPort ?? (await freePort());
     const rpcPort = options.rpcPort ?? (await freePort());
     return new AgentProcess(program, options, bindPort, rpcPort);
+  }
+
+  override async kill(signal?: NodeJS.Signals): Promise<number> {
+    await Promise.all(this.companions.map((companion) => companion.kill()));
+    return super.kill(signal);
   }
 
   get bind(): string {

@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AgentGroup, type AgentProcess, allList, freePort } from "./agent-process.ts";
-import type { Program } from "./programs.ts";
+import { ourProgram, type Program } from "./programs.ts";
 import { RunningProgram } from "./running-program.ts";
 
 export const root: string = fileURLToPath(new URL("../../../", import.meta.url));
@@ -19,6 +19,34 @@ export interface RecipeMember {
   readonly node: string;
   readonly flags: readonly string[];
   readonly env?: Record<string, string>;
+  /** Flags that declare services: for our agent, or for `serf check` beside the reference's. */
+  readonly services?: readonly string[];
+}
+
+/** Starts one agent with the environment of a recipe, and `serf check` if it needs one. */
+export async function startMember(
+  group: AgentGroup,
+  program: Program,
+  { node, flags, services = [], ...member }: RecipeMember,
+  bindPort?: number,
+): Promise<AgentProcess> {
+  const rpcPort = await freePort();
+  const env = { ...recipeEnvironment(program, rpcPort), ...member.env };
+  const isOurs = program.name === "ours";
+  const agent = await group.start(program, {
+    node,
+    rpcPort,
+    ...(bindPort !== undefined && { bindPort }),
+    flags: ["-profile=local", ...flags, ...(isOurs ? services : [])],
+    env,
+  });
+  if (!isOurs && services.length > 0) {
+    const { executable, words } = ourProgram();
+    const check = new RunningProgram(executable, [...words, "check", ...services], env);
+    agent.companions.push(check);
+    await check.sees("Checking for the member");
+  }
+  return agent;
 }
 
 /** Starts agents that take turns between the programs, and waits until all know all. */
@@ -28,19 +56,13 @@ export async function startCluster(
   members: readonly RecipeMember[],
 ): Promise<AgentProcess[]> {
   const agents: AgentProcess[] = [];
-  for (const [index, { node, flags, env }] of members.entries()) {
+  for (const [index, member] of members.entries()) {
     const program = programs[index % programs.length];
     if (program === undefined) throw new Error("a cluster needs a program");
-    const rpcPort = await freePort();
     const [first] = agents;
     const joining = first === undefined ? [] : [`-join=${first.bind}`];
     agents.push(
-      await group.start(program, {
-        node,
-        rpcPort,
-        flags: ["-profile=local", ...joining, ...flags],
-        env: { ...recipeEnvironment(program, rpcPort), ...env },
-      }),
+      await startMember(group, program, { ...member, flags: [...joining, ...member.flags] }),
     );
   }
   await allList(agents, Object.fromEntries(members.map(({ node }) => [node, "alive"])));

@@ -4,7 +4,7 @@
  */
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { createServer, get, type Server } from "node:http";
+import { get } from "node:http";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -18,7 +18,14 @@ import {
   until,
 } from "../src/agent-process.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
-import { adapted, recipes, ServerGroup, startCluster } from "../src/recipe-cluster.ts";
+import {
+  adapted,
+  type RecipeMember,
+  recipes,
+  ServerGroup,
+  startCluster,
+} from "../src/recipe-cluster.ts";
+import { WebService } from "../src/web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
@@ -53,26 +60,25 @@ const nginx = programOnPath("nginx", "nginx");
 describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx", () => {
   const group = new AgentGroup();
   const proxies = new ServerGroup();
-  const webServers = new Map<string, Server>();
+  const webServers = new Map<string, WebService>();
   const reloads = join(folder, "reloads");
   const proxyPorts: number[] = [];
   let agents: AgentProcess[] = [];
 
-  async function startWeb(names: readonly string[]): Promise<{ node: string; flags: string[] }[]> {
+  async function startWeb(
+    names: readonly string[],
+  ): Promise<Required<Omit<RecipeMember, "env">>[]> {
     const members = [];
     for (const node of names) {
-      const port = await freePort();
-      const server = createServer((_, response) => response.end(node));
-      await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
-      webServers.set(node, server);
-      members.push({ node, flags: ["-tag=role=web", `-tag=port=${port}`] });
+      const web = await WebService.start(node);
+      webServers.set(node, web);
+      members.push({ node, flags: [], services: [`-service=web:${web.port}:/`] });
     }
     return members;
   }
 
   function stopWeb(name: string): void {
     webServers.get(name)?.close();
-    webServers.get(name)?.closeAllConnections();
   }
 
   /** Who answers each proxy, asked several times. */
@@ -128,7 +134,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     );
     proxies.start(nginx, ["-p", folder, "-c", config, "-g", "daemon off;"]);
     const nginxReload = `echo nginx >> ${reloads}; ${nginx} -p ${folder} -c ${config} -s reload`;
-    await follow(`${template}:${nginxReload}`, "-check=! grep -q down {}");
+    await follow(`${template}:${nginxReload}`);
   });
   afterAll(async () => {
     proxies.close();
@@ -136,7 +142,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     for (const name of webServers.keys()) stopWeb(name);
   });
 
-  it("keep answering while servers come, leave and are killed, with one reload for a burst", async () => {
+  it("keep answering while servers come, leave, die and drain, with one reload for a burst", async () => {
     const all = (names: string) => async (): Promise<boolean> =>
       (await answering().catch(() => [])).join(" ") === `${names} ${names}`;
     await until("both use three servers", all("web-1,web-2,web-3"));
@@ -151,10 +157,10 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
 
     const more = await startWeb(["web-4", "web-5"]);
     const added = await Promise.all(
-      more.map(({ node, flags }) =>
+      more.map(({ node, services }) =>
         group.start(ours, {
           node,
-          flags: ["-profile=local", `-join=${agents[0]?.bind}`, ...flags],
+          flags: ["-profile=local", `-join=${agents[0]?.bind}`, ...services],
         }),
       ),
     );
@@ -166,6 +172,15 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     await added[0]?.kill();
     stopWeb("web-4");
     await until("both use the three that are left", all("web-1,web-3,web-5"));
+
+    await agents[2]?.command(ours, ["drain", "-wait=0s"]);
+    stopWeb("web-5");
+    await until("both use the one that is neither drained nor broken", async () => {
+      const files = ["haproxy.cfg", "upstream.conf"].map((file) =>
+        readFileSync(join(folder, file), "utf8"),
+      );
+      return files.every((text) => text.match(/^ {2}server /gm)?.length === 1) && all("web-1")();
+    });
 
     isOver = true;
     await asking;
@@ -219,7 +234,7 @@ describe.skipIf(memcached === undefined || nutcracker === undefined)("memcached"
     await group.close();
   });
 
-  it("loses only the keys of the server that died", async () => {
+  it("loses only the keys of a server that dies while its agent lives", async () => {
     const caches = [];
     for (const node of ["cache-1", "cache-2", "cache-3"]) {
       const port = await freePort();
@@ -229,7 +244,7 @@ describe.skipIf(memcached === undefined || nutcracker === undefined)("memcached"
         "--user=root",
         "--memory-limit=8",
       ]);
-      caches.push({ node, port, server, flags: ["-tag=role=cache", `-tag=port=${port}`] });
+      caches.push({ node, port, server, flags: [], services: [`-service=cache:${port}`] });
     }
     const agents = await startCluster(group, programs, caches);
     const [agent] = agents;
@@ -269,7 +284,6 @@ describe.skipIf(memcached === undefined || nutcracker === undefined)("memcached"
     expect(await read(port)).toEqual(keys);
 
     lost?.server.signal("SIGKILL");
-    await agents[1]?.kill();
 
     const kept = keys.filter((key) => !keysOfLost.includes(key));
     await until("the others keep their keys", async () => {
@@ -279,6 +293,59 @@ describe.skipIf(memcached === undefined || nutcracker === undefined)("memcached"
     expect(readFileSync(config, "utf8")).not.toContain("cache-2");
   });
 });
+
+describe.skipIf(haproxy === undefined || nginx === undefined || nutcracker === undefined)(
+  "the templates",
+  () => {
+    const group = new AgentGroup();
+    afterAll(() => group.close());
+
+    it("give files that their servers accept, for IPv6 and for any names", async () => {
+      const names = ["web/2", "app@host", "wéb", "c2:", "a b\n#"];
+      const config = join(folder, "two-services.json");
+      writeFileSync(
+        config,
+        '{"services":[{"name":"web","port":80},{"name":"cache","port":11211}]}',
+      );
+      const agents: AgentProcess[] = [];
+      for (const node of names) {
+        const [bindPort, rpcPort] = [await freePort(), await freePort()];
+        const flags = [
+          `-node=${node}`,
+          `-bind=[::1]:${bindPort}`,
+          `-rpc-addr=127.0.0.1:${rpcPort}`,
+        ];
+        flags.push(
+          `-config-file=${config}`,
+          ...agents.map((each) => `-join=[::1]:${each.bindPort}`),
+        );
+        agents.push(await group.start(ours, { node, flags, bindPort, rpcPort, isBare: true }));
+      }
+      const nginxConfig = join(folder, "names.conf");
+      const includes = `include ${folder}/names.out; include ${recipes}/nginx/web.conf;`;
+      writeFileSync(
+        nginxConfig,
+        `pid ${folder}/names.pid; events {} http { access_log off; ${includes} }`,
+      );
+
+      for (const [template, command, line] of [
+        ["haproxy/haproxy.cfg", `${haproxy} -c -f`, / \[::1\]:80$/gm],
+        ["nginx/upstream.conf", `${nginx} -t -e stderr -c ${nginxConfig} #`, / \[::1\]:80;$/gm],
+        ["memcached/nutcracker.yml", `${nutcracker} --test-conf -c`, /"::1:11211:1 /g],
+      ] as const) {
+        const out = join(folder, "names.out");
+        const words = [
+          "render",
+          "-once",
+          `-template=${recipes}/${template}.liquid:${out}:${command} ${out}`,
+        ];
+
+        expect(await agents.at(-1)?.command(ours, words)).toMatchObject({ exitCode: 0 });
+        expect(readFileSync(out, "utf8").match(line)).toHaveLength(names.length);
+      }
+    });
+  },
+);
 
 const dig = programOnPath("dig", "bind9-dnsutils");
 const dnsmasq = programOnPath("dnsmasq", "dnsmasq-base");

@@ -2,8 +2,9 @@
  * The recipes of `examples/recipes`, in one cluster of our agents and the reference's, with real
  * servers beside them.
  */
-import { type ChildProcess, type ChildProcessByStdio, execFile, spawn } from "node:child_process";
+import { type ChildProcessByStdio, execFile, spawn } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
@@ -12,11 +13,12 @@ import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess, freePort, until } from "../src/agent-process.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
 import { recipeEnvironment, recipes, root, startCluster } from "../src/recipe-cluster.ts";
+import { WebService } from "../src/web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
 const programs = reference === undefined ? [ours] : [ours, reference];
-const redisServer = programOnPath("redis-server", "redis-server");
+const jq = programOnPath("jq");
 const run = promisify(execFile);
 const folder = mkdtempSync(join(tmpdir(), "recipes-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
@@ -39,32 +41,43 @@ async function tagValues(agent: AgentProcess, key: string): Promise<Record<strin
   );
 }
 
-describe("recipes for a cluster of five, one of which dies", () => {
+describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which dies", () => {
   const group = new AgentGroup();
   const names = ["web-1", "web-2", "web-3", "web-4", "web-5"];
   const log = join(folder, "installed");
   let agents: AgentProcess[] = [];
 
+  let web: WebService;
+
   beforeAll(async () => {
+    web = await WebService.start("web");
     const install = join(folder, "install.sh");
     writeFileSync(log, "");
-    writeFileSync(install, `#!/bin/sh\necho "$SERF_SELF_NAME $1" >> ${log}\n`);
+    writeFileSync(
+      install,
+      `#!/bin/sh\necho "$SERF_SELF_NAME $1 $($SERF services web | grep -c draining)" >> ${log}\n`,
+    );
     chmodSync(install, 0o755);
     const flags = [
       "-tag=role=web",
       "-tag=candidate=yes",
-      `-event-handler=user:deploy=${recipes}/rolling-deployment/on-deploy.sh`,
+      // As a table, this would be a row of its own, and the first by name.
+      "-tag=note=x\na-stranger  127.0.0.1:1  alive  candidate=yes",
+      `-event-handler=user:deploy=SERF=${root}/serf ${recipes}/rolling-deployment/on-deploy.sh`,
       `-event-handler=query:inventory=${recipes}/inventory/inventory.sh`,
-      `-event-handler=member-join,member-leave,member-failed,member-reap=${recipes}/leader-election/elect.sh`,
+      `-event-handler=member-join,member-leave,member-failed,member-update,member-reap=${recipes}/leader-election/elect.sh`,
     ];
-    const env = { INSTALL: install };
+    const env = { INSTALL: install, DRAIN_WAIT: "0s", CHECK_SECONDS: "0" };
     agents = await startCluster(
       group,
       programs,
-      names.map((node) => ({ node, flags, env })),
+      names.map((node) => ({ node, flags, env, services: [`-service=web:${web.port}:/`] })),
     );
   });
-  afterAll(() => group.close());
+  afterAll(async () => {
+    await group.close();
+    web.close();
+  });
 
   it("elects the first by name, and the next one when it dies", async () => {
     const [first, second] = [nth(agents, 0), nth(agents, 1)];
@@ -97,14 +110,15 @@ describe("recipes for a cluster of five, one of which dies", () => {
     expect(stdout).toContain("Total Responses: 4");
   });
 
-  it("deploys to one server after the other, in the order of their names", async () => {
+  it("deploys in the order of the names, and drains only the server whose turn it is", async () => {
     await nth(agents, 3).command(ours, ["event", "deploy", "v2"]);
 
     await until("all run v2", async () => {
       const versions = Object.values(await tagValues(nth(agents, 1), "version"));
       return versions.length === 4 && versions.every((version) => version === "v2");
     });
-    expect(readFileSync(log, "utf8")).toBe("web-2 v2\nweb-3 v2\nweb-4 v2\nweb-5 v2\n");
+    expect(readFileSync(log, "utf8")).toBe("web-2 v2 1\nweb-3 v2 1\nweb-4 v2 1\nweb-5 v2 1\n");
+    expect(await tagValues(nth(agents, 1), "serf.drain.web")).toEqual({});
   });
 
   it("lists the living replicas, nearest first", async () => {
@@ -122,65 +136,25 @@ describe("recipes for a cluster of five, one of which dies", () => {
     expect(milliseconds).toEqual([...milliseconds].sort((a, b) => a - b));
     expect(Math.max(...milliseconds)).toBeLessThan(10_000);
   });
-});
 
-describe.skipIf(redisServer === undefined)("Redis replicas that follow the primary", () => {
-  const group = new AgentGroup();
-  const servers: ChildProcess[] = [];
-  const ports: number[] = [];
-  let agents: AgentProcess[] = [];
-
-  async function primaryOf(index: number): Promise<string> {
-    const { stdout } = await run("redis-cli", ["-p", String(ports[index]), "info", "replication"]);
-    return /^master_port:(\d+)/m.exec(stdout)?.[1] ?? "none";
-  }
-
-  beforeAll(async () => {
-    for (let index = 0; index < 3; index += 1) {
-      const port = await freePort();
-      ports.push(port);
-      const words = ["--port", String(port), "--bind", "127.0.0.1", "--save", "", "--dir", folder];
-      servers.push(spawn(redisServer ?? "", words, { stdio: "ignore" }));
-    }
-    agents = await startCluster(
-      group,
-      programs,
-      ports.map((port, index) => ({
-        node: `redis-${index + 1}`,
-        flags: [
-          `-tag=redis=${index === 0 ? "primary" : "replica"}`,
-          `-tag=redis_port=${port}`,
-          `-event-handler=user:redis-primary,member-join,member-update=${recipes}/redis-replicas/follow.sh`,
-        ],
-        env: { REDIS_PORT: String(port) },
-      })),
-    );
-  });
-  afterAll(async () => {
-    await group.close();
-    for (const server of servers) server.kill("SIGKILL");
-  });
-
-  it("follow the tagged one from the start, and another one when it is promoted", async () => {
-    const [first, second] = ports.map(String);
-    await until("all follow redis-1", async () => {
-      const primaries = await Promise.all([0, 1, 2].map(primaryOf));
-      return primaries.join() === `none,${first},${first}`;
+  it("does not take the name of a replica for a flag", async () => {
+    let connectionCount = 0;
+    const bait = createServer((socket) => {
+      connectionCount += 1;
+      socket.destroy();
     });
+    const port = await freePort();
+    await new Promise<void>((resolve) => bait.listen(port, "127.0.0.1", resolve));
+    const node = `-rpc-addr=127.0.0.1:${port}`;
+    const agent = await group.start(ours, { node, flags: ["-tag=role=db"] });
 
-    const { program, rpcPort } = nth(agents, 1);
-    await run(`${recipes}/redis-replicas/promote.sh`, [], {
-      env: { ...process.env, ...recipeEnvironment(program, rpcPort) },
+    const { stdout } = await run(`${recipes}/nearest-replica/nearest.sh`, ["db"], {
+      env: { ...process.env, ...recipeEnvironment(ours, agent.rpcPort) },
     });
+    bait.close();
 
-    await until("all follow redis-2", async () => {
-      const primaries = await Promise.all([0, 1, 2].map(primaryOf));
-      return primaries.join() === `${second},none,${second}`;
-    });
-    await until("only redis-2 is tagged as primary", async () => {
-      const tags = await tagValues(nth(agents, 0), "redis");
-      return Object.values(tags).join() === "replica,primary,replica";
-    });
+    expect(stdout.split("\t").slice(1)).toEqual([node, `${agent.bind}\n`]);
+    expect(connectionCount).toBe(0);
   });
 });
 

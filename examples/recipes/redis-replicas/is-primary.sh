@@ -1,0 +1,9 @@
+#!/bin/sh
+# The check of the service "redis-primary": it passes where Redis takes writes.
+set -eu
+folder=$(dirname "$0")
+. "$folder/redis.sh"
+
+read_redis 127.0.0.1 "$port" || exit 2
+echo "$role"
+[ "$role" = master ] && [ -n "$promotion" ] || exit 2
