@@ -27,6 +27,7 @@ export const patienceMs = 120_000;
 export async function timeUntil(
   holds: () => Promise<boolean>,
   limitMs: number = patienceMs,
+  pauseMs: number = pollMs,
 ): Promise<number | undefined> {
   const start = performance.now();
   for (;;) {
@@ -34,7 +35,7 @@ export async function timeUntil(
     const waitedMs = performance.now() - start;
     if (holdsNow) return waitedMs;
     if (waitedMs > limitMs) return undefined;
-    await pause(pollMs);
+    await pause(pauseMs);
   }
 }
 

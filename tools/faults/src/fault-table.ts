@@ -52,7 +52,7 @@ function shown(value: number | undefined, divisor: number): string {
 }
 
 /** Cells of one width in each column, as the formatter of this repository wants them. */
-function aligned(rows: readonly (readonly string[])[]): readonly string[] {
+export function aligned(rows: readonly (readonly string[])[]): readonly string[] {
   const [head = [], ...body] = rows;
   const widths = head.map((_, column) => Math.max(...rows.map((row) => row[column]?.length ?? 0)));
   const line = (row: readonly string[]): string => {

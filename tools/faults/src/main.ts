@@ -1,11 +1,15 @@
 /**
- * `npm run faults`: the same faults for a cluster of our program, one of the reference's, and one
- * of both, with real processes on a network of their own. Prints one table.
+ * `npm run faults`: real processes with real faults, on a network of their own. Prints two tables.
+ *
+ * `--table members`: the same faults for a cluster of our program, one of the reference's, and one
+ * of both. With `--results FILE` it adds to what the file has, and measures only what is missing
+ * there: a measurement that was ended goes on. `--anew` measures again what is chosen.
+ *
+ * `--table services`: the requests that a site loses on a bad day, with our agents, with the
+ * reference's and `serf check`, and with Consul if it is on the path.
  *
  *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
- *
- * With `--results FILE` it adds to what the file has, and measures only what is missing there: a
- * measurement that was ended goes on. `--anew` measures again what is chosen.
+ *     npm run faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
  */
 import { execFileSync, spawnSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync } from "node:fs";
@@ -14,6 +18,9 @@ import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
 import { SeededRandom } from "../../simulator/src/seeded-random.ts";
+import { badDayTable } from "./bad-day/bad-day-table.ts";
+import { BAD_DAY_HOST_COUNT, measureBadDay } from "./bad-day/bad-day.ts";
+import { disturbances } from "./bad-day/disturbances.ts";
 import { FaultCluster, pause } from "./cluster.ts";
 import { countOf, type FaultResults, readResults, writeResults } from "./fault-results.ts";
 import { faultTable } from "./fault-table.ts";
@@ -25,8 +32,9 @@ import { createHosts } from "./test-network.ts";
 const { values: options } = parseArgs({
   options: {
     members: { type: "string", default: "24" },
-    only: { type: "string", default: faults.map(({ name }) => name).join() },
-    clusters: { type: "string", default: "ours,reference,mixed" },
+    table: { type: "string", default: "members,services" },
+    only: { type: "string" },
+    clusters: { type: "string", default: "ours,reference,mixed,consul" },
     seed: { type: "string", default: "1" },
     runs: { type: "string", default: "1" },
     results: { type: "string" },
@@ -55,25 +63,37 @@ const settleMs = 10_000;
 const memberCount = Number(options.members);
 const runs = Number(options.runs);
 const clusters = options.clusters.split(",");
-const chosen = faults.filter(({ name }) => options.only.split(",").includes(name));
+const chosen = rowsOf("members", faults);
+const chosenDisturbances = rowsOf("services", disturbances);
 const folder = mkdtempSync(join(tmpdir(), "faults-"));
-if (!(memberCount >= 12 && memberCount <= 200) || chosen.length === 0) {
-  throw new Error(`--members is 12 to 200, and --only names some of ${faults.map((f) => f.name)}`);
+if (!(memberCount >= 12 && memberCount <= 200) || chosen.length + chosenDisturbances.length === 0) {
+  const names = [...faults, ...disturbances].map(({ name }) => name).join();
+  throw new Error(`--members is 12 to 200, --table members or services, --only some of ${names}`);
 }
 const ours = ourProgram();
 const reference = referenceProgram();
 let results = earlierResults();
-const hosts = createHosts(memberCount);
+const hosts = createHosts(chosen.length > 0 ? memberCount : BAD_DAY_HOST_COUNT);
 for (let run = 1; run <= runs; run += 1) {
-  for (const kind of clusters) {
+  for (const kind of clusters.filter((each) => each !== "consul")) {
     const missing = chosen.filter(({ name }) => countOf(results, kind, name) < run);
     if (missing.length > 0) await measureCluster(kind, missing, join(folder, `${kind}-${run}`));
   }
 }
-console.log(faultTable(faults, results).join("\n"));
-console.log(`\nLogs of all members: ${folder}`);
+if (chosen.length > 0) console.log(`${faultTable(faults, results).join("\n")}\n`);
+if (chosenDisturbances.length > 0) {
+  const day = { hosts, clusters, chosen: chosenDisturbances, runs, folder };
+  console.log(`${badDayTable(await measureBadDay(day)).join("\n")}\n\n${results.machine}\n`);
+}
+console.log(`Logs of all members: ${folder}`);
 for (const host of hosts) host.close();
 process.exit(0);
+
+/** The rows of a table that the options choose. */
+function rowsOf<Row extends { readonly name: string }>(table: string, rows: readonly Row[]): Row[] {
+  if (!options.table.split(",").includes(table)) return [];
+  return rows.filter(({ name }) => options.only?.split(",").includes(name) ?? true);
+}
 
 function earlierResults(): FaultResults {
   const model = /model name\s*: (.*)/.exec(readFileSync("/proc/cpuinfo", "utf8"))?.[1];

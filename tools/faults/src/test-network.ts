@@ -15,9 +15,12 @@ export const commandPort = 7373;
 export class TestHost {
   readonly address: string;
   readonly #holder: ChildProcess;
+  /** Its port at the switch. */
+  readonly #port: string;
 
   constructor(number: number) {
     this.address = `10.77.0.${number}`;
+    this.#port = `port${number}`;
     this.#holder = spawn("unshare", ["--net", "cat"], {
       // `cat` ends with this process, whatever happens to it, and the namespace with `cat`.
       stdio: ["pipe", "ignore", "ignore"],
@@ -25,8 +28,8 @@ export class TestHost {
     const pid = String(this.#holder.pid);
     // The holder is in its namespace once `unshare` has become `cat`.
     while (!readFileSync(`/proc/${pid}/comm`, "utf8").startsWith("cat")) execFileSync("true");
-    ip(`link add port${number} type veth peer name eth0 netns ${pid}`);
-    ip(`link set port${number} master switch up`);
+    ip(`link add ${this.#port} type veth peer name eth0 netns ${pid}`);
+    ip(`link set ${this.#port} master switch up`);
     this.#ip(`addr add ${this.address}/24 dev eth0`);
     this.#ip("link set eth0 up");
     this.#ip("link set lo up");
@@ -52,6 +55,11 @@ export class TestHost {
     const table = `table inet faults\ndelete table inet faults\ntable inet faults {
       chain input { type filter hook input priority 0; policy accept;\n${chain}\n}\n}\n`;
     execFileSync("nsenter", [this.#namespace, "--", "nft", "-f", "-"], { input: table });
+  }
+
+  /** Pulls its cable, or puts it back. */
+  setLink(state: "up" | "down"): void {
+    ip(`link set ${this.#port} ${state}`);
   }
 
   /** Datagrams that programs on this host have sent. */

@@ -1,0 +1,66 @@
+/** A test host with a host name, and the programs that run on it. */
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { closeSync, mkdirSync, openSync } from "node:fs";
+import { join } from "node:path";
+import type { TestHost } from "../test-network.ts";
+
+/** An executable and its arguments. */
+export type CommandLine = readonly string[];
+
+/** Its programs are known by a title, which is also the name of their log. */
+export class Machine {
+  readonly host: TestHost;
+  readonly name: string;
+  /** The working directory of its programs. */
+  readonly folder: string;
+  readonly #running = new Map<string, ChildProcess>();
+
+  constructor(host: TestHost, parentFolder: string) {
+    this.host = host;
+    this.name = `ip-${host.address.replaceAll(".", "-")}.eu-west-1.compute.internal`;
+    this.folder = join(parentFolder, this.name);
+    mkdirSync(this.folder, { recursive: true });
+  }
+
+  start(title: string, line: CommandLine): ChildProcess {
+    const log = openSync(join(this.folder, `${title}.log`), "a");
+    const named = 'echo "$0" > /proc/sys/kernel/hostname && exec "$@"';
+    const child = this.host.spawn("unshare", ["--uts", "sh", "-c", named, this.name, ...line], {
+      cwd: this.folder,
+      env: { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "" },
+      stdio: ["ignore", log, log],
+    });
+    closeSync(log);
+    this.#running.set(title, child);
+    child.once("exit", () => this.#running.delete(title));
+    return child;
+  }
+
+  /** Runs a command to its end. @returns whether it has succeeded. */
+  async succeeds(line: CommandLine): Promise<boolean> {
+    const [exitCode] = (await once(this.start("commands", line), "exit")) as [number | null];
+    return exitCode === 0;
+  }
+
+  /** @throws {Error} if the command fails. */
+  async run(line: CommandLine): Promise<void> {
+    if (!(await this.succeeds(line))) throw new Error(`${line.join(" ")} failed in ${this.folder}`);
+  }
+
+  signal(title: string, signal: NodeJS.Signals): void {
+    this.#running.get(title)?.kill(signal);
+  }
+
+  /** Waits for the end of the program, if it runs. */
+  async stop(title: string, signal: NodeJS.Signals = "SIGKILL"): Promise<void> {
+    const child = this.#running.get(title);
+    if (child === undefined) return;
+    child.kill(signal);
+    await once(child, "exit");
+  }
+
+  async killAll(): Promise<void> {
+    await Promise.all([...this.#running.keys()].map((title) => this.stop(title)));
+  }
+}

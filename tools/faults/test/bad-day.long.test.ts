@@ -1,0 +1,38 @@
+/** The short form of the table of a bad day, with our agents. */
+import { execFile, spawnSync } from "node:child_process";
+import { rmSync } from "node:fs";
+import { fileURLToPath } from "node:url";
+import { promisify } from "node:util";
+import { expect, it } from "vitest";
+import { programOnPath } from "../../interop/src/programs.ts";
+
+const main = fileURLToPath(new URL("../src/main.ts", import.meta.url));
+const hasNamespaces = spawnSync("unshare", ["--net", "--mount", "true"]).status === 0;
+if (!hasNamespaces) console.warn("SKIPPED: network namespaces need Linux and root");
+
+it.skipIf(!hasNamespaces || programOnPath("haproxy") === undefined)(
+  "a site stops losing requests to a broken service, and loses none to a drain or a restart",
+  async () => {
+    const { stdout } = await promisify(execFile)(process.execPath, [
+      "--conditions=@x/source",
+      "--import=tsx",
+      main,
+      "--table=services",
+      "--clusters=ours",
+      "--only=service-500,drain,balancer-restarts",
+    ]);
+
+    const rows = stdout.split("\n").filter((line) => line.startsWith("| "));
+    const cells = rows.slice(2).map((row) => row.split("|").slice(2, -1));
+    // The fault lasts at least five seconds after DNS has noticed it.
+    const endsEarly = expect.stringMatching(/ \d+, [0-5]\.\d s $/) as string;
+    const none = expect.stringMatching(/ 0 of \d+ $/) as string;
+    expect(cells).toEqual([
+      [endsEarly, endsEarly],
+      [none, none],
+      [none, none],
+    ]);
+    rmSync(/^Logs of all members: (.+)$/m.exec(stdout)?.[1] ?? "", { recursive: true });
+  },
+  180_000,
+);
