@@ -1,15 +1,16 @@
 /**
- * `npm start`: runs a real cluster of three agents on this machine, to try the commands.
+ * `npm start`: runs a real cluster of three agents on this machine, each with a small web service, to
+ * try the commands.
  * `npm start -- FLAGS`: runs one agent with these flags.
  */
 import { spawn } from "node:child_process";
-import { createServer } from "node:net";
+import { createServer } from "node:http";
 import { join } from "node:path";
 import { prepare, root } from "./prepare.mjs";
 
 const program = join(root, "apps", "cli", "bin", "serf.js");
 const members = ["alpha", "beta", "gamma"];
-const firstPorts = { bind: 7946, rpc: 7373, http: 8373 };
+const firstPorts = { bind: 7946, rpc: 7373, http: 8373, web: 8081 };
 const portTries = 200;
 const leaveLimitMs = 15_000;
 const starterLookMs = 500;
@@ -71,13 +72,28 @@ async function freePort(from, taken) {
   throw new Error(`no free port between ${from} and ${from + portTries} on 127.0.0.1`);
 }
 
+/** A member's web service. `/break` makes it answer 500, until `/repair`. */
+function serveWeb(name, port) {
+  let isBroken = false;
+  const server = createServer(({ url }, response) => {
+    if (url === "/break" || url === "/repair") isBroken = url === "/break";
+    response.writeHead(isBroken && url !== "/break" ? 500 : 200, { "content-type": "text/plain" });
+    response.end(`${name} ${isBroken ? "is broken" : "works"}\n`);
+  });
+  return new Promise((resolve, reject) => {
+    server.once("error", reject).listen(port, "127.0.0.1", resolve);
+  });
+}
+
 async function runCluster() {
   const taken = new Set();
   const nodes = [];
   for (const name of members) {
     const bind = `127.0.0.1:${await freePort(firstPorts.bind, taken)}`;
     const rpc = `127.0.0.1:${await freePort(firstPorts.rpc, taken)}`;
-    nodes.push({ name, bind, rpc });
+    const webPort = await freePort(firstPorts.web, taken);
+    await serveWeb(name, webPort);
+    nodes.push({ name, bind, rpc, webPort });
   }
   const http = `127.0.0.1:${await freePort(firstPorts.http, taken)}`;
   console.log(`Starting a cluster of ${nodes.length} full nodes on this machine ...\n`);
@@ -100,6 +116,7 @@ async function runCluster() {
     if (leaving) return;
     const args = [`-node=${node.name}`, `-bind=${node.bind}`, `-rpc-addr=${node.rpc}`];
     args.push("-profile=local", `-tag=role=${index === 0 ? "web" : "db"}`);
+    args.push(`-service=web:${node.webPort}:/health`);
     args.push("-event-handler=query:uptime=uptime");
     args.push(index > 0 ? `-join=${nodes[0].bind}` : `-http-addr=${http}`);
     const child = startNode(node, args);
@@ -146,7 +163,8 @@ function startNode(node, args) {
 function sayHowToTalk(nodes, http) {
   const address =
     nodes[0].rpc === `127.0.0.1:${firstPorts.rpc}` ? "" : ` -rpc-addr=${nodes[0].rpc}`;
-  const last = nodes.at(-1);
+  const [, second, last] = nodes;
+  const web = `http://127.0.0.1:${second.webPort}`;
   console.log(`
 The cluster is running. Look at it:  http://${http}/ui/
 
@@ -156,6 +174,13 @@ Talk to it from another terminal in this folder:
   ./serf event${address} deploy v1
   ./serf query${address} -no-ack uptime
   ./serf leave -rpc-addr=${last.rpc}        (${last.name} leaves; the others notice)
+
+Each member runs the service "web". Break ${second.name}'s, and watch it leave the list:
+
+  curl ${web}/break
+  ./serf services${address} web        (two seconds later: critical, and why)
+  curl ${web}/repair
+  ./serf drain -rpc-addr=${second.rpc}        (out for maintenance, until the same with -off)
 
 Ctrl-C here lets every node leave gracefully.
 `);

@@ -1,0 +1,40 @@
+/** `npm start`, with the commands that it prints. It takes the default ports, so it gets a network of its own. */
+import { spawnSync } from "node:child_process";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { root } from "../../interop/src/recipe-cluster.ts";
+import { outputOf, RunningProgram, until } from "../../interop/src/running-program.ts";
+
+const hasNamespaces = spawnSync("unshare", ["--net", "true"]).status === 0;
+if (!hasNamespaces) console.warn("SKIPPED: network namespaces need Linux and root");
+
+it.skipIf(!hasNamespaces)(
+  "shows a service that leaves the list when it is broken",
+  async () => {
+    const inside = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
+    const start = new RunningProgram("unshare", [
+      ...inside,
+      process.execPath,
+      join(root, "tools/run/start.mjs"),
+    ]);
+    onTestFinished(async () => void (await start.kill("SIGINT")));
+    const type = async (printed: RegExp): Promise<string> => {
+      const line = await start.sees(printed, 150_000);
+      return outputOf("nsenter", [
+        `--net=/proc/${start.pid}/ns/net`,
+        `--wd=${root}`,
+        "sh",
+        "-c",
+        line,
+      ]);
+    };
+    const shown = (): Promise<string> => type(/\.\/serf services web/);
+    await until("three pass", async () => (await shown()).match(/passing/g)?.length === 3);
+
+    await type(/curl \S+\/break/);
+
+    await until("one is critical", async () => (await shown()).includes("critical"));
+    expect(await shown()).toMatch(/^beta .* critical .*500.*: beta is broken$/m);
+  },
+  240_000,
+);
