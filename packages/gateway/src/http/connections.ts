@@ -8,6 +8,8 @@ import type { Socket } from "node:net";
 import type { HttpClient, Role } from "./exchange.ts";
 import type { HttpLimits } from "./http-limits.ts";
 
+type ConnectionLimits = Pick<HttpLimits, "connections" | "pipelinedRequests" | "pipelinedBytes">;
+
 /** One connection. It handles its requests one after the other. */
 export class Connection implements HttpClient {
   readonly address: string;
@@ -16,27 +18,32 @@ export class Connection implements HttpClient {
   /** Whether part of an answer is written, so that nothing else may be. */
   isAnswering = false;
   readonly #socket: Socket;
-  readonly #pipelineLimit: number;
-  /** The first one is running. */
-  readonly #requests: (() => Promise<void>)[] = [];
+  readonly #limits: ConnectionLimits;
+  /** Each with the number of bytes that had arrived with it. The first one is running. */
+  readonly #requests: { readonly handle: () => Promise<void>; readonly bytesRead: number }[] = [];
 
-  constructor(socket: Socket, pipelineLimit: number) {
+  constructor(socket: Socket, limits: ConnectionLimits) {
     const closing = new AbortController();
     socket.once("close", () => closing.abort());
     this.address = socket.remoteAddress ?? "";
     this.gone = closing.signal;
     this.#socket = socket;
-    this.#pipelineLimit = pipelineLimit;
+    this.#limits = limits;
   }
 
   /**
    * Handles a request after the earlier ones, unless the client has gone by then.
    *
    * @param handle - never rejects.
+   * @returns whether there was room for the request.
    */
-  enqueue(handle: () => Promise<void>): void {
-    if (this.#requests.length >= this.#pipelineLimit) this.destroy();
-    else if (this.#requests.push(handle) === 1) void this.#handleAll();
+  enqueue(handle: () => Promise<void>): boolean {
+    const { bytesRead } = this.#socket;
+    const waitingBytes = bytesRead - (this.#requests[1]?.bytesRead ?? bytesRead);
+    if (this.#requests.length >= this.#limits.pipelinedRequests) return false;
+    if (waitingBytes > this.#limits.pipelinedBytes) return false;
+    if (this.#requests.push({ handle, bytesRead }) === 1) void this.#handleAll();
+    return true;
   }
 
   /** Closes the connection after this time. @returns a function that keeps it open after all. */
@@ -51,7 +58,7 @@ export class Connection implements HttpClient {
 
   async #handleAll(): Promise<void> {
     while (!this.#socket.destroyed && this.#requests[0] !== undefined) {
-      await this.#requests[0]();
+      await this.#requests[0].handle();
       this.#requests.shift();
     }
     this.#requests.length = 0;
@@ -60,11 +67,11 @@ export class Connection implements HttpClient {
 
 /** All connections, the oldest first. */
 export class Connections implements Iterable<Connection> {
-  readonly #limits: Pick<HttpLimits, "connections" | "pipelinedRequests">;
+  readonly #limits: ConnectionLimits;
   /** By the addresses of both ends: a TLS socket has them in common with the socket below it. */
   readonly #open = new Map<string, Connection>();
 
-  constructor(limits: Pick<HttpLimits, "connections" | "pipelinedRequests">) {
+  constructor(limits: ConnectionLimits) {
     this.#limits = limits;
   }
 
@@ -83,7 +90,7 @@ export class Connections implements Iterable<Connection> {
       socket.destroy();
       return undefined;
     }
-    const connection = new Connection(socket, this.#limits.pipelinedRequests);
+    const connection = new Connection(socket, this.#limits);
     this.#open.set(ends, connection);
     socket.once("close", () => {
       if (this.#open.get(ends) === connection) this.#open.delete(ends);

@@ -11,6 +11,8 @@ export const httpLimits = {
   connections: 512,
   /** Requests on one connection that are not answered yet. With one more it is closed. */
   pipelinedRequests: 32,
+  /** Bytes that may follow a request which waits behind another one. With more it is closed too. */
+  pipelinedBytes: 32_768,
   /** Event streams, log streams and queries at the same time. */
   streams: 200,
   /** How long a client may take to send a request, in milliseconds. */

@@ -110,10 +110,13 @@ function createNodeServer(limits: HttpLimits, tls: TlsIdentity | undefined): Ser
   return https.createServer({ ...options, ...tls, handshakeTimeout: limits.requestMs });
 }
 
+/** Further headers of a request are ignored. Thousands of short ones would take 100 kB. */
+const HEADER_COUNT_LIMIT = 200;
+
 function serve(server: Server, app: HttpApp, connections: Connections): void {
   const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
     const client = connections.of(request.socket);
-    client?.enqueue(async () => {
+    const isTaken = client?.enqueue(async () => {
       const { method = "GET", url: target = "/", headers } = request;
       const body = (): AsyncIterable<Uint8Array> => request.iterator({ destroyOnReturn: false });
       try {
@@ -124,7 +127,9 @@ function serve(server: Server, app: HttpApp, connections: Connections): void {
         client.destroy();
       }
     });
+    if (isTaken !== true) abandon(request.socket);
   };
+  server.maxHeadersCount = HEADER_COUNT_LIMIT;
   server.on("connection", (socket: Socket) => connections.of(socket));
   server.on("request", onRequest);
   // Node would answer these itself, past all limits.
@@ -140,6 +145,18 @@ function serve(server: Server, app: HttpApp, connections: Connections): void {
     // A request that was too slow must not be completed and carried out after all.
     connection.destroyAfter(problem.status === 408 ? 0 : LINGER_MS);
   });
+}
+
+/**
+ * Closes a connection in the middle of its input.
+ *
+ * Node parses the rest of what it has read even so, and 64 kB of requests become megabytes of
+ * objects. It has no public way to stop that, but its parser ends if this callback returns -1.
+ */
+function abandon(socket: Socket): void {
+  const { parser } = socket as { parser?: { onIncoming: () => number } | null };
+  if (parser) parser.onIncoming = () => -1;
+  socket.destroy();
 }
 
 /** Describes why a connection had no valid request. @returns `undefined` if the connection failed. */

@@ -1,4 +1,5 @@
-import { describe, expect, it, vi } from "vitest";
+import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startHttpServer } from "../../src/http/http-server.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
@@ -149,6 +150,29 @@ describe("connections", () => {
     await expect.poll(statuses, soon).toEqual(["200", "404", "200", "200"]);
     await expect.poll(many.isClosed, soon).toBe(true);
     expect(few.isClosed()).toBe(false);
+  });
+
+  it("with thousands of pipelined requests are closed before these are parsed", async () => {
+    const { talk } = await serve();
+    let parsedCount = 0;
+    const count = (): void => void (parsedCount += 1);
+    subscribe("http.server.request.start", count);
+    onTestFinished(() => void unsubscribe("http.server.request.start", count));
+
+    const flood = talk(HEALTH.repeat(2_000));
+
+    await expect.poll(flood.isClosed, soon).toBe(true);
+    expect(parsedCount).toBeGreaterThan(0);
+    expect(parsedCount).toBeLessThan(100);
+    expect(await talk(HEALTH).firstText).toContain("200 OK");
+  });
+
+  it("with few but large pipelined requests are closed too", async () => {
+    const large = `GET /healthz HTTP/1.1\r\nX: ${"x".repeat(15_000)}\r\n\r\n`;
+
+    const client = (await serve()).talk(`GET /v1/events HTTP/1.1\r\n\r\n${large.repeat(20)}`);
+
+    await expect.poll(client.isClosed, soon).toBe(true);
   });
 
   it("with costly requests leave time for other work between them", async () => {
