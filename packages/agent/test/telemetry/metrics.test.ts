@@ -14,6 +14,7 @@ import {
   openStatsd,
   openStatsite,
   STATSD_PACKET_BYTES,
+  STATSD_WAITING_LIMIT,
   STATSITE_PENDING_LIMIT,
 } from "../../src/telemetry/statsd.ts";
 import { until } from "../support/until.ts";
@@ -207,8 +208,8 @@ describe("Metrics (agent specification §12)", () => {
 
   it("looks a daemon's name up once for many packets, and finds one that has only IPv6", async () => {
     const socket = createSocket("udp6");
-    let packetCount = 0;
-    socket.on("message", () => (packetCount += 1));
+    const packets: string[] = [];
+    socket.on("message", (bytes) => packets.push(String(bytes)));
     await new Promise<void>((resolve) => socket.bind(0, "::1", resolve));
     const asked: string[] = [];
     const lookup = (host: string): Promise<{ address: string; family: number }[]> => {
@@ -217,9 +218,11 @@ describe("Metrics (agent specification §12)", () => {
     };
     const sink = openStatsd(`statsd.example.com:${socket.address().port}`, { lookup });
 
-    for (let count = 0; count < 40; count += 1) sink.write("counter", "x".repeat(1_000), 1);
+    for (let count = 0; count <= 100; count += 1) sink.write("counter", "x".repeat(700), count);
 
-    await until("all packets", () => packetCount === 40);
+    // Only so many wait for the lookup. The last line is sent later.
+    await until("the last line", () => packets.at(-1)?.includes(":100.") === true);
+    expect(packets).toHaveLength(STATSD_WAITING_LIMIT + 1);
     sink.close();
     socket.close();
     expect(asked).toEqual(["statsd.example.com"]);

@@ -2,8 +2,8 @@
 import { joinHostPort } from "@x/agent/flags";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
-import type { Server as SecureServer } from "node:https";
-import { type AddressInfo, isIP, type Socket } from "node:net";
+import { type AddressInfo, isIP, type Server as Listener, type Socket } from "node:net";
+import type { Server as TlsServer } from "node:tls";
 import type { ListenAddress } from "../listen-address.ts";
 import { Connections } from "./connections.ts";
 import { type AccessRules, HttpApp, type HttpAppOptions } from "./http-app.ts";
@@ -65,17 +65,20 @@ export async function startHttpServer(options: HttpServerOptions): Promise<Reloa
   checkHttpAccess(options);
   const app = new HttpApp(options);
   const connections = new Connections(app.limits);
-  const server = createNodeServer(app.limits, tls);
+  const server = createNodeServer(app.limits);
   serve(server, app, connections);
-  await once(server.listen(listen.port, listen.host), "listening");
-  server.on("error", (error) => app.log.fault(error.message));
+  const tlsServer = tls && createTlsServer(server, tls, app.limits);
+  const listener: Listener = tlsServer ?? server;
+  listener.on("connection", (socket) => connections.of(socket));
+  await once(listener.listen(listen.port, listen.host), "listening");
+  listener.on("error", (error) => app.log.fault(error.message));
   if (isRpcPrivate && token === "" && readToken === "") {
     app.log.warn(
       `${listen.text} has no token: every account of this machine can control the agent there, ` +
         `though not over RPC. Requests for keys are refused. ${SET_TOKEN}`,
     );
   }
-  const { address, port } = server.address() as AddressInfo;
+  const { address, port } = listener.address() as AddressInfo;
   const shown = isIP(listen.host) === 0 && listen.isLoopback ? listen.host : address;
   return {
     url: `${tls === undefined ? "http" : "https"}://${joinHostPort(shown, port)}/`,
@@ -84,30 +87,50 @@ export async function startHttpServer(options: HttpServerOptions): Promise<Reloa
       if ((nextTls === undefined) !== (tls === undefined)) {
         throw new RangeError("turning HTTPS on or off needs a restart");
       }
-      if (nextTls !== undefined) (server as SecureServer).setSecureContext(nextTls);
+      if (nextTls !== undefined) tlsServer?.setSecureContext(nextTls);
       app.changeRules({ names, token, readToken: nextToken, isRpcPrivate });
       for (const connection of nextToken === readToken ? [] : connections) {
         if (connection.role === "reader") connection.destroy();
       }
       readToken = nextToken;
     },
-    close: () => closeServer(server, connections),
+    close() {
+      const closed = closeListener(listener, connections);
+      server.closeIdleConnections();
+      return closed;
+    },
   };
 }
 
-function createNodeServer(limits: HttpLimits, tls: TlsIdentity | undefined): Server {
-  const options = {
+function createNodeServer(limits: HttpLimits): Server {
+  return createServer({
     maxHeaderSize: limits.headerBytes,
     requestTimeout: limits.requestMs,
     headersTimeout: limits.requestMs,
     connectionsCheckingInterval: limits.requestMs / 10,
     keepAliveTimeout: limits.idleMs,
     requireHostHeader: false,
-  };
-  if (tls === undefined) return createServer(options);
+  });
+}
+
+/**
+ * A server that passes its connections on to `server`. That of `node:https` cannot take a new
+ * certificate in Bun, which runs the program as one file.
+ */
+function createTlsServer(server: Server, identity: TlsIdentity, limits: HttpLimits): TlsServer {
   // Loaded only if it is used, since it takes memory.
-  const https = process.getBuiltinModule("node:https");
-  return https.createServer({ ...options, ...tls, handshakeTimeout: limits.requestMs });
+  const tlsServer = process.getBuiltinModule("node:tls").createServer({
+    ...identity,
+    ALPNProtocols: ["http/1.1", "http/1.0"],
+    handshakeTimeout: limits.requestMs,
+    noDelay: true,
+  });
+  tlsServer.on("secureConnection", (socket) => server.emit("connection", socket));
+  tlsServer.on("tlsClientError", (_, socket) => socket.destroy());
+  // An HTTP server checks its time limits only between these two.
+  tlsServer.once("listening", () => server.emit("listening"));
+  tlsServer.once("close", () => server.close());
+  return tlsServer;
 }
 
 /** Further headers of a request are ignored. Thousands of short ones would take 100 kB. */
@@ -130,7 +153,6 @@ function serve(server: Server, app: HttpApp, connections: Connections): void {
     if (isTaken !== true) abandon(request.socket);
   };
   server.maxHeadersCount = HEADER_COUNT_LIMIT;
-  server.on("connection", (socket: Socket) => connections.of(socket));
   server.on("request", onRequest);
   // Node would answer these itself, past all limits.
   server.on("checkExpectation", onRequest);
@@ -176,15 +198,14 @@ function connectionProblem(
 /** How long running answers may take after `close`, in milliseconds. */
 const CLOSING_MS = 500;
 
-function closeServer(server: Server, connections: Connections): Promise<void> {
+function closeListener(listener: Listener, connections: Connections): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => {
       for (const connection of connections) connection.destroy();
     }, CLOSING_MS);
-    server.close(() => {
+    listener.close(() => {
       clearTimeout(timer);
       resolve();
     });
-    server.closeIdleConnections();
   });
 }

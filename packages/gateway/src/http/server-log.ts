@@ -10,7 +10,7 @@ export interface ServerLogOptions {
 }
 
 /** How many faults, and how many warnings, are told in a minute. */
-export const LINES_A_MINUTE = 10;
+const LINES_A_MINUTE = 10;
 
 export class ServerLog {
   readonly #options: ServerLogOptions;

@@ -60,6 +60,17 @@ describe("the files of the HTTP server", () => {
   });
 });
 
+describe("HTTPS", () => {
+  it("closes connections that are silent before or after the handshake", async () => {
+    const { port, talk } = await serve({ ...(await read(old)), limits: { requestMs: 300 } });
+    const ca = readFileSync(old.httpCertFile);
+
+    const clients = [talk(""), rawClient(connect({ port, host: "127.0.0.1", ca }), "")];
+
+    for (const { isClosed } of clients) await expect.poll(isClosed, soon).toBe(true);
+  });
+});
+
 describe("a reload", () => {
   /** Trusts only this certificate. */
   function ask(port: number, trusted: typeof old, path: string, token = ""): RawClient {
