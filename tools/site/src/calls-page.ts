@@ -62,7 +62,7 @@ export function callsPage(): string {
     "",
     "<!-- Made from the code by `npx vitest run tools/site -u`. -->",
     "",
-    "[HTTP](gateway.md) is for any program, [RPC](rpc.md) for the clients of HashiCorp Serf.",
+    "[HTTP](http.md) is for any program, [RPC](rpc.md) for the clients of HashiCorp Serf.",
     "",
     "## HTTP",
     "",

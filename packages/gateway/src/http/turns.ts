@@ -9,25 +9,24 @@
 const TURN_MS = 10;
 
 export class Turns {
-  /** At most one for each connection. */
-  readonly #waiting: (() => void)[] = [];
   /** When the first request in this round of the event loop began. */
   #begunMs: number | undefined;
 
-  /** Resolves when a request may be handled: at once, unless others have used up this round. */
-  take(): Promise<void> {
-    this.#begunMs ??= this.#begin();
-    if (this.#waiting.length === 0 && performance.now() - this.#begunMs < TURN_MS) {
-      return Promise.resolve();
+  /**
+   * Resolves when a request may be handled: at once, unless others have used up this round. Those
+   * who wait keep their order.
+   */
+  async take(): Promise<void> {
+    for (;;) {
+      this.#begunMs ??= this.#begin();
+      if (performance.now() - this.#begunMs < TURN_MS) return;
+      await new Promise((resolve) => setImmediate(resolve));
     }
-    return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   #begin(): number {
     setImmediate(() => {
-      const next = this.#waiting.shift();
-      this.#begunMs = next === undefined ? undefined : this.#begin();
-      next?.();
+      this.#begunMs = undefined;
     });
     return performance.now();
   }

@@ -31,7 +31,7 @@ const DOORS = {
   mdns: { make: () => mdnsDoor, percent: 3, recorded: mdnsPackets },
   dns: { make: dnsDoor, percent: 3, recorded: dnsQuestions },
   "rpc-request": { make: rpcRequestDoor, percent: 12, recorded: () => rpcBytes("client") },
-  "rpc-answer": { make: rpcAnswerDoor, percent: 6, recorded: () => rpcBytes("server") },
+  "rpc-answer": { make: rpcAnswerDoor, percent: 5, recorded: () => rpcBytes("server") },
   http: { make: httpDoor, percent: 4, recorded: () => HTTP_REQUESTS },
   snapshot: { make: () => snapshotDoor, percent: 5, recorded: snapshots },
   "tags-file": { make: () => tagsFileDoor, percent: 3, recorded: () => TAGS_FILES },

@@ -21,7 +21,7 @@ export async function agentState(agent: GatewayAgent): Promise<AgentState> {
   ]);
   // Read last, since these calls may have found that the agent hangs.
   const { isReady, fault, isAnswering = isReady, doubt = "" } = agent.link;
-  return { isAnswering, isReady, fault, doubt, stats, missing };
+  return { isAnswering, isReady, fault, doubt: isReady ? doubt : "", stats, missing };
 }
 
 /** The result of a call, or `fallback` if the agent cannot give it. */
