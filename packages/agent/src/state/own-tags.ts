@@ -246,8 +246,6 @@ function futureAddress({ bind, advertise }: AgentNetwork): string {
       bindAddress: bind.address,
       boundPort: bind.port,
       advertiseAddress: advertise?.address ?? "",
-      // A public address needs encryption. Without it, the start fails later.
-      isEncrypted: true,
       // Without encryption a public address is refused later, by the start of the member.
       isEncrypted: true,
     }).address;
