@@ -4,12 +4,16 @@
  * If each message opened its connection at once, a burst would use up the sockets, and the work for all of them
  * would delay our answers to pings. So only a few connections are open at a time, and the other messages wait.
  *
+ * The receiver's system accepts connections and bytes faster than its program reads them. If we filled its backlog,
+ * it would miss the connections of all other members. So while messages wait, a connection counts until the
+ * receiver has closed it, which it does when it has read the message.
+ *
  * Deviation: the reference opens a connection for every call at once.
  */
 import type { CoreContext } from "../core-context.ts";
 import type { StreamFailure } from "../core/protocol-core.ts";
 import type { Endpoint } from "../endpoint.ts";
-import { StreamExchange } from "./stream-exchange.ts";
+import { StreamExchange, type ExchangeFailure } from "./stream-exchange.ts";
 import type { StreamTable } from "./stream-table.ts";
 
 /** The most bytes of all messages that wait or are being sent. A further message fails at once. */
@@ -106,10 +110,9 @@ export class ReliableQueue {
       target: lane.target,
       message: () => ({ kind: "user", payload }) as const,
       timeoutMs: this.#context.options.streamTimeoutMs,
-      expectsReply: false,
+      expectsReply: lane.waiting.length > 0,
       completed: (_reply: unknown, completedMs: number) => finish(undefined, completedMs),
-      // Nothing is read on this connection, so the codes for replies do not occur.
-      failed: (failure: unknown, failedMs: number) => finish(failure as StreamFailure, failedMs),
+      failed: (failure: ExchangeFailure, failedMs: number) => finish(failureOf(failure), failedMs),
     };
     void new StreamExchange(this.#context, this.#streams, request, nowMs);
   }
@@ -119,6 +122,14 @@ export class ReliableQueue {
       if (lane.openCount < CONNECTIONS_PER_TARGET) this.#ready.add(lane);
     } else if (lane.openCount === 0) this.#lanes.delete(keyOf(lane.target));
   }
+}
+
+/** @returns nothing if the receiver has closed the connection without an answer, as it should. */
+function failureOf({ code, message }: ExchangeFailure): StreamFailure | undefined {
+  if (code === "closed") return undefined;
+  const isOfStream =
+    code === "refused" || code === "timed-out" || code === "unreachable" || code === "aborted";
+  return { code: isOfStream ? code : "reset", message };
 }
 
 function keyOf({ address, port }: Endpoint): string {

@@ -1,0 +1,100 @@
+import { describe, expect, it } from "vitest";
+import { RELIABLE_BYTES_LIMIT } from "../../src/streams/reliable-queue.ts";
+import { endpoint, LoneCore } from "../support/lone-core.ts";
+
+/** Sends messages to the member with this number. @returns a list that gets the outcome of each. */
+function send(core: LoneCore, number: number, count: number, payload = Uint8Array.of(1)): string[] {
+  const outcomes: string[] = [];
+  const target = { endpoint: endpoint(number) };
+  for (let index = 0; index < count; index += 1) {
+    core.call(() =>
+      core.swim.sendReliable(target, payload, core.nowMs, ({ failure }) =>
+        outcomes.push(failure?.code ?? "sent"),
+      ),
+    );
+  }
+  return outcomes;
+}
+
+/** This member reads and closes every connection, also those that are dialled meanwhile. */
+function openAll(core: LoneCore, number: number): void {
+  for (let index = 0; index < core.dialled().length; index += 1) {
+    const { streamId = 0, target } = core.dialled()[index] ?? {};
+    if (target?.address !== endpoint(number).address) continue;
+    core.opened(streamId);
+    core.call(() => core.swim.handleStream({ kind: "ended", streamId }, core.nowMs));
+  }
+}
+
+describe("reliable messages", () => {
+  it("share a few connections at a time, and are all sent", () => {
+    const core = new LoneCore();
+
+    const outcomes = send(core, 2, 100);
+
+    expect(core.dialled().length).toBeLessThanOrEqual(16);
+    openAll(core, 2);
+    expect(outcomes).toEqual(Array(100).fill("sent"));
+  });
+
+  it("of a burst wait for a receiver that does not read", () => {
+    const core = new LoneCore();
+    const outcomes = send(core, 2, 100);
+
+    for (let index = 0; index < core.dialled().length; index += 1)
+      core.opened(core.dialled()[index]?.streamId ?? 0);
+
+    expect(core.dialled().length).toBeLessThanOrEqual(16);
+    expect(outcomes.length).toBeLessThan(16);
+  });
+
+  it("open a limited number of connections to all receivers together", () => {
+    const core = new LoneCore();
+
+    for (let number = 2; number < 250; number += 1) send(core, number, 1);
+
+    expect(core.dialled()).toHaveLength(128);
+    openAll(core, 2);
+    expect(core.dialled()).toHaveLength(129);
+  });
+
+  it("for a machine that is gone delay no others, and all fail within one timeout", () => {
+    const core = new LoneCore();
+    const [gone, alive] = [send(core, 2, 500), send(core, 3, 1)];
+
+    openAll(core, 3);
+    expect([gone, alive]).toEqual([[], ["sent"]]);
+    core.advance(10_000);
+
+    expect(gone).toEqual(Array(500).fill("timed-out"));
+  });
+
+  it("fail at once above the limit of bytes, until there is room again", () => {
+    const core = new LoneCore();
+    const quarter = new Uint8Array(RELIABLE_BYTES_LIMIT / 4);
+
+    expect(send(core, 2, 4, quarter)).toEqual(["aborted"]);
+    core.advance(10_000);
+
+    expect(send(core, 2, 3, quarter)).toEqual([]);
+  });
+
+  it("that wait fail when the member shuts down", () => {
+    const core = new LoneCore();
+    const outcomes = send(core, 2, 50);
+
+    core.call(() => core.swim.shutdown(core.nowMs));
+
+    expect(outcomes).toEqual(Array(50).fill("aborted"));
+  });
+
+  it("are not compressed if they are long, which would keep the processor busy", () => {
+    const core = new LoneCore();
+    send(core, 2, 1, new Uint8Array(100_000));
+
+    openAll(core, 2);
+
+    const written = core.directives.find((directive) => directive.kind === "write-stream");
+    expect(written?.bytes.length).toBeGreaterThan(100_000);
+  });
+});
