@@ -63,11 +63,7 @@ export class TransmitLimitedQueue {
   constructor(options: TransmitLimitedQueueOptions) {
     const { retransmitMultiplier, memberCount } = options;
     const { limit = DEFAULT_QUEUE_LIMIT, maxPayloadBytes = DEFAULT_MAX_PAYLOAD_BYTES } = options;
-    if (!Number.isSafeInteger(retransmitMultiplier) || retransmitMultiplier < 0) {
-      throw new RangeError(
-        `retransmitMultiplier must be a whole number >= 0, got ${retransmitMultiplier}`,
-      );
-    }
+    checkWhole("retransmitMultiplier", retransmitMultiplier, 0);
     if (!(limit >= 1)) throw new RangeError(`limit must be >= 1, got ${limit}`);
     if (!(maxPayloadBytes >= 0)) {
       throw new RangeError(`maxPayloadBytes must be >= 0, got ${maxPayloadBytes}`);
@@ -143,9 +139,7 @@ export class TransmitLimitedQueue {
     if (!(overheadBytes >= 0)) {
       throw new RangeError(`overheadBytes must be >= 0, got ${overheadBytes}`);
     }
-    if (!Number.isSafeInteger(copies) || copies < 1) {
-      throw new RangeError(`copies must be a whole number >= 1, got ${copies}`);
-    }
+    checkWhole("copies", copies, 1);
     if (Number.isNaN(limitBytes)) throw new RangeError("limitBytes must be a number, got NaN");
     const payloads: Uint8Array[] = [];
     let freeBytes = limitBytes - overheadBytes;
@@ -202,9 +196,7 @@ export class TransmitLimitedQueue {
     limitBytes: number,
   ): Uint8Array[] {
     const { handOuts, isOverheard } = choice;
-    if (!Number.isSafeInteger(handOuts) || handOuts < 1) {
-      throw new RangeError(`handOuts must be a whole number >= 1, got ${handOuts}`);
-    }
+    checkWhole("handOuts", handOuts, 1);
     const taken: QueuedBroadcast[] = [];
     const tier = this.#tiers[0];
     if (tier === undefined) return [];
@@ -238,9 +230,7 @@ export class TransmitLimitedQueue {
    * @throws {RangeError} if `copies` is not a whole number >= 1.
    */
   countAsSent(key: string, copies: number = 1): boolean {
-    if (!Number.isSafeInteger(copies) || copies < 1) {
-      throw new RangeError(`copies must be a whole number >= 1, got ${copies}`);
-    }
+    checkWhole("copies", copies, 1);
     const item = this.#named.get(key);
     if (item === undefined) return false;
     const limit = retransmitLimit(this.#multiplier, this.#memberCount());
@@ -265,9 +255,7 @@ export class TransmitLimitedQueue {
    * @throws {RangeError} if `worth` is not a whole number >= 0.
    */
   overhear(key: string, worth: number, leastTransmits: number = 0): boolean {
-    if (!Number.isSafeInteger(worth) || worth < 0) {
-      throw new RangeError(`worth must be a whole number >= 0, got ${worth}`);
-    }
+    checkWhole("worth", worth, 0);
     const item = this.#named.get(key);
     if (item === undefined || item.transmits < leastTransmits) return false;
     item.credit += worth;
@@ -395,6 +383,11 @@ export class TransmitLimitedQueue {
   #dropEmptyTiers(): void {
     while (this.#tiers.at(-1)?.size === 0) this.#tiers.pop();
   }
+}
+
+function checkWhole(name: string, value: number, least: number): void {
+  if (Number.isSafeInteger(value) && value >= least) return;
+  throw new RangeError(`${name} must be a whole number >= ${least}, got ${value}`);
 }
 
 const NOTHING: readonly QueuedBroadcast[] = Object.freeze([]);

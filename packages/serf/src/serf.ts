@@ -50,7 +50,6 @@ import {
   type InstanceState,
   type SerfDirective,
   type SerfEnvironment,
-  type SnapshotPort,
 } from "./serf-context.ts";
 import type { SerfEvent } from "./serf-event.ts";
 import {
@@ -63,9 +62,7 @@ import type { QueueName, SerfReport } from "./serf-report.ts";
 import { serfStatistics } from "./statistics.ts";
 import { swimHooks, type HookParts } from "./inbound/swim-hooks.ts";
 import { UserEvents } from "./events/user-event.ts";
-
-/** How soon a new time of the member clock is recorded in the snapshot. Source: Serf specification §14. */
-const SNAPSHOT_CLOCK_INTERVAL_MS = 500;
+import { Upkeep } from "./upkeep.ts";
 
 /** One member of a cluster. The head of this file describes it. */
 export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
@@ -79,11 +76,8 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   readonly #joins: Joins;
   readonly #departure: Departure;
   readonly #coordinates: CoordinateExchange | undefined;
-  readonly #reaper: Reaper;
-  readonly #reconnector: Reconnector;
+  readonly #upkeep: Upkeep;
   readonly #rejoiner: Rejoiner;
-  /** The member clock as the snapshot has it; `undefined` while a timer waits to record it. */
-  #recordedTime: bigint | undefined = 0n;
   /** Installs, uses, removes and lists keys on all members. */
   readonly keys: KeyManager;
 
@@ -119,8 +113,11 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     );
     this.#joins = new Joins(context, membership);
     this.#departure = new Departure(context, membership);
-    this.#reaper = new Reaper(context, membership, intents);
-    this.#reconnector = new Reconnector(context, membership);
+    this.#upkeep = new Upkeep(context, {
+      reaper: new Reaper(context, membership, intents),
+      reconnector: new Reconnector(context, membership),
+      seeds: this.#joins.seeds,
+    });
     this.#rejoiner = new Rejoiner(context, membership);
     this.keys = new KeyManager(context, this.#queries);
     const parts: HookParts = {
@@ -143,8 +140,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
 
   /** Announces this member, sets the timers, and rejoins the members of the snapshot. */
   start(nowMs: number): void {
-    const context = this.#enter(nowMs);
-    const { clocks, environment, options } = context;
+    const { clocks, environment } = this.#enter(nowMs);
     for (const clock of [clocks.member, clocks.event, clocks.query]) clock.increment();
     const { recovered } = environment;
     if (recovered !== undefined) {
@@ -155,17 +151,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
       this.#responder.raiseMinimumTime(recovered.queryLamportTime + 1n);
     }
     this.#swim.start(nowMs);
-    this.#every(options.reapIntervalMs, (atMs) => this.#reaper.reap(atMs));
-    this.#every(options.queueCheckIntervalMs, () => {
-      context.measure("member-news-waiting", this.#swim.waitingNewsCount);
-      context.queues.check();
-    });
-    if (options.seedRetryMs > 0) {
-      this.#every(options.seedRetryMs, (atMs) => this.#joins.seeds.attempt(atMs));
-    }
-    if (options.reconnectIntervalMs > 0) {
-      this.#every(options.reconnectIntervalMs, (atMs) => this.#reconnector.attempt(atMs));
-    }
+    this.#upkeep.start();
     if (recovered !== undefined) this.#rejoiner.start(recovered, nowMs);
   }
 
@@ -370,12 +356,12 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   takeDirectives(): readonly SerfDirective[] {
-    const { environment, queues, outbox, nowMs, state } = this.#context;
+    const { queues, outbox, nowMs, state } = this.#context;
     if (state !== "shutdown") {
       const newsCount = queues.takeNewsCount();
       if (newsCount > 0) this.#swim.requestGossip(nowMs, false, newsCount);
       if (queues.takeNewJoin()) this.#swim.requestGossip(nowMs, true);
-      if (environment.snapshot !== undefined) this.#recordClockSoon(environment.snapshot);
+      this.#upkeep.recordClockSoon();
     }
     const directives: SerfDirective[] = outbox.take();
     for (const directive of this.#swim.takeDirectives()) {
@@ -388,26 +374,6 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   #enter(nowMs: number): SerfContext {
     this.#context.nowMs = nowMs;
     return this.#context;
-  }
-
-  /** Sets a timer only if the clock has moved, so that an idle member does not wake up for it. */
-  #recordClockSoon(snapshot: SnapshotPort): void {
-    const { clocks, nowMs, timers } = this.#context;
-    if (this.#recordedTime === undefined || this.#recordedTime === clocks.member.time) return;
-    this.#recordedTime = undefined;
-    timers.set(nowMs + SNAPSHOT_CLOCK_INTERVAL_MS, () => {
-      this.#recordedTime = clocks.member.time;
-      snapshot.recordClock(clocks.member.time);
-    });
-  }
-
-  #every(intervalMs: number, action: (nowMs: number) => void): void {
-    const { timers } = this.#context;
-    const run = (nowMs: number): void => {
-      timers.set(nowMs + intervalMs, run);
-      action(nowMs);
-    };
-    timers.set(this.#context.nowMs + intervalMs, run);
   }
 
   /** Delayed, since the vote may end while SWIM handles a message. */

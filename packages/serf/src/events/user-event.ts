@@ -34,6 +34,8 @@ const NO_PAYLOAD = new Uint8Array(0);
 const FORGET_INTERVAL_MS = 5_000;
 /** The longest time that an event needs through the collector and along the ring. */
 const RING_MS = 1_000;
+/** The most events that are taken from one state, the latest ones. More would delay our answers to pings. */
+export const STATE_EVENT_LIMIT = 16_384;
 /** Own events wait while this share of the queue for gossip has not been sent once. */
 const UNSENT_SHARE = 1 / 2;
 
@@ -267,18 +269,15 @@ export class UserEvents {
 
 /** The events of a state, oldest first. A state does not say whether they may be coalesced. */
 function messagesOf(slots: PushPullStateMessage["events"] = []): readonly UserEventMessage[] {
-  return slots
-    .filter((slot) => slot !== undefined)
-    .sort(byLamportTime)
-    .flatMap(({ events = [], lamportTime }) =>
-      events.map(({ name, payload }) => ({
-        kind: "user-event" as const,
-        lamportTime,
-        name,
-        payload,
-        coalesce: false,
-      })),
-    );
+  const messages: UserEventMessage[] = [];
+  const sorted = slots.filter((slot) => slot !== undefined).sort(byLamportTime);
+  for (const { events = [], lamportTime } of sorted.reverse()) {
+    for (const { name, payload } of events.toReversed()) {
+      if (messages.length === STATE_EVENT_LIMIT) break;
+      messages.push({ kind: "user-event", lamportTime, name, payload, coalesce: false });
+    }
+  }
+  return messages.reverse();
 }
 
 function tooLarge(message: string): SerfError {

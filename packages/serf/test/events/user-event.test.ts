@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { SerfError } from "../../src/errors.ts";
+import { STATE_EVENT_LIMIT } from "../../src/events/user-event.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import { encodeSerfMessage } from "../../src/wire/message-codec.ts";
 import { encodeRepairMessage } from "../../src/wire/repair-codec.ts";
@@ -177,6 +178,25 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
 
     expect([judge(), judge()]).toEqual(verdicts);
     expect(parts.settle().story()).toEqual(["member-join bar", "user one"]);
+  });
+
+  it("takes only the latest events of a state that has too many", () => {
+    const parts = new SerfParts();
+    const events = Array.from({ length: STATE_EVENT_LIMIT }, (_, index) =>
+      event(String(index), 6n),
+    );
+
+    parts.userEvents.merge(
+      [
+        { lamportTime: 6n, events },
+        { lamportTime: 5n, events },
+      ],
+      7n,
+      0,
+    );
+
+    expect(parts.userEvents.log.events).toHaveLength(STATE_EVENT_LIMIT);
+    expect(parts.userEvents.log.events[0]).toMatchObject({ lamportTime: 6n, name: "0" });
   });
 
   it("delivers different names and payloads of one time", () => {
