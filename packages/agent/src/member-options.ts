@@ -53,6 +53,7 @@ export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): Sta
     validateNames: config.validateNodeNames,
     swim: {
       compress: config.enableCompression,
+      eagerGossip: !config.disableEagerGossip,
       label: config.label,
       datagramBytes: config.packetSizeBytes,
       verifyIncoming: config.encryptVerifyIncoming,

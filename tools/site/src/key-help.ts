@@ -38,6 +38,8 @@ export const keyHelp: Readonly<Record<string, string>> = {
     "Only logs when another member has the same name, instead of a vote that stops one of them.",
   disable_coordinates: "Does not estimate round-trip times.",
   disable_flap_damping: "Shows every failure and return of an unstable member at once.",
+  disable_eager_gossip:
+    "Sends news only in gossip rounds and on pings, as HashiCorp's agent does. Events are then slower, and may be lost at high rates. Failure detection stays ours.",
   validate_node_names:
     "Refuses names with other characters than letters, digits, dots and hyphens, or above 128 bytes.",
   disable_rpc: "Takes no commands.",

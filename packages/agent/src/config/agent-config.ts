@@ -63,6 +63,8 @@ export interface AgentConfig {
   readonly disableCoordinates: boolean;
   /** Show every failure and return of a flapping member, as the reference does. */
   readonly disableFlapDamping: boolean;
+  /** Send news only in gossip rounds and on pings. Members then do not compare their events either. */
+  readonly disableEagerGossip?: boolean;
   readonly validateNodeNames: boolean;
   /** Do not start the RPC server. */
   readonly disableRpc: boolean;

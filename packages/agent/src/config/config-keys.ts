@@ -105,6 +105,7 @@ const SETTINGS: {
   disableNameResolution: setting("disable_name_resolution", "claim", false),
   disableCoordinates: setting("disable_coordinates", "claim", false),
   disableFlapDamping: setting("disable_flap_damping", "claim", false),
+  disableEagerGossip: setting("disable_eager_gossip", "claim", false),
   validateNodeNames: setting("validate_node_names", "claim", false),
   disableRpc: setting("disable_rpc", "claim", false),
   protocol: setting("protocol", "count", 5, "protocol"),

@@ -33,6 +33,10 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "key log_format": [agentStart, "writes JSON log lines on request"],
   "key rpc_auth_file": [agentStart, "takes the RPC token from a file on both sides"],
   "key disable_rpc": [agentStart, "runs without an RPC server when told so"],
+  "key disable_eager_gossip": [
+    "tools/bench/test/event-promise.long.test.ts",
+    "with disable_eager_gossip an event waits for the next round",
+  ],
   "key http_read_token": [httpAccess, readsOnly],
   "key http_read_token_file": [httpAccess, renews],
   "key http_cert_file": [httpAccess, renews],
