@@ -18,6 +18,7 @@ import { mixedSpread, spread } from "./measure/spread.ts";
 import { start } from "./measure/start.ts";
 import { statsCalls } from "./measure/stats-calls.ts";
 import { laterEvents, steadyEvents } from "./measure/steady-events.ts";
+import { throughCrash } from "./measure/through-crash.ts";
 import { upkeep } from "./measure/upkeep.ts";
 
 const spread16 = spread({ memberCount: 16, events: 60, queries: 60, tagUpdates: 12 });
@@ -35,6 +36,7 @@ const plain: readonly Measurement[] = [
   crash("lan"),
   crash("local"),
   carried,
+  throughCrash,
   joinCrowd,
   joinStorm,
   start,

@@ -1,6 +1,6 @@
 /**
- * A client sends events to one of two agents as fast as it answers. Measures how many it accepts,
- * what they cost, and how many the other agent delivers.
+ * A client sends events to one of two agents as fast as it answers. Measures what
+ * they cost, and how many the other agent delivers.
  *
  * A single agent has nobody to tell, so only a pair shows what an event costs.
  */
@@ -31,14 +31,13 @@ export const flood: Measurement = {
       const answerBytes = await rpc.answerBytes(eventRequest("first"));
       const requests = Array.from({ length: eventCount }, (_, index) => eventRequest(`e${index}`));
       const cpuBefore = cpuMs(agent.pid);
-      const rate = await rpc.rate(requests, answerBytes, inFlight);
+      await rpc.rate(requests, answerBytes, inFlight);
       // Until the events have left its queue, their cost is not complete.
       for (let before = -1; before !== delivered(); await wait(quietMs)) before = delivered();
       const cpu = cpuMs(agent.pid) - cpuBefore;
       rpc.close();
       other.close();
       return {
-        "events accepted per second by one of two agents": [rate],
         "CPU per 10,000 events, one of two agents, ms": [(cpu * 10_000) / eventCount],
         "of 50,000 events, delivered by the other agent": [delivered()],
       };

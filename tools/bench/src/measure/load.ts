@@ -1,9 +1,8 @@
-/** Measures one agent under load over RPC and UDP. */
+/** Measures one agent under load over UDP. */
 import { createSocket } from "node:dgram";
 import { AgentProcess, until } from "../../../interop/src/agent-process.ts";
 import { cpuMs } from "../process-figures.ts";
 import { patienceMs, type Figures, type Measurement } from "./measurement.ts";
-import { eventRequest, RawRpc } from "./raw-rpc.ts";
 import { pingerAlivePacket, pingPacket, settingsFor } from "./raw-wire.ts";
 
 export const load: Measurement = {
@@ -15,30 +14,12 @@ export const load: Measurement = {
       flags: ["-log-level=WARN", ...flags],
     });
     try {
-      const events = await acceptEvents(agent);
-      const pings = await answerPings(agent, flags);
-      return { ...events, ...pings };
+      return await answerPings(agent, flags);
     } finally {
       await agent.kill();
     }
   },
 };
-
-/** Enough events that the first ones, which run newly loaded code, do not affect the result. */
-async function acceptEvents(agent: AgentProcess): Promise<Figures> {
-  const count = 100_000;
-  const inFlight = 500;
-  const rpc = await RawRpc.connect(agent.rpcPort);
-  const answerBytes = await rpc.answerBytes(eventRequest("first"));
-  const requests = Array.from({ length: count }, (_, index) => eventRequest(`e${index}`));
-  const cpuBefore = cpuMs(agent.pid);
-  const rate = await rpc.rate(requests, answerBytes, inFlight);
-  rpc.close();
-  return {
-    "events accepted per second": [rate],
-    "CPU per 10,000 events accepted, ms": [((cpuMs(agent.pid) - cpuBefore) * 10_000) / count],
-  };
-}
 
 /** Sends pings as a member, and counts the answers. The agent's few other packets count too. */
 async function answerPings(agent: AgentProcess, flags: readonly string[]): Promise<Figures> {
