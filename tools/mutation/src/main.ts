@@ -19,9 +19,10 @@ import {
 } from "./page.ts";
 import { runStryker } from "./run-stryker.ts";
 
-const USAGE = `Usage: pnpm mutate [package …] [--files a.ts,b.ts] [--fresh] [--record] [--concurrency N]
+const USAGE = `Usage: pnpm mutate [package …] [--files a.ts,b.ts] [--tests FOLDER] [--fresh] [--record] [--concurrency N]
   package        one of those in tools/mutation/results.md; all if none is named
   --files        only these of their decision files
+  --tests        only the tests in this folder of the package's test/, which is faster
   --fresh        forget what earlier runs found
   --record       write the figures to tools/mutation/results.md
   --concurrency  workers, one unless told otherwise
@@ -35,6 +36,7 @@ const pageFile = join(root, "tools", "mutation", "results.md");
 
 interface Request {
   readonly packages: readonly PackageSection[];
+  readonly testFolder: string;
   readonly concurrency: number;
   readonly isFresh: boolean;
   readonly isRecorded: boolean;
@@ -46,6 +48,7 @@ function readRequest(): Request | undefined {
     allowPositionals: true,
     options: {
       files: { type: "string", default: "" },
+      tests: { type: "string", default: "" },
       fresh: { type: "boolean", default: false },
       record: { type: "boolean", default: false },
       concurrency: { type: "string", default: "1" },
@@ -59,15 +62,21 @@ function readRequest(): Request | undefined {
   }
   const ends = values.files.split(",").filter(Boolean);
   const packages = chosen(readPage(readFileSync(pageFile, "utf8")), positionals, ends);
-  return { packages, concurrency, isFresh: values.fresh, isRecorded: values.record };
+  return {
+    packages,
+    testFolder: values.tests,
+    concurrency,
+    isFresh: values.fresh,
+    isRecorded: values.record,
+  };
 }
 
 /** @returns whether all packages pass. */
-function tryPackages({ concurrency, isFresh, isRecorded, packages }: Request): boolean {
+function tryPackages({ isRecorded, packages, ...run }: Request): boolean {
   let hasPassed = true;
   for (const section of packages) {
     const { files, name: packageName } = section;
-    const report = runStryker({ root, packageName, files, concurrency, isFresh });
+    const report = runStryker({ root, packageName, files, ...run });
     const mutants = mutantsOf(report).filter(
       ({ fate, file }) => fate !== "ignored" && files.includes(file),
     );

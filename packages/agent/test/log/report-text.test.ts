@@ -236,6 +236,10 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
     { kind: "name-conflict-voted", agreeingCount: 0, voteCount: 2, hasWon: false },
     "minority in name conflict resolution, quitting [0 / 2]",
   ],
+  "events-lost": [
+    { kind: "events-lost", cause: "missed", count: 7 },
+    "Lost user events: at least 7 did not arrive, and other members no longer have them",
+  ],
   "queue-deep": [{ kind: "queue-deep", queue: "intent", depth: 200 }, "Intent queue depth: 200"],
   "queue-pruned": [
     { kind: "queue-pruned", queue: "event", droppedCount: 3 },

@@ -159,3 +159,16 @@ describe("EventBuffer", () => {
     expect(items.every((item, index) => item === index)).toBe(true);
   });
 });
+
+it("drops events above the limit of bytes, and has room again after a read", async () => {
+  const buffer = new EventBuffer<string>({ bytesLimit: 5, sizeOf: ({ length }) => length });
+  const reader = buffer.subscribe();
+  for (const event of ["abc", "de", "f", "g"]) buffer.push(event);
+
+  const items = [(await reader.next()).value];
+  buffer.push("hij");
+  buffer.close();
+  for await (const item of reader) items.push(item);
+
+  expect(items).toEqual(["abc", "de", { kind: "overflow", droppedCount: 2 }, "hij"]);
+});

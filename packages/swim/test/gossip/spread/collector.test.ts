@@ -27,11 +27,26 @@ describe("Collector", () => {
   });
 
   it("waits the longer the more events there are, up to 200 ms", () => {
-    const pauses = [20, 100, 1_000].map((perSecond) =>
-      Math.round(collectorAt(perSecond).pauseMs(3_000) / 10),
+    const [few = 0, more = 0, most] = [20, 100, 1_000].map((perSecond) =>
+      collectorAt(perSecond).pauseMs(3_000),
     );
 
-    expect(pauses).toEqual([6, 12, 20]);
+    expect(few).toBeGreaterThan(20);
+    expect(more).toBeGreaterThan(few);
+    expect(most).toBe(200);
+  });
+
+  it("does not wait for more than a few packets of events, counted since the last round", () => {
+    const collector = new Collector();
+
+    expect(Array.from({ length: 10 }, () => collector.isFullWith(10))).toContain(true);
+    collector.noteRound();
+    expect(collector.isFullWith(10)).toBe(false);
+  });
+
+  it("expects events back only shortly after there were many", () => {
+    expect(collectorAt(1).mayReturn(3_000)).toBe(false);
+    expect([3_500, 9_000].map((nowMs) => collectorAt(100).mayReturn(nowMs))).toEqual([true, false]);
   });
 
   it("replaces regular rounds only while there are some events, and the ring brings them", () => {

@@ -1,8 +1,9 @@
 /** Fast rounds: when they come, and to whom they send. */
+import type { Endpoint } from "@x/swim";
 import type { DatagramMessage } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
-import { endpoint, LoneCore, type LoneCoreSettings } from "../../support/lone-core.ts";
-import { calmCore, EAGER, news, toldCounts } from "../../support/rumours.ts";
+import { aliveOf, endpoint, LoneCore, type LoneCoreSettings } from "../../support/lone-core.ts";
+import { calmCore, drainRumours, EAGER, news, toldCounts } from "../../support/rumours.ts";
 
 const ping = { kind: "ping", sequenceNumber: 1, node: "self" } as const;
 
@@ -55,6 +56,28 @@ describe("a fast round", () => {
     expect(toldCounts(core).get("m3")).toBe(3);
   });
 
+  it("reaches dead members as often as regular rounds would, and only for a while", () => {
+    const core = calmCore(7, EAGER);
+    core.receive(["m2", "m3"].map((node) => ({ kind: "dead", incarnation: 9, node, from: "m7" })));
+    core.receive({ kind: "dead", incarnation: 9, node: "m4", from: "m4" });
+    drainRumours(core);
+    const receivers = (): string[] =>
+      Array.from({ length: 20 }, () => {
+        news(core, 5, 1);
+        core.advance(1_000);
+        return core.takeSent().map(({ target }) => target.address);
+      }).flat();
+    const gone = (addresses: string[]): string[] => addresses.filter((one) => /\.[234]$/.test(one));
+
+    // Three targets among five live members, and two dead ones: 1.2 of these in each round.
+    const early = gone(receivers());
+    expect(new Set(early)).toEqual(new Set(["10.0.0.2", "10.0.0.3"]));
+    expect(early.length).toBeGreaterThan(20);
+    expect(early.length).toBeLessThan(32);
+    core.advance(20_000);
+    expect(gone(receivers())).toEqual([]);
+  });
+
   it("sends its news itself: answers to pings have it only afterwards", () => {
     const core = calmCore(20, EAGER);
     news(core, 2, 1);
@@ -87,6 +110,26 @@ describe("during trouble", () => {
     expect(isSentAtOnce(core, "dead", "m6")).toBe(true);
   });
 
+  it("every second regular round is left out, but none while our own refutation waits", () => {
+    const roundsIn = (isAccused: boolean): number => {
+      const delegate = { takeBroadcasts: () => [Uint8Array.of(1)] };
+      const core = calmCore(20, {
+        ...EAGER,
+        gossipIntervalMs: 200,
+        checkSuspects: false,
+        delegate,
+      });
+      const nodes = ["m2", "m3", "m4", "m5", "m8", "m9", ...(isAccused ? ["self"] : [])];
+      core.receive(nodes.map((node) => ({ kind: "suspect", incarnation: 100, node, from: "m7" })));
+      core.advance(isAccused ? 0 : 400);
+      core.takeSent();
+      core.advance(400);
+      return core.takeSent().length / 3;
+    };
+
+    expect([roundsIn(false), roundsIn(true)]).toEqual([1, 2]);
+  });
+
   it("nothing waits in a small cluster, where regular rounds miss members too often", () => {
     expect(suspectFive(calmCore(7, EAGER))).toEqual([true, true, true, true, true]);
   });
@@ -110,6 +153,22 @@ describe("while many members come or leave", () => {
     core.advance(100);
 
     expect(toldCounts(core).get("m12")).toBe(4);
+  });
+
+  it.each([
+    { memberCount: 40, changeCount: 10, exchangeCount: 1 },
+    { memberCount: 40, changeCount: 1, exchangeCount: 0 },
+    { memberCount: 20, changeCount: 10, exchangeCount: 0 },
+  ])("a large cluster catches up afterwards: %j", ({ changeCount, exchangeCount, memberCount }) => {
+    const core = calmCore(memberCount, { ...EAGER, pushPullIntervalMs: 36_000_000 });
+    core.receive(aliveOf("m2", 2, { incarnation: 5 }));
+    core.advance(30_000);
+    const before = core.reportsOf("push-pull-started").length;
+
+    news(core, 2, changeCount);
+    core.advance(5_000);
+
+    expect(core.reportsOf("push-pull-started").length - before).toBe(exchangeCount);
   });
 
   it("a claim about ourselves does not wait, and takes the other news along", () => {
@@ -178,7 +237,8 @@ describe("events", () => {
     });
   }
   /** The member that leaves half of the ring to us. */
-  const farSender = forwardings([event(NEW)]).find(({ atOnce }) => atOnce === 3)?.source;
+  const farSender = (): Endpoint | undefined =>
+    forwardings([event(NEW)]).find(({ atOnce }) => atOnce === 3)?.source;
 
   it("of our own go to all our targets in the ring", () => {
     const { core, send } = eventCore();
@@ -206,7 +266,7 @@ describe("events", () => {
   it("are passed on with the known ones of their packet, but without the refused ones", () => {
     const { core } = eventCore();
 
-    core.receive([event(KNOWN), event(REFUSED), event(NEW)], farSender);
+    core.receive([event(KNOWN), event(REFUSED), event(NEW)], farSender());
 
     expect(sentEvents(core).map(({ firsts }) => firsts)).toEqual(Array(3).fill([KNOWN, NEW]));
   });
@@ -214,7 +274,7 @@ describe("events", () => {
   it("of a packet that is larger than ours are packed anew", () => {
     const { core } = eventCore();
 
-    core.receive([event(NEW, 800), event(NEW, 800)], farSender);
+    core.receive([event(NEW, 800), event(NEW, 800)], farSender());
     expect(targets(core)).toEqual([]);
     core.advance(5);
 
@@ -223,9 +283,10 @@ describe("events", () => {
 
   it("that we know are passed on only while the collector may be sending ours", () => {
     const { core, send } = eventCore();
+    const source = farSender();
     const forwardedCount = (first: number): number => {
       core.takeSent();
-      core.receive(event(first), farSender);
+      core.receive(event(first), source);
       return targets(core).length;
     };
 
@@ -255,6 +316,105 @@ describe("events", () => {
     expect(new Set(receivers.slice(1).flat()).size).toBe(1);
   });
 
+  it("wait a moment for more before they go to the collector, unless they fill several packets", () => {
+    const { core, send } = eventCore();
+    const sentWithin = (count: number, durationMs: number): number => {
+      send(count);
+      core.advance(durationMs);
+      return targets(core).length;
+    };
+    sentWithin(60, 0);
+    sentWithin(1, 60);
+
+    expect(sentWithin(1, 0)).toBe(1);
+    expect(sentWithin(1, 10)).toBe(0);
+    expect(sentWithin(1, 50)).toBe(2);
+    sentWithin(1, 60);
+    sentWithin(1, 0);
+    expect(sentWithin(100, 5)).toBeGreaterThan(0);
+  });
+
+  it("that did not come along the ring go to the collector while there are many", () => {
+    const { core } = eventCore();
+
+    core.receive([ping, ...Array.from({ length: 20 }, () => event(NEW))]);
+    core.advance(100);
+
+    expect(new Set(targets(core)).size).toBe(1);
+  });
+
+  it("are gathered if we are the collector, and then go to everybody together", () => {
+    const { core } = eventCore();
+    // A member with the plain policy is no collector, and we serve its part of the ring too.
+    for (let number = 2; number < 17; number += 1) {
+      core.receive({ ...ping, sourceNode: `m${number}` }, endpoint(number));
+    }
+    core.receive(Array.from({ length: 12 }, () => event(NEW)));
+    core.advance(0);
+    core.takeSent();
+
+    core.receive(event(NEW));
+    core.advance(30);
+    expect(targets(core)).toEqual([]);
+    core.advance(170);
+
+    expect(new Set(targets(core)).size).toBe(15);
+  });
+
+  it.each([
+    ["alone", 1, [KNOWN]],
+    ["with older ones while there are many", 20, [NEW]],
+  ])("leave %s, if the layer above can tell them apart", (_what, count, firsts) => {
+    const delegate = {
+      takeFreshBroadcasts: () => [Uint8Array.of(KNOWN)],
+      takeBroadcasts: () => [Uint8Array.of(NEW)],
+    };
+    const core = calmCore(15, { ...EAGER, delegate });
+
+    core.call(() => core.swim.requestGossip(core.nowMs, false, count));
+    core.advance(0);
+
+    expect(sentEvents(core)[0]?.firsts).toEqual(firsts);
+  });
+
+  it("in a steady stream replace the regular rounds, but not while news about members waits", () => {
+    const sentInStream = (isOwn: boolean, alsoNews: boolean): number => {
+      const delegate = {
+        judgeUserMessage: () => ({ kind: "new", countAsSent() {} }) as const,
+        takeBroadcasts: () => [Uint8Array.of(NEW)],
+      };
+      const core = calmCore(15, { ...EAGER, gossipIntervalMs: 200, delegate });
+      const source = isOwn ? undefined : farSender();
+      for (let step = 0; step < 20; step += 1) {
+        if (step === 10) core.takeSent();
+        if (step === 10 && alsoNews) news(core, 2, 1);
+        if (isOwn) core.call(() => core.swim.requestGossip(core.nowMs));
+        else core.receive(event(NEW), source);
+        core.advance(100);
+      }
+      return targets(core).length;
+    };
+
+    expect([sentInStream(true, false), sentInStream(false, false)]).toEqual([40, 30]);
+    expect(sentInStream(false, true)).toBeGreaterThan(34);
+  });
+
+  it("and new metadata go to our part of the ring; other news about members to all our targets", () => {
+    const source = farSender();
+    const receiverCount = (...messages: DatagramMessage[]): number => {
+      const core = calmCore(15, EAGER);
+      core.receive(messages, source);
+      core.advance(100);
+      return new Set(core.takeSent().map(({ target }) => target.address)).size;
+    };
+    const update = (number: number): DatagramMessage =>
+      aliveOf(`m${number}`, number, { incarnation: 9, meta: Uint8Array.of(1) });
+
+    expect(receiverCount(update(2))).toBe(3);
+    expect(receiverCount(...[2, 3, 4, 5, 6, 7, 8, 9].map(update))).toBe(4);
+    expect(receiverCount(aliveOf("m2", 2, { incarnation: 9 }))).toBe(4);
+  });
+
   it("of a layer that gives no verdicts go to all our targets", () => {
     const waiting: Uint8Array[] = [];
     const core: LoneCore = calmCore(15, {
@@ -269,7 +429,7 @@ describe("events", () => {
       },
     });
 
-    core.receive(event(NEW), farSender);
+    core.receive(event(NEW), farSender());
     core.advance(5);
 
     expect(targets(core)).toHaveLength(4);

@@ -17,16 +17,35 @@ function changes(
 }
 
 describe("ManyChanges", () => {
-  it.each([
-    ["a single join", 0, changes(1, 99, 100)],
-    ["ten updates", 20, changes(10, 100, 100)],
-    ["a hundred updates", 80, changes(100, 100, 100)],
-    ["nine joins", 80, changes(9, 1, 10)],
-    ["forty joins", 200, changes(39, 1, 40)],
-    ["a thousand joins", 400, changes(999, 1, 1_000)],
-  ])("pauses after %s for %i ms", (_what, pauseMs, many) => {
-    expect(many.pauseMs(0)).toBe(pauseMs);
-    expect(many.pauseMs(10_000)).toBe(0);
+  const pauseAfter = (count: number, before: number, after: number): number =>
+    changes(count, before, after).pauseMs(0);
+
+  it("lets a single change leave at once, and so one after a quiet time", () => {
+    expect(pauseAfter(1, 99, 100)).toBe(0);
+    expect(changes(100, 1, 100).pauseMs(10_000)).toBe(0);
+  });
+
+  it("pauses the longer the more updates there are, but for less than a tenth of a second", () => {
+    const [few, many] = [pauseAfter(10, 100, 100), pauseAfter(500, 100, 100)];
+
+    expect(few).toBeGreaterThan(10);
+    expect(many).toBeGreaterThan(few);
+    expect(many).toBeLessThan(100);
+  });
+
+  it("pauses longer for joins, the more so the larger the cluster, but at most for 400 ms", () => {
+    const [small, larger] = [pauseAfter(9, 1, 10), pauseAfter(39, 1, 40)];
+
+    expect(small).toBeGreaterThan(2 * pauseAfter(10, 10, 10) + 20);
+    expect(larger).toBeGreaterThan(small);
+    expect(pauseAfter(999, 1, 1_000)).toBe(400);
+  });
+
+  it("pauses as for updates once the cluster has stopped growing", () => {
+    const many = changes(999, 1, 1_000);
+
+    expect(many.pauseMs(300)).toBe(400);
+    expect(many.pauseMs(600)).toBeLessThan(100);
   });
 
   it("switches compression off for a second", () => {

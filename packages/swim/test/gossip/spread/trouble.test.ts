@@ -12,3 +12,18 @@ it.each([
 
   expect(expected.map(() => trouble.skipsRound(transmissions, nowMs))).toEqual(expected);
 });
+
+it.each([
+  ["suspicion", true, true],
+  ["failure", true, true],
+  ["return", true, false],
+  ["join", false, false],
+  ["update", false, false],
+  ["change", false, false],
+] as const)("much news of the topic %s waits: %s; and costs a round: %s", (topic, waits, skips) => {
+  const trouble = new Trouble();
+
+  const delayed = Array.from({ length: 10 }, () => trouble.delays(topic, 8, 0));
+
+  expect([delayed[0], delayed[9], trouble.skipsRound(8, 0)]).toEqual([false, waits, skips]);
+});

@@ -1,0 +1,47 @@
+import { describe, expect, it } from "vitest";
+import { PROMPT_BIT } from "../../src/gossip/prompt-members.ts";
+import { endpoint, type LoneCore } from "../support/lone-core.ts";
+import { calmCore, EAGER } from "../support/rumours.ts";
+
+/** The member with this number pings the core. @returns the kinds of the messages in the answer. */
+function ping(core: LoneCore, number: number, mark: number): string[] {
+  const fields = { sequenceNumber: mark + 1, node: "self", sourceNode: `m${number}` };
+  core.receive({ kind: "ping", ...fields }, endpoint(number));
+  return core.takeMessages().map(({ kind }) => kind);
+}
+
+describe("a message for prompt members", () => {
+  const coreWith = (bytes: number, eagerGossip = true): LoneCore =>
+    calmCore(2, {
+      ...EAGER,
+      eagerGossip,
+      delegate: { messageForPromptMember: () => new Uint8Array(bytes) },
+    });
+
+  it("goes with the ack to a prompt member, and to nobody else", () => {
+    const core = coreWith(10);
+
+    expect(ping(core, 2, PROMPT_BIT)).toEqual(["ack", "user"]);
+    expect(ping(core, 3, 0)).toEqual(["ack"]);
+    expect(ping(core, 9, PROMPT_BIT)).toEqual(["ack"]);
+  });
+
+  it("is left out if it does not fit, or if we have the plain policy", () => {
+    expect(ping(coreWith(1_400), 2, PROMPT_BIT)).toEqual(["ack"]);
+    expect(ping(coreWith(10, false), 2, PROMPT_BIT)).toEqual(["ack"]);
+  });
+});
+
+describe("choosePromptMember", () => {
+  it("chooses only members that have sent a marked ping, and are not suspected", () => {
+    const core = calmCore(5, EAGER);
+    expect(core.swim.choosePromptMember()).toBeUndefined();
+    for (const number of [2, 3, 4]) ping(core, number, PROMPT_BIT);
+    ping(core, 5, 0);
+    core.receive({ kind: "suspect", incarnation: 100, node: "m4", from: "m2" });
+
+    const chosen = new Set(Array.from({ length: 50 }, () => core.swim.choosePromptMember()?.name));
+
+    expect(chosen).toEqual(new Set(["m2", "m3"]));
+  });
+});
