@@ -9,7 +9,7 @@ const CONFIG_LIST = "config";
 /** `serf check`. */
 export const checkCommand: Command = {
   name: "check",
-  usageWords: "[options] -service=NAME:PORT[:/PATH] ...",
+  usageWords: "-service=NAME:PORT[:/PATH] ... [options]",
   description:
     "Checks services and announces their states in the tags of an agent that cannot do this itself, " +
     "such as HashiCorp's. SIGHUP reads the files again. When it is stopped it sets every service " +

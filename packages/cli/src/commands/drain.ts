@@ -21,7 +21,7 @@ const LONGEST_WAIT_MS = 24 * 3_600_000;
 /** `serf drain`. */
 export const drainCommand: Command = {
   name: "drain",
-  usageWords: "[options]",
+  usageWords: "[-off] [options]",
   description:
     "Stops new traffic to the services of the agent's member, and waits for requests that are under " +
     "way. The drain lasts until `serf drain -off`.",

@@ -1,5 +1,5 @@
 /** Lists the services of a cluster, or the instances of one. */
-import { didYouMean, jsonText } from "@x/agent/flags";
+import { didYouMean, FlagError, jsonText, parseFlags } from "@x/agent/flags";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { fetchCheckOutputs, isSameService, serviceJson, servicesOf } from "@x/agent/services";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
@@ -12,12 +12,19 @@ import { usage } from "../usage.ts";
 /** `serf services`. */
 export const servicesCommand: Command = {
   name: "services",
-  usageWords: "[options] [name]",
+  usageWords: "[name] [options]",
   description:
     "Lists the services with their usable and all instances. With a name, lists each instance of " +
     "that service with its state, and the last output of checks that do not pass.",
   flags: [formatFlag, ...connectionFlags],
-  async run(invocation) {
+  async run(given) {
+    let invocation: Invocation;
+    try {
+      invocation = withLateFlags(given);
+    } catch (error) {
+      if (!(error instanceof FlagError)) throw error;
+      return fail(given.terminal, `${error.message}\n\n${usage(servicesCommand)}`);
+    }
     const { terminal, flags, positional } = invocation;
     const format = textFlag(flags, "format") || "text";
     if (format !== "text" && format !== "json") {
@@ -32,6 +39,15 @@ export const servicesCommand: Command = {
     );
   },
 };
+
+/** The parser stops at the name, but people also write `serf services web -format=json`. */
+function withLateFlags(invocation: Invocation): Invocation {
+  const { words, positional, command } = invocation;
+  const [name, ...late] = positional;
+  if (name === undefined || late.length === 0) return invocation;
+  const flags = parseFlags([...words.slice(0, -positional.length), ...late], command.flags);
+  return { ...invocation, flags, positional: [name, ...flags.positional] };
+}
 
 async function listServices(client: RpcClient, { terminal, flags }: Invocation): Promise<number> {
   const services = servicesOf(await client.members());

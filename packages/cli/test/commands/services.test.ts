@@ -34,6 +34,15 @@ describe("serf services", () => {
     ]);
   });
 
+  it("takes flags after the name too, and has no complaint on a terminal", async () => {
+    const { stdout, stderr } = await agent.serf(["services", "db", "-format=json"], {
+      isInteractive: true,
+    });
+
+    expect([JSON.parse(stdout), stderr]).toMatchObject([{ name: "db", usable: 1, total: 1 }, ""]);
+    expect((await agent.serf(["services", "db", "-frmat=json"])).exitCode).toBe(1);
+  });
+
   it("fails for a service that nobody has", async () => {
     expect(await agent.serf(["services", "wep"])).toMatchObject({
       exitCode: 1,
