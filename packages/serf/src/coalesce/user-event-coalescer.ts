@@ -6,11 +6,13 @@
  *
  * Source: Serf specification §13.
  */
+import { eventBytes } from "../core/event-bytes.ts";
 import type { LamportTime, SerfEvent, UserEvent } from "../serf-event.ts";
 import type { CoalescePolicy } from "./coalescer.ts";
 
-/** Events gathered before a window closes early: some megabytes at the reference's size limit. */
+/** The window closes early at this many gathered events, or bytes. */
 const PENDING_LIMIT = 8_192;
+const PENDING_BYTES_LIMIT = 8 * 1_048_576;
 
 interface NewestEvents {
   readonly lamportTime: LamportTime;
@@ -22,13 +24,14 @@ export class UserEventCoalescer implements CoalescePolicy {
   readonly #pendingLimit: number;
   readonly #newestByName = new Map<string, NewestEvents>();
   #pendingCount = 0;
+  #pendingBytes = 0;
 
   constructor(pendingLimit: number = PENDING_LIMIT) {
     this.#pendingLimit = pendingLimit;
   }
 
   get isFull(): boolean {
-    return this.#pendingCount >= this.#pendingLimit;
+    return this.#pendingCount >= this.#pendingLimit || this.#pendingBytes >= PENDING_BYTES_LIMIT;
   }
 
   accepts(event: SerfEvent): boolean {
@@ -38,19 +41,25 @@ export class UserEventCoalescer implements CoalescePolicy {
   add(event: SerfEvent): void {
     if (event.kind !== "user") return;
     const newest = this.#newestByName.get(event.name);
-    if (newest === undefined || event.lamportTime > newest.lamportTime) {
-      this.#pendingCount += 1 - (newest?.events.length ?? 0);
+    if (newest !== undefined && event.lamportTime < newest.lamportTime) return;
+    if (newest?.lamportTime === event.lamportTime) newest.events.push(event);
+    else {
+      for (const replaced of newest?.events ?? []) this.#count(replaced, -1);
       this.#newestByName.set(event.name, { lamportTime: event.lamportTime, events: [event] });
-    } else if (event.lamportTime === newest.lamportTime) {
-      newest.events.push(event);
-      this.#pendingCount++;
     }
+    this.#count(event, 1);
   }
 
   take(): readonly UserEvent[] {
     const events = Array.from(this.#newestByName.values()).flatMap((newest) => newest.events);
     this.#newestByName.clear();
     this.#pendingCount = 0;
+    this.#pendingBytes = 0;
     return events;
+  }
+
+  #count(event: UserEvent, change: 1 | -1): void {
+    this.#pendingCount += change;
+    this.#pendingBytes += change * eventBytes(event);
   }
 }

@@ -7,7 +7,7 @@
  * Events that arrive during a write share the next one, so each batch costs one write.
  *
  * Delivery does not depend on the file. If it cannot be written, events do not wait for it. If a
- * write hangs, events wait up to a time limit and a number, and are then delivered in order.
+ * write hangs, events wait up to a time limit, a number and 8 MiB, and are then delivered in order.
  *
  * Deviation: the reference delivers first and writes within 500 ms. If it is killed in between, it
  * delivers the event again.
@@ -31,11 +31,14 @@ export interface DeliveryGateOptions<Event> {
   readonly onBypass?: (message: string) => void;
   /** How many events may be held. Default 8,192. */
   readonly heldLimit?: number;
+  /** The bytes of an event. Without it, bytes are not limited. */
+  readonly sizeOf?: (event: Event) => number;
   /** How long events may be held, in milliseconds. Default 1,000. */
   readonly holdMs?: number;
 }
 
 const DEFAULT_HELD_LIMIT = 8_192;
+const HELD_BYTES_LIMIT = 8 * 1_048_576;
 const DEFAULT_HOLD_MS = 1_000;
 
 /** See the head of this file. */
@@ -45,6 +48,9 @@ export class DeliveryGate<Event> {
   readonly #onBypass: (message: string) => void;
   readonly #heldLimit: number;
   readonly #holdMs: number;
+  readonly #sizeOf: (event: Event) => number;
+  /** Of all events that wait. */
+  #heldBytes = 0;
   /** Events whose lines are in the current write. */
   #covered: Event[] = [];
   /** Events that came after that write began. They wait for the next one. */
@@ -61,10 +67,12 @@ export class DeliveryGate<Event> {
     this.#onBypass = options.onBypass ?? (() => undefined);
     this.#heldLimit = options.heldLimit ?? DEFAULT_HELD_LIMIT;
     this.#holdMs = options.holdMs ?? DEFAULT_HOLD_MS;
+    this.#sizeOf = options.sizeOf ?? (() => 0);
   }
 
   /** Delivers the event: at once if nothing waits to be written, otherwise after the write. */
   push(event: Event): void {
+    this.#heldBytes += this.#sizeOf(event);
     const isFree = this.#isBypassed || (!this.#isWaiting && this.#record.isSettled);
     if (isFree && !this.#isReleasing) {
       this.#deliverOne(event);
@@ -75,6 +83,8 @@ export class DeliveryGate<Event> {
     if (!this.#isWaiting) void this.#awaitWrites();
     else if (this.#held.length + this.#covered.length >= this.#heldLimit) {
       this.#bypass(`${this.#heldLimit} events wait for it`);
+    } else if (this.#heldBytes >= HELD_BYTES_LIMIT) {
+      this.#bypass(`${this.#heldBytes} bytes of events wait for it`);
     }
   }
 
@@ -110,6 +120,7 @@ export class DeliveryGate<Event> {
   }
 
   #deliverOne(event: Event): void {
+    this.#heldBytes -= this.#sizeOf(event);
     try {
       this.#deliver(event);
     } catch (error) {

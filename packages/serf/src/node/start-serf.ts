@@ -16,6 +16,7 @@ import {
   whereFound,
 } from "@x/swim/node";
 import { Base64Error, decodeBase64 } from "../keys/base64.ts";
+import { eventBytes } from "../core/event-bytes.ts";
 import { SerfError } from "../errors.ts";
 import type { SerfEnvironment, SnapshotPort } from "../serf-context.ts";
 import type { SerfEvent } from "../serf-event.ts";
@@ -113,6 +114,7 @@ function launch(opened: Opened): LiveSerf {
       ? undefined
       : new DeliveryGate({
           record: snapshot,
+          sizeOf: eventBytes,
           deliver,
           onBypass: (reason) =>
             options.onSnapshotReport?.({

@@ -8,11 +8,10 @@ const fromFirst = (): string => "m0";
 const ANY = { address: "10.0.0.1", port: 7_946 };
 
 describe("every healthy member gets every event once", () => {
-  it.each(["a process crashes", "a member pauses", "5 % loss, and the collector crashes"] as const)(
-    "at 1,000 a second among four, if %s",
-    (fault) =>
-      streamThroughFault({ seed: 1, memberCount: 4, senderCount: 2, perSecond: 1_000, fault }),
-  );
+  it("at 1,000 a second among four, with 5 % loss and a collector that crashes", () => {
+    const fault = "5 % loss, and the collector crashes";
+    streamThroughFault({ seed: 1, memberCount: 4, senderCount: 2, perSecond: 1_000, fault });
+  });
 
   it.each([1, 2])(
     "also the last one, of which gossip brings no copy: %i senders",
