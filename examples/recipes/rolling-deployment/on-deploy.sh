@@ -15,7 +15,9 @@ own_tag() {
 
 # Whether this is the first living web server that does not run the version yet.
 is_next() {
-  next=$("$serf" services -format=json | jq --arg version "$version" '
+  # Without its agent, this script would wait for ever.
+  services=$("$serf" services -format=json) || exit 1
+  next=$(printf '%s' "$services" | jq --arg version "$version" '
     [.services[] | select(.name == "web") | .instances[]
       | select(.state != "failed" and .state != "left" and .tags.version != $version) | .name]
     | min == env.SERF_SELF_NAME')
@@ -34,7 +36,9 @@ reason=$(own_tag serf.drain.web)
 # The check needs two runs to notice a version that does not work.
 sleep "${CHECK_SECONDS:-3}"
 tries=60
-while own_tag service.web | grep -q ':critical$'; do
+while :; do
+  announced=$(own_tag service.web)
+  [ "${announced#*:}" = critical ] || break
   [ $((tries -= 1)) -gt 0 ] || { echo "web does not pass its check with $version"; exit 1; }
   sleep 1
 done

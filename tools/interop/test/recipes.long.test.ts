@@ -9,8 +9,15 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { promisify } from "node:util";
+import { connectRpc } from "@x/agent/rpc-client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, freePort, until } from "../src/agent-process.ts";
+import {
+  AgentGroup,
+  type AgentProcess,
+  freePort,
+  patienceMs,
+  until,
+} from "../src/agent-process.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
 import { recipeEnvironment, recipes, root, startCluster } from "../src/recipe-cluster.ts";
 import { WebService } from "../src/web-service.ts";
@@ -32,10 +39,8 @@ function nth<T>(list: readonly T[], index: number): T {
 
 /** Tag KEY of every living member that has it. */
 async function tagValues(agent: AgentProcess, key: string): Promise<Record<string, string>> {
-  const { stdout } = await agent.command(ours, ["members", "-status=alive", "-format=json"]);
-  const { members } = JSON.parse(stdout) as {
-    members: { name: string; tags: Record<string, string> }[];
-  };
+  await using client = await connectRpc({ address: agent.rpc });
+  const members = await client.membersFiltered({ status: "alive" });
   return Object.fromEntries(
     members.flatMap(({ name, tags }) => (key in tags ? [[name, tags[key] ?? ""]] : [])),
   );
@@ -110,16 +115,24 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
     expect(stdout).toContain("Total Responses: 4");
   });
 
-  it("deploys in the order of the names, and drains only the server whose turn it is", async () => {
-    await nth(agents, 3).command(ours, ["event", "deploy", "v2"]);
+  it(
+    "deploys in the order of the names, and drains only the server whose turn it is",
+    async () => {
+      await nth(agents, 3).command(ours, ["event", "deploy", "v2"]);
 
-    await until("all run v2", async () => {
-      const versions = Object.values(await tagValues(nth(agents, 1), "version"));
-      return versions.length === 4 && versions.every((version) => version === "v2");
-    });
-    expect(readFileSync(log, "utf8")).toBe("web-2 v2 1\nweb-3 v2 1\nweb-4 v2 1\nweb-5 v2 1\n");
-    expect(await tagValues(nth(agents, 1), "serf.drain.web")).toEqual({});
-  });
+      await until(
+        "all run v2",
+        async () => {
+          const versions = Object.values(await tagValues(nth(agents, 1), "version"));
+          return versions.length === 4 && versions.every((version) => version === "v2");
+        },
+        3 * patienceMs,
+      );
+      expect(readFileSync(log, "utf8")).toBe("web-2 v2 1\nweb-3 v2 1\nweb-4 v2 1\nweb-5 v2 1\n");
+      expect(await tagValues(nth(agents, 1), "serf.drain.web")).toEqual({});
+    },
+    4 * patienceMs,
+  );
 
   it("lists the living replicas, nearest first", async () => {
     const agent = nth(agents, 2);
