@@ -415,6 +415,63 @@ describe("events", () => {
     expect(receiverCount(aliveOf("m2", 2, { incarnation: 9 }))).toBe(4);
   });
 
+  it.each([
+    ["count as sent if they were passed on", 1_000, 0],
+    ["are left to pings and rounds if the rate did not allow that", 2, 1],
+  ])("%s", (_what, eagerGossipPerSecond, laterCount) => {
+    const { core } = eventCore({ eagerGossipPerSecond });
+    core.receive(event(NEW), farSender());
+    core.advance(5);
+    core.takeSent();
+
+    core.receive(ping);
+
+    expect(targets(core)).toHaveLength(laterCount);
+  });
+
+  it("that can wait go with the next ack", () => {
+    const delegate = { takeBroadcasts: () => [Uint8Array.of(NEW)], hasFreshBroadcasts: () => true };
+    const core = calmCore(15, { ...EAGER, delegate });
+    core.call(() => core.swim.requestGossip(core.nowMs, true));
+
+    core.receive(ping);
+
+    expect(targets(core)).toHaveLength(1);
+  });
+
+  it("from another port of a member's machine have not come along the ring", () => {
+    const { core } = eventCore();
+
+    core.receive(event(NEW), { ...endpoint(2), ...farSender(), port: 1 });
+
+    expect(targets(core)).toEqual([]);
+  });
+
+  it("get one more target when the cluster has outgrown the ring's longest step", () => {
+    const { core, send } = eventCore();
+    core.receive(aliveOf("m17", 17));
+    core.advance(100);
+
+    send();
+    core.advance(5);
+
+    expect(targets(core)).toHaveLength(5);
+  });
+
+  it("do not crowd out news about members, nor give it more targets", () => {
+    const delegate = { takeFreshBroadcasts: () => [Uint8Array.of(NEW)] };
+    const core = calmCore(15, { ...EAGER, delegate });
+    for (let number = 2; number < 17; number += 1) {
+      core.receive({ ...ping, sourceNode: `m${number}` }, endpoint(number));
+    }
+
+    news(core, 2, 1);
+    core.advance(0);
+
+    // Sixteen members send everything eight times.
+    expect(toldCounts(core).get("m2")).toBe(8);
+  });
+
   it("of a layer that gives no verdicts go to all our targets", () => {
     const waiting: Uint8Array[] = [];
     const core: LoneCore = calmCore(15, {
