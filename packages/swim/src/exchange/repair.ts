@@ -1,7 +1,7 @@
 /**
  * A *repair*: an extra exchange of state, when this member has probably missed events. Gossip about them has ended.
  *
- * There are two signs. The layer above finds a gap in its events. Or this member had to refute an accusation, so
+ * There are two signs. The layer above finds a gap in its events that it cannot fill itself. Or this member had to refute an accusation, so
  * it was cut off from others. It then asks the member that it could not reach last: after a partition, that one
  * has the events of the other side.
  *

@@ -137,6 +137,7 @@ export class InboundDatagrams implements PacketSink {
   }
 
   #drain(nowMs: number): void {
+    if (this.#inbound.size === 0) return;
     // A datagram with more messages than a slice, which no member sends, counts as several.
     const judged = new Map<InboundDatagram, JudgedMessage[]>();
     for (let count = 0; count < DRAIN_SLICE; count += 1) {

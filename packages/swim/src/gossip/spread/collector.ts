@@ -10,7 +10,7 @@
  * plain protocol, until the collector is suspected and the next member in the ring takes over.
  *
  * Benefit, in a simulation with 16 members that send 100 events per second together: 983 datagrams per member
- * and minute instead of 4,936, and 1,020 in the plain protocol. All have an event after 67 ms (median).
+ * and minute instead of 4,936, and 1,020 in the plain protocol. All have received an event after 67 ms (median).
  */
 import { NewsRate } from "./news-rate.ts";
 
