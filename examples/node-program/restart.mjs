@@ -12,10 +12,11 @@ const serf = await startSerf({
 });
 await serf.updateTags({ set: serviceTags([{ name: "web", port: 8080, check: "passing" }]) });
 
-process.once("SIGTERM", async () => {
+process.once("SIGTERM", () => void stop());
+async function stop() {
   await serf.updateTags(startDrain({ reason: "restart" }));
   await setTimeout(1_000); // Requests stop coming. Finish those that run.
   await serf.leave();
   await serf.close();
-});
+}
 console.log(`${name} serves`);

@@ -9,7 +9,7 @@ if (cluster.isPrimary) {
   const name = `${hostname()}-${process.pid}`;
   const serf = await startSerf({ name, bind: `${address}:0`, retryJoin });
   console.log(`${name} is a member`);
-  process.once("SIGINT", () => serf.leave().then(() => serf.close()));
+  process.once("SIGINT", () => void serf.leave().then(() => serf.close()));
 
   await serf.closed;
   process.exit(serf.closeReason === "requested" ? 0 : 1);

@@ -178,7 +178,7 @@ function startProgram([command, ...words], cwd) {
     },
     killGroup(signal = "SIGKILL") {
       try {
-        if (status === undefined) process.kill(-child.pid, signal);
+        if (status === undefined) process.kill(-Number(child.pid), signal);
       } catch (error) {
         // It has just ended.
         if (error.code !== "ESRCH") throw error;

@@ -40,7 +40,10 @@ function loadedWith(...starts: readonly string[]): string[] {
 describe("serf members", () => {
   const everything = loadedWith("apps/cli/src/main.ts", "packages/cli/src/commands/members.ts");
   // The bundler takes only the MessagePack code of this folder; see the last test.
-  const loaded = everything.filter((path) => !path.startsWith("packages/swim/src/wire/"));
+  // The RPC client also shares the warning about misspelt options, which imports nothing.
+  const loaded = everything.filter(
+    (path) => !/^packages\/swim\/src\/(?:wire\/|core\/unknown-option\.ts$)/.test(path),
+  );
 
   it("loads nothing of the protocol, of the agent itself, or of the registry", () => {
     const rooms = new Set(loaded.map((path) => path.split("/").slice(0, 4).join("/")));

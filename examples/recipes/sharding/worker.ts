@@ -40,7 +40,7 @@ async function stop(): Promise<void> {
   process.exit(0);
 }
 let stopping: Promise<void> | undefined;
-for (const signal of ["SIGTERM", "SIGINT"]) process.once(signal, () => (stopping ??= stop()));
+for (const signal of ["SIGTERM", "SIGINT"]) process.once(signal, () => void (stopping ??= stop()));
 
 async function showOwners(): Promise<void> {
   let hasInput = false;

@@ -214,12 +214,13 @@ function largeRemedy(
   const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
   const lowerMtu = `ip link set dev ${device} mtu ${mtu}`;
   const place = "on every member; or repair the MTU of that path";
-  if (bytes < PACKET_BYTES.min) return remedy(lowerMtu, place);
+  const warning = mtu < LEAST_IPV6_MTU ? `. This MTU turns IPv6 off on ${device}` : "";
+  if (bytes < PACKET_BYTES.min) return remedy(lowerMtu, place + warning);
   if (isFlagEnough || (family === 6 && mtu < LEAST_IPV6_MTU)) {
     return remedy(restartWith(flag), place);
   }
   const limit = canShrinkPackets === true ? "helps only UDP" : "is not known to HashiCorp's agent";
-  return remedy(lowerMtu, `${place}. The flag ${flag} (packet_size) ${limit}`);
+  return remedy(lowerMtu, `${place}. The flag ${flag} (packet_size) ${limit}${warning}`);
 }
 
 function slowFinding({ paths, member, names }: Group): Finding {

@@ -36,6 +36,10 @@ export const dnsCommand: Command = {
         onFault,
         onWarning: (text) => onFault(`Warning: ${text}`),
       });
+      // Supervisors send it for a reload, and it would end the process.
+      terminal.onHangUp?.(() =>
+        terminal.writeOut("SIGHUP is ignored: there is nothing to reload\n"),
+      );
       terminal.writeOut(`DNS for ${server.domain} at ${server.address}\n`);
       await untilInterrupt(terminal.stop ?? terminal.interrupt);
       await server.close();

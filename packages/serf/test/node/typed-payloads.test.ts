@@ -94,10 +94,17 @@ describe("a typed event", () => {
     expect(await all(received)).toMatchObject([{ value: nested(31) }]);
   });
 
+  it("does not take an async condition of a test for true", async () => {
+    const condition = (async () => false) as unknown as () => boolean;
+
+    await expect(createTestNetwork().until(condition)).rejects.toThrow("returns a promise");
+  });
+
   it("refuses to send what would arrive as something else", async () => {
     const [serf] = await createTestNetwork().startCluster(["web-1"]);
 
     expect(() => defineEvent("hosts").send(serf, { hosts: new Set([1]) })).toThrow("Map or a Set");
+    expect(() => defineEvent("fault").send(serf, { cause: new Error("x") })).toThrow("an Error");
   });
 });
 

@@ -8,11 +8,14 @@ export type Parse<Value> = (value: unknown) => Value;
 /** The scanner reads no deeper. */
 const DEPTH_LIMIT = 31;
 
-/** Refuses collections that the library would send as `{}`, without a word. */
+/** Refuses objects that the library would send as `{}`, without a word. */
 const extensionCodec = new ExtensionCodec();
 extensionCodec.register({
   type: 0,
   encode(value) {
+    if (value instanceof Error || value instanceof URL || value instanceof RegExp) {
+      throw new TypeError("a payload cannot hold an Error, a URL or a RegExp: give its text");
+    }
     if (!(value instanceof Map || value instanceof Set)) return null;
     throw new TypeError("a payload cannot hold a Map or a Set: give an object or an array");
   },

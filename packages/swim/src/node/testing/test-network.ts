@@ -179,7 +179,8 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     let isSettled = false;
     const settle = (): void => void (isSettled = true);
     if (typeof goal !== "function") void goal.then(settle, settle);
-    if (await this.#clock.runUntil(endMs, typeof goal === "function" ? goal : () => isSettled)) {
+    const isReached = (): boolean => (typeof goal === "function" ? answerOf(goal) : isSettled);
+    if (await this.#clock.runUntil(endMs, isReached)) {
       return typeof goal === "function" ? undefined : goal;
     }
     const what = typeof goal === "function" ? `${String(goal)} is false` : "the promise is pending";
@@ -257,4 +258,11 @@ function seededRandom(seed: number): () => number {
     mixed = Math.imul(mixed ^ (mixed >>> 13), 0xc2b2_ae35);
     return ((mixed ^ (mixed >>> 16)) >>> 0) / 2 ** 32;
   };
+}
+
+/** @throws {TypeError} for an async condition: its promise would count as true, and the test would pass. */
+function answerOf(condition: () => boolean): boolean {
+  const answer: unknown = condition();
+  if (!(answer instanceof Promise)) return Boolean(answer);
+  throw new TypeError("the condition returns a promise: give the promise itself, or a boolean");
 }
