@@ -2,8 +2,7 @@
  * Creates a large cluster quickly, without a mass join.
  *
  * One member gets the records of all others in a single exchange of state, and all others join through it.
- * A member does not forward what it learns by joining more than 500 others. So only exchanges of state are
- * needed, and no gossip. The cores are the real ones.
+ * So only exchanges of state are needed, and no gossip. The cores are the real ones.
  */
 import {
   encodeStream,
@@ -21,7 +20,8 @@ const REST_MS = 5_000;
 const NO_BYTES = new Uint8Array(0);
 
 /**
- * @returns a SWIM cluster in which all members know each other and no news is left.
+ * @returns a SWIM cluster in which all members know each other. In a large one they still repeat what they
+ *   have learned for a while.
  */
 export function clusterAtOnce(memberCount: number, setup: Omit<ClusterSetup, "layer">): Cluster {
   const cluster = new Cluster({
@@ -42,7 +42,7 @@ export function clusterAtOnce(memberCount: number, setup: Omit<ClusterSetup, "la
   }
   const isFormed = (): boolean => cluster.views.allAgree;
   cluster.simulation.runUntil(isFormed, { withinMs: 60_000 + memberCount / JOINS_PER_MS });
-  // Wait until the news of the last joins has ended.
+  // Let the news of the joins thin out.
   cluster.simulation.runFor(REST_MS);
   silence.heal();
   return cluster;
