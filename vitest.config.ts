@@ -18,6 +18,8 @@ const ownProcess = [
   "tools/{bench,faults,interop,mutation,run,site,tidy}/**",
   "packages/*/test/node/**",
   "packages/agent/test/log/syslog-socket.test.ts",
+  // It looks at the spare memory of the process, which other tests would have filled.
+  "packages/swim/test/wire/stream-buffer.test.ts",
 ];
 const leftOutFiles = ["**/node_modules/**", "**/dist/**", "**/*.types.test.ts"].concat(
   leftOut.map((kind) => `**/*.${kind}.test.ts`),
