@@ -48,7 +48,6 @@ const BOUNDS: Readonly<Record<string, number>> = {
   MemberRecordPool: BY_MEMBER,
   MemberRegistry: BY_MEMBER,
   MemberTable: BY_MEMBER,
-  NameIndex: BY_MEMBER,
   ProbeOrder: BY_MEMBER,
   SpreadRing: BY_MEMBER,
   SuspicionTable: LIMITS.members,

@@ -152,6 +152,5 @@ function tooLarge(bytes: number, advice: string): SwimError {
 
 function sizeOf(reply: StreamMessage | undefined): number {
   if (reply?.kind !== "push-pull") return 0;
-  const { knownCount = 0, nodes, userState } = reply;
-  return userState.length + (nodes.length + knownCount) * MEMBER_BYTES;
+  return reply.userState.length + reply.nodes.length * MEMBER_BYTES;
 }

@@ -16,7 +16,6 @@ import type { ProbeOrder } from "../members/probe-order.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { Incarnation } from "./incarnation.ts";
 import { Reminders } from "./reminders.ts";
-import { Repetitions } from "./repetitions.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
 import { Successors } from "./successors.ts";
 import { SuspicionTable, type SuspectChecks } from "./suspicion-table.ts";
@@ -57,7 +56,6 @@ export class Membership {
   readonly #refuted: (nowMs: number) => void;
   readonly #reminders: Reminders;
   readonly #successors: Successors;
-  readonly repetitions: Repetitions;
   #isLeaving = false;
 
   /**
@@ -79,7 +77,6 @@ export class Membership {
     this.#successors = new Successors(context, this.#reminders);
     this.#order = order;
     this.#admission = new Admission(context.options);
-    this.repetitions = new Repetitions(context);
     this.#suspicions = new SuspicionTable(context, checks, (row, isUnconfirmed, nowMs) => {
       const claim = { ...this.accusation(row), kind: "dead" } as const;
       // If nobody confirmed, the fault may be ours. Others would accept the death without a check.
@@ -126,7 +123,7 @@ export class Membership {
     const isSelf = claim.node === options.name;
     if (isSelf && this.#isLeaving) return;
     const known = table.find(claim.node);
-    if (known !== undefined && this.repetitions.isOldOrRepeated(known, claim)) {
+    if (known !== undefined && this.#isOldOrRepeated(known, claim)) {
       return this.#remind(known, nowMs);
     }
     const refusal =
@@ -245,6 +242,14 @@ export class Membership {
       case "accept":
         return this.#accept(row, claim, origin, nowMs);
     }
+  }
+
+  /** Most alive claims are, and need no further check. Source: behaviour specification §3.1. */
+  #isOldOrRepeated(row: number, claim: AliveMessage): boolean {
+    const { options, table } = this.#context;
+    if (claim.incarnation > table.incarnation(row) || claim.node === options.name) return false;
+    const record = table.record(row);
+    return record.port === claim.port && record.hasAddress(claim.address);
   }
 
   #isRefusedAccusation(

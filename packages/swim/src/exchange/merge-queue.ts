@@ -78,12 +78,11 @@ export class MergeQueue {
 
   #finish(merge: Merge, nowMs: number): void {
     const { delegate, outbox } = this.#context;
-    const { isJoin, knownCount = 0, nodes, userState } = merge.message;
+    const { isJoin, nodes, userState } = merge.message;
     this.#merges.shift();
     if (userState.length > 0) delegate.mergeRemoteState?.(userState, isJoin, nowMs);
     const { endpoint } = merge;
-    const memberCount = nodes.length + knownCount;
-    outbox.report({ kind: "push-pull-merged", endpoint, memberCount, isJoin });
+    outbox.report({ kind: "push-pull-merged", endpoint, memberCount: nodes.length, isJoin });
     merge.merged(nowMs);
   }
 

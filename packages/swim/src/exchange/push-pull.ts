@@ -269,6 +269,6 @@ export class PushPull {
 }
 
 /** Whether a request comes from `Swim.sendState`: it has state of the layer above, but no members. */
-function isStateAlone({ isJoin, nodes, knownCount = 0, userState }: PushPullMessage): boolean {
-  return !isJoin && nodes.length === 0 && knownCount === 0 && userState.length > 0;
+function isStateAlone({ isJoin, nodes, userState }: PushPullMessage): boolean {
+  return !isJoin && nodes.length === 0 && userState.length > 0;
 }

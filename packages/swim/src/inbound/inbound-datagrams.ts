@@ -82,9 +82,7 @@ export class InboundDatagrams implements PacketSink {
   }
 
   passOver(bytes: Uint8Array, start: number, end: number): boolean {
-    if (bytes[start] !== MessageType.user || start === end) {
-      return this.#membership.repetitions.isRepeated(bytes, start, end);
-    }
+    if (bytes[start] !== MessageType.user || start === end) return false;
     return this.#context.delegate.skipsUserMessage?.(bytes, start + 1, end) === true;
   }
 

@@ -9,10 +9,8 @@
  * Read next: `member-table.ts`.
  */
 import type { Member, MemberState, ProtocolVersions } from "../member.ts";
-import { hashName, NameIndex, type IndexedName } from "./name-index.ts";
 import type { Endpoint } from "../endpoint.ts";
-import { addressText, sameAddress, type PushPullNode } from "../wire/index.ts";
-import type { RecordLayout } from "../wire/record-layout.ts";
+import { addressText, decodeName, sameAddress, type PushPullNode } from "../wire/index.ts";
 
 /** What a claim says about a member, besides name and incarnation. */
 export interface MemberDescription {
@@ -125,19 +123,6 @@ export class MemberRecord {
     return versions.length >= VERSION_COUNT && hasBytesAt(this.#packed, 0, versions, VERSION_COUNT);
   }
 
-  /** Whether an encoded record has the same address, port and versions. */
-  isDescribedBy(layout: RecordLayout): boolean {
-    const { addressEnd, addressStart, bytes, versionsEnd, versionsStart } = layout;
-    const length = addressEnd - addressStart;
-    return (
-      this.port === layout.port &&
-      this.#packed.charCodeAt(VERSION_COUNT) === length &&
-      versionsEnd - versionsStart >= VERSION_COUNT &&
-      hasBytesAt(this.#packed, VERSION_COUNT + 1, bytes, length, addressStart) &&
-      hasBytesAt(this.#packed, 0, bytes, VERSION_COUNT, versionsStart)
-    );
-  }
-
   /** The record as it is sent in a push/pull. */
   node(incarnation: number, state: number): PushPullNode {
     const { address, meta, name, port, versionBytes: versions } = this;
@@ -165,12 +150,11 @@ export interface NameKey {
   readonly name: string;
   /** An index into arrays. It is given to another name when no table holds this one any more. */
   readonly number: number;
-  /** 0 to 2³² − 1. All members of a cluster calculate the same hash. */
+  /** @deprecated The pool does not use it. 0 to 2³² − 1, the same in all members of a cluster. */
   readonly hash: number;
 }
 
 interface PooledName extends NameKey {
-  next: IndexedName | undefined;
   /** How many tables hold the name. */
   holderCount: number;
   latest: MemberRecord | undefined;
@@ -179,7 +163,6 @@ interface PooledName extends NameKey {
 /** Names with numbers, and records, for all cores that share the pool. Unused names are forgotten. */
 export class MemberRecordPool {
   readonly #names = new Map<string, PooledName>();
-  readonly #index = new NameIndex<PooledName>();
   readonly #freeNumbers: number[] = [];
   #numberCount = 0;
   /** For how many members a new table reserves memory. */
@@ -210,9 +193,9 @@ export class MemberRecordPool {
     return this.#names.get(name);
   }
 
-  /** As `find`, for the encoded name in a message. Finds only plain ASCII names. */
+  /** @deprecated Decode the name, and call `find`. */
   findEncoded(bytes: Uint8Array, start: number, end: number): NameKey | undefined {
-    return this.#index.find(bytes, start, end);
+    return this.find(decodeName(bytes, start, end));
   }
 
   /** Adds a name, or counts one more table that holds it. Call `release` when the table removes it. */
@@ -221,16 +204,8 @@ export class MemberRecordPool {
     if (pooled === undefined) {
       const number = this.#freeNumbers.pop() ?? this.#numberCount;
       if (number === this.#numberCount) this.#numberCount += 1;
-      pooled = {
-        name,
-        number,
-        hash: hashName(name),
-        next: undefined,
-        holderCount: 0,
-        latest: undefined,
-      };
+      pooled = { name, number, hash: hashName(name), holderCount: 0, latest: undefined };
       this.#names.set(name, pooled);
-      this.#index.add(pooled);
     }
     pooled.holderCount += 1;
     return pooled;
@@ -242,7 +217,6 @@ export class MemberRecordPool {
     pooled.holderCount -= 1;
     if (pooled.holderCount > 0) return;
     this.#names.delete(name);
-    this.#index.remove(pooled);
     this.#freeNumbers.push(pooled.number);
   }
 
@@ -255,6 +229,15 @@ export class MemberRecordPool {
     if (pooled !== undefined) pooled.latest = record;
     return record;
   }
+}
+
+/** FNV-1a of the characters. */
+function hashName(name: string): number {
+  let hash = 0x811c9dc5;
+  for (let index = 0; index < name.length; index += 1) {
+    hash = Math.imul(hash ^ name.charCodeAt(index), 0x01000193);
+  }
+  return hash >>> 0;
 }
 
 function versionsOf(packed: string): SharedVersions {
@@ -302,10 +285,9 @@ function hasBytesAt(
   start: number,
   bytes: Uint8Array,
   length: number = bytes.length,
-  from: number = 0,
 ): boolean {
   for (let index = 0; index < length; index += 1) {
-    if (packed.charCodeAt(start + index) !== bytes[from + index]) return false;
+    if (packed.charCodeAt(start + index) !== bytes[index]) return false;
   }
   return true;
 }

@@ -94,11 +94,6 @@ export class MemberTable {
     return key === undefined ? undefined : this.row(key);
   }
 
-  /** The key of an encoded plain ASCII name, perhaps one that only other tables of the pool hold. O(1). */
-  findEncoded(bytes: Uint8Array, start: number, end: number): NameKey | undefined {
-    return this.#pool.findEncoded(bytes, start, end);
-  }
-
   row(key: NameKey): number | undefined {
     const row = this.#rows[key.number] ?? NO_ROW;
     // The number may belong to another name now.

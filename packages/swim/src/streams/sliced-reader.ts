@@ -5,7 +5,6 @@
  * between two slices the driver can answer pings.
  */
 import type { CoreContext } from "../core-context.ts";
-import { knownRecords } from "./known-record.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { Timer } from "../core/timer-table.ts";
 import { StreamReader, WireError, type StreamMessage, type StreamRole } from "../wire/index.ts";
@@ -29,7 +28,7 @@ export class SlicedReader {
   constructor(context: CoreContext, role: StreamRole, remote: Endpoint, outcome: ReaderOutcome) {
     this.#context = context;
     this.#remote = remote;
-    this.#reader = new StreamReader(context.settings, role, knownRecords(context));
+    this.#reader = new StreamReader(context.settings, role);
     this.#outcome = outcome;
   }
 

@@ -23,8 +23,6 @@ import { checkMessage } from "./message-rules.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
 import { flag, RecordFormat, text, unsigned, type Format } from "./record-format.ts";
-import { copyOf, RecordLayout } from "./record-layout.ts";
-import { decodeName } from "./utf8.ts";
 import { defaultWireLimits, type WireLimits } from "./wire-limits.ts";
 
 /** Used for every missing byte string. */
@@ -103,9 +101,6 @@ const claim = {
   node: ["Node", text],
   from: ["From", text],
 } as const;
-
-/** Shared, because only one message is decoded at a time. */
-const layout = new RecordLayout();
 
 const alive = new RecordFormat<AliveMessage>(
   () => ({
@@ -211,38 +206,9 @@ export function decodeMessage(
 export function decodeBody(bytes: Uint8Array): DatagramMessage {
   const type = bytes[0];
   if (type === undefined) throw new WireError("empty", "missing message type byte");
-  if (type === MessageType.alive && layout.readAlive(bytes, 1, bytes.length)) {
-    return aliveOf(layout);
-  }
   const format = BY_TYPE.get(type);
   if (format === undefined) {
     throw new WireError("unknown-type", `msg type (${type}) not supported`);
   }
   return format.read(new MsgpackReader(bytes, 1));
-}
-
-/** The alive message that `layout` has found. */
-function aliveOf(at: RecordLayout): AliveMessage {
-  const { bytes } = at;
-  return {
-    kind: "alive",
-    incarnation: at.incarnation,
-    node: decodeName(bytes, at.nameStart, at.nameEnd),
-    address: copyOf(bytes, at.addressStart, at.addressEnd),
-    port: at.port,
-    meta: copyOf(bytes, at.metaStart, at.metaEnd),
-    versions: sharedVersions(bytes, at.versionsStart, at.versionsEnd),
-  };
-}
-
-/** As `versions.read`, for bytes at a known position. */
-export function sharedVersions(bytes: Uint8Array, start: number, end: number): Uint8Array {
-  const recent = recentVersions;
-  let index = 0;
-  if (recent.length === end - start) {
-    while (index < recent.length && recent[index] === bytes[start + index]) index += 1;
-    if (index === recent.length) return recent;
-  }
-  recentVersions = copyOf(bytes, start, end);
-  return recentVersions;
 }

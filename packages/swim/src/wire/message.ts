@@ -137,7 +137,7 @@ export interface PushPullMessage {
   readonly nodes: readonly PushPullNode[];
   /** In a message to send: more records, which are already encoded. */
   readonly encodedNodes?: EncodedNodes;
-  /** In a received message: how many records were skipped, because they told nothing new. */
+  /** @deprecated Always absent: `nodes` has all valid records of a received message. */
   readonly knownCount?: number;
   /** Opaque state of the layer above; empty when there is none. */
   readonly userState: Uint8Array;

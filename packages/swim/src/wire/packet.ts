@@ -57,7 +57,7 @@ export interface PacketSink {
    * the payload of a user message are views into the memory of the packet: copy them to keep them.
    */
   handleMessage(message: DatagramMessage, encoded: Uint8Array): void;
-  /** Called before a part is decoded, since most tell nothing new. @returns true to skip the part. */
+  /** Called before a part of a compound message is decoded. @returns true to skip the part. */
   passOver?(bytes: Uint8Array, start: number, end: number): boolean;
   /** A part, or the whole packet, was refused. */
   handleRejected(error: WireError): void;

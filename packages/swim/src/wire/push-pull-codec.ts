@@ -6,13 +6,11 @@
  */
 import { WireError } from "./errors.ts";
 import { MessageType, type PushPullMessage, type PushPullNode } from "./message.ts";
-import { NO_BYTES, rawBytes, sharedVersions, uint16, uint32, versions } from "./message-codec.ts";
+import { NO_BYTES, rawBytes, uint16, uint32, versions } from "./message-codec.ts";
 import { checkPushPullNode } from "./message-rules.ts";
 import type { MsgpackReader } from "./msgpack-reader.ts";
 import type { MsgpackWriter } from "./msgpack-writer.ts";
 import { flag, RecordFormat, signed, text, unsigned } from "./record-format.ts";
-import { copyOf, RecordLayout } from "./record-layout.ts";
-import { decodeName } from "./utf8.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
 const count = unsigned(Number.MAX_SAFE_INTEGER);
@@ -67,20 +65,9 @@ export function encodePushPull(message: PushPullMessage, writer: MsgpackWriter):
   return writer.finish();
 }
 
-/** Decides which records of a push/pull need not be decoded, because they tell nothing new. */
-export interface KnownNodes {
-  /** @param layout - where the fields of a record are. Valid only during this call. */
-  isKnown(layout: RecordLayout, isJoin: boolean): boolean;
-}
-
-/** Shared, because only one record is read at a time. */
-const layout = new RecordLayout();
-
 /** A push/pull message whose records are still arriving: first the header, then the members. */
 export class PushPullDraft {
   readonly #limits: WireLimits;
-  readonly #known: KnownNodes | undefined;
-  #knownCount = 0;
   readonly #nodes: PushPullNode[] = [];
   #hasHeader = false;
   #isJoin = false;
@@ -90,9 +77,8 @@ export class PushPullDraft {
   #usedBytes = 0;
   #rejectedNodeCount = 0;
 
-  constructor(limits: WireLimits, known?: KnownNodes) {
+  constructor(limits: WireLimits) {
     this.#limits = limits;
-    this.#known = known;
   }
 
   /** Whether the next part is a record: the header or a member. Otherwise it is the user state. */
@@ -125,19 +111,6 @@ export class PushPullDraft {
     }
   }
 
-  /** Reads a complete record in the usual form. @returns its size; 0 if it must be decoded step by step. */
-  readQuickly(bytes: Uint8Array, start: number, end: number): number {
-    if (!this.#hasHeader) return 0;
-    if (!layout.readNode(bytes, start, end)) return 0;
-    const length = layout.end - start;
-    if (length > this.#limits.recordBytes) return 0;
-    if (this.#known?.isKnown(layout, this.#isJoin) === true) this.#knownCount += 1;
-    else this.#take(nodeOf(layout));
-    this.#usedBytes += length;
-    this.#missingNodes -= 1;
-    return length;
-  }
-
   /** @throws {WireError} for a header beyond the limits, or a record that cannot be decoded. */
   readRecord(reader: MsgpackReader, recordBytes: number): void {
     this.#usedBytes += recordBytes;
@@ -147,9 +120,7 @@ export class PushPullDraft {
 
   /** The complete message. Call it when `wantsRecord` is false. */
   finish(userState: Uint8Array): PushPullMessage {
-    const knownCount = this.#knownCount;
-    const known = knownCount === 0 ? {} : { knownCount };
-    return { kind: "push-pull", isJoin: this.#isJoin, nodes: this.#nodes, ...known, userState };
+    return { kind: "push-pull", isJoin: this.#isJoin, nodes: this.#nodes, userState };
   }
 
   #readHeader(reader: MsgpackReader): void {
@@ -172,10 +143,7 @@ export class PushPullDraft {
 
   #readNode(reader: MsgpackReader): void {
     this.#missingNodes -= 1;
-    this.#take(member.read(reader));
-  }
-
-  #take(node: PushPullNode): void {
+    const node = member.read(reader);
     try {
       checkPushPullNode(node, this.#limits);
     } catch (error) {
@@ -186,18 +154,4 @@ export class PushPullDraft {
     }
     this.#nodes.push(node);
   }
-}
-
-/** The member that `layout` has found. */
-function nodeOf(at: RecordLayout): PushPullNode {
-  const { bytes } = at;
-  return {
-    name: decodeName(bytes, at.nameStart, at.nameEnd),
-    address: copyOf(bytes, at.addressStart, at.addressEnd),
-    port: at.port,
-    meta: copyOf(bytes, at.metaStart, at.metaEnd),
-    incarnation: at.incarnation,
-    state: at.state,
-    versions: sharedVersions(bytes, at.versionsStart, at.versionsEnd),
-  };
 }

@@ -13,7 +13,7 @@ import { ack, ping } from "./message-codec.ts";
 import { checkMessage } from "./message-rules.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackScanner } from "./msgpack-scanner.ts";
-import { PushPullDraft, type KnownNodes } from "./push-pull-codec.ts";
+import { PushPullDraft } from "./push-pull-codec.ts";
 import { bytes, RecordFormat, unsigned } from "./record-format.ts";
 import type { StreamBuffer } from "./stream-buffer.ts";
 import { decodeName } from "./utf8.ts";
@@ -38,7 +38,6 @@ type Phase = "type" | "ping" | "ack" | "error" | "user" | "user-payload" | "push
 export class StreamBodyReader {
   readonly #limits: WireLimits;
   readonly #role: StreamRole;
-  readonly #known: KnownNodes | undefined;
   readonly #scanner = new MsgpackScanner();
   /** How many bytes of the current record were scanned. */
   #scannedBytes = 0;
@@ -47,10 +46,9 @@ export class StreamBodyReader {
   #pushPull: PushPullDraft | undefined;
   #message: StreamMessage | undefined;
 
-  constructor(limits: WireLimits, role: StreamRole, known?: KnownNodes) {
+  constructor(limits: WireLimits, role: StreamRole) {
     this.#limits = limits;
     this.#role = role;
-    this.#known = known;
   }
 
   /** The message once it is complete. */
@@ -94,7 +92,7 @@ export class StreamBodyReader {
     }
     buffer.discard(1);
     this.#phase = phase;
-    if (phase === "push-pull") this.#pushPull = new PushPullDraft(this.#limits, this.#known);
+    if (phase === "push-pull") this.#pushPull = new PushPullDraft(this.#limits);
     return true;
   }
 
@@ -151,13 +149,6 @@ export class StreamBodyReader {
       if (draft.hasHeader) {
         if (nodesLeft <= 0) return true;
         nodesLeft -= 1;
-      }
-      if (this.#scannedBytes === 0) {
-        const quickBytes = draft.readQuickly(buffer.bytes, buffer.start, buffer.end);
-        if (quickBytes > 0) {
-          buffer.discard(quickBytes);
-          continue;
-        }
       }
       const before = buffer.length;
       const reader = this.#takeRecord(buffer);

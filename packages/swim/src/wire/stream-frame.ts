@@ -16,7 +16,7 @@ import { encodeMessage } from "./message-codec.ts";
 import { MsgpackScanner } from "./msgpack-scanner.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
 import { requiredAead, sealBytes, sealingKey, sealVersion, type PacketSettings } from "./packet.ts";
-import { encodePushPull, type KnownNodes } from "./push-pull-codec.ts";
+import { encodePushPull } from "./push-pull-codec.ts";
 import { open, sealedBytes } from "./sealing.ts";
 import { errorRecord, StreamBodyReader, userHeader, type StreamRole } from "./stream-body.ts";
 import { StreamBuffer } from "./stream-buffer.ts";
@@ -124,6 +124,12 @@ export function errorReply(error: WireError): ErrorMessage {
   return { kind: "error", error: error.message };
 }
 
+/** An argument of `StreamReader` that programs may still pass. It is never called. */
+interface KnownNodes {
+  // oxlint-disable-next-line no-explicit-any -- such programs read fields of `layout`
+  isKnown(layout: any, isJoin: boolean): boolean;
+}
+
 /** The next layer to decode. */
 type Phase = "label" | "frame" | "compression" | "body";
 
@@ -153,13 +159,13 @@ export class StreamReader {
   #failure: WireError | undefined;
   #needsErrorReply = false;
 
-  /** @param known - decides which members of a push/pull need not be decoded. Default: all are decoded. */
-  constructor(settings: PacketSettings, role: StreamRole, known?: KnownNodes) {
+  /** @param _known - has no effect: all members of a push/pull are decoded. */
+  constructor(settings: PacketSettings, role: StreamRole, _known?: KnownNodes) {
     this.#settings = settings;
     this.#role = role;
     // Replies have no label.
     this.#phase = role === "acceptor" ? "label" : "frame";
-    this.#body = new StreamBodyReader(settings.limits, role, known);
+    this.#body = new StreamBodyReader(settings.limits, role);
   }
 
   /**
