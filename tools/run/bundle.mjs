@@ -1,78 +1,181 @@
 /**
- * Bundles the programs `serf` and `serf-agent` of this checkout, with V8's compiled code for each
- * bundle. Does nothing if they are up to date.
+ * `node tools/run/bundle.mjs [PROGRAM]`: bundles `serf`, or `serf-agent`, into `dist/bundle` of its
+ * app. Why there are bundles: docs/decisions/0002-two-bundles.md.
+ *
+ * This also runs after an installation from the git URL, so it uses only the sources and the runtime
+ * dependencies.
  */
-import { spawnSync } from "node:child_process";
-import { join } from "node:path";
-import { fileURLToPath, pathToFileURL } from "node:url";
-import { isCurrent, replaceFolder } from "./bundle-folder.cjs";
+import fs from "node:fs";
+import { basename, join } from "node:path";
+import { fileURLToPath } from "node:url";
+import { build } from "esbuild";
+import { dashboardFiles } from "../../apps/dashboard/build.mjs";
 
 const root = fileURLToPath(new URL("../../", import.meta.url));
-const keeper = fileURLToPath(new URL("keep-code.cjs", import.meta.url));
-/** The scripts that make the bundles count as sources too. */
-const ownFiles = [fileURLToPath(import.meta.url), keeper];
-/** Generous, since the machine may be busy or slow. */
-const warmUpLimitMs = 180_000;
+const loader = join(root, "tools", "run", "load-bundle.cjs");
 
-const serfFolder = join(root, "apps", "cli", "dist", "bundle");
-const agentFolder = join(root, "apps", "agent", "dist", "bundle");
-const oneFileFolder = join(root, "apps", "cli", "dist", "one-file");
+/**
+ * The parts that only some agents and commands need. A bundle is made of its `entry`. Other bundles
+ * load it when they reach an import that matches `loadedBy`.
+ */
+const PARTS = [
+  { name: "re2.cjs", entry: "re2js" },
+  {
+    name: "gateway.cjs",
+    entry: "./apps/agent/src/gateway.ts",
+    loadedBy: /^(\.\/gateway\.ts|@x\/gateway)$/,
+  },
+  {
+    name: "checks.cjs",
+    entry: "./packages/agent/src/services/checks/index.ts",
+    loadedBy: /^(\.\.\/services\/checks\/index\.ts|@x\/agent\/checks)$/,
+  },
+  {
+    name: "doctor.cjs",
+    entry: "./packages/agent/src/doctor/agent-doctor.ts",
+    loadedBy: /^\.\/doctor\/agent-doctor\.ts$/,
+  },
+  {
+    name: "mdns.cjs",
+    entry: "./packages/agent/src/discovery/mdns.ts",
+    loadedBy: /^\.\/discovery\/mdns\.ts$/,
+  },
+];
 
-const inOneFile = (name) => join(root, "apps", "cli", "src", "one-file", name);
+const PROGRAMS = {
+  serf: {
+    app: "cli",
+    bundles: [
+      { name: "serf.cjs", entry: "./apps/cli/src/main.ts" },
+      { name: "agent.cjs", entry: "./apps/cli/src/agent-bundle.ts", loadedBy: /^@x\/agent-app$/ },
+      ...PARTS,
+    ],
+  },
+  "serf-agent": {
+    app: "agent",
+    bundles: [{ name: "serf-agent.cjs", entry: "./apps/agent/src/main.ts" }, ...PARTS],
+  },
+};
 
-/** Makes the bundles unless they are up to date. @returns whether there was something to do. */
+/** Bundles a program. The loader is written last: a folder that has it is complete. */
+export async function bundleProgram(program, folder = folderOf(program)) {
+  const { bundles } = PROGRAMS[program];
+  const made = await Promise.all(bundles.map((own) => bundle(own, bundles)));
+  fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
+  for (const { path, contents } of made.flat()) replaceFile(join(folder, basename(path)), contents);
+  replaceFile(join(folder, basename(loader)), fs.readFileSync(loader));
+}
+
+/** Bundles both programs. */
 export async function makeBundles() {
-  if (isCurrent(serfFolder) && isCurrent(agentFolder)) return false;
-  const { agentBundles, bundleInto, serfBundles } = await import("./bundler.mjs");
-  const make = async (folder, bundles) => {
-    await replaceFolder(folder, async (fresh) => {
-      const inputs = await bundleInto(fresh, bundles);
-      const commands = join(bundles === serfBundles ? fresh : serfFolder, "serf.cjs");
-      for (const { name, keepsCode = true } of bundles) {
-        if (keepsCode) warmUp(join(fresh, name), commands);
-      }
-      // V8's compiled code only works with this version.
-      return { node: process.version, inputs: [...inputs, ...ownFiles] };
-    });
-  };
-  await make(serfFolder, serfBundles);
-  await make(agentFolder, agentBundles);
+  for (const program of Object.keys(PROGRAMS)) await bundleProgram(program);
   return true;
 }
 
-/**
- * The same for Bun's compiler, which stores compiled code in another way:
- * docs/decisions/0003-one-file.md.
- */
-export async function makeOneFileBundles() {
-  if (isCurrent(oneFileFolder)) return;
-  const { bundleInto, clock, serfBundles } = await import("./bundler.mjs");
-  const ownBundles = ["start-pages", "process-title"].map((name) => ({
-    name: `${name}.cjs`,
-    entry: `apps/cli/src/one-file/${name}.ts`,
-  }));
-  await replaceFolder(oneFileFolder, async (fresh) => {
-    const inputs = await bundleInto(fresh, [...serfBundles, ...ownBundles], {
-      define: { "process.stdout": "oneFileStdout" },
-      inject: [clock, inOneFile("stdout.ts")],
+function folderOf(program) {
+  return join(root, "apps", PROGRAMS[program].app, "dist", "bundle");
+}
+
+/** A program that has opened the old file keeps it, and none reads half of the new one. */
+function replaceFile(file, contents) {
+  const fresh = `${file}.${crypto.randomUUID()}`;
+  fs.writeFileSync(fresh, contents, { mode: 0o644 });
+  fs.renameSync(fresh, file);
+}
+
+/** @returns the bundle, and the file with the licences of its dependencies if it has any. */
+async function bundle(own, bundles) {
+  const others = bundles.filter((each) => each !== own);
+  const { outputFiles } = await build({
+    absWorkingDir: root,
+    entryPoints: [own.entry],
+    outfile: own.name,
+    write: false,
+    bundle: true,
+    platform: "node",
+    format: "cjs",
+    target: "node20.19",
+    // The needed part of the project's tsconfig, which is not installed with the project.
+    tsconfigRaw: { compilerOptions: { target: "ES2023", verbatimModuleSyntax: true } },
+    // Names are kept, so that stack traces are readable.
+    minifyWhitespace: true,
+    minifySyntax: true,
+    legalComments: "linked",
+    // `import()` becomes `require()`, which the loader supports.
+    supported: { "dynamic-import": false },
+    plugins: [otherBundles(others), laterRe2, ownPackages, dashboard],
+    logLevel: "warning",
+  });
+  return outputFiles;
+}
+
+/** Leaves out what other bundles contain. */
+function otherBundles(others) {
+  return {
+    name: "other-bundles",
+    setup(build) {
+      for (const { name, loadedBy: filter } of others) {
+        if (filter) build.onResolve({ filter }, () => ({ path: `./${name}`, external: true }));
+      }
+    },
+  };
+}
+
+/** The library imports RE2 at its start. A bundle loads it when the first expression is compiled. */
+const laterRe2 = {
+  name: "later-re2",
+  setup(build) {
+    build.onResolve({ filter: /^re2js$/ }, ({ path, kind }) =>
+      kind === "entry-point" ? undefined : { path, namespace: "later" },
+    );
+    build.onLoad({ filter: /.*/, namespace: "later" }, () => ({
+      contents: `export const RE2JS = {
+        compile: (...words) => require("./re2.cjs").RE2JS.compile(...words),
+      };`,
+    }));
+    build.onResolve({ filter: /^\.\/re2\.cjs$/ }, ({ path }) => ({ path, external: true }));
+  },
+};
+
+/** Finds our packages through their manifests, since an installation from git has no links. */
+const ownPackages = {
+  name: "own-packages",
+  setup(build) {
+    const sources = ownSources();
+    build.onResolve({ filter: /^@x\// }, ({ path }) => {
+      const source = sources.get(path);
+      return source === undefined ? undefined : { path: source, sideEffects: false };
     });
-    return { inputs: [...inputs, ...ownFiles] };
-  });
+  },
+};
+
+/** Adds the dashboard to the gateway as text, so that every kind of installation has it. */
+const dashboard = {
+  name: "dashboard",
+  setup(build) {
+    build.onLoad({ filter: /[/\\]bundled-ui\.ts$/ }, async () => {
+      const { files } = await dashboardFiles([ownPackages]);
+      return { contents: `export const bundledUi = ${JSON.stringify(files)};` };
+    });
+  },
+};
+
+/** @returns the source file of every export of our packages, by its import name. */
+function ownSources() {
+  const sources = new Map();
+  for (const group of ["packages", "apps"]) {
+    for (const folder of fs.readdirSync(join(root, group))) {
+      const manifest = join(root, group, folder, "package.json");
+      if (!fs.existsSync(manifest)) continue;
+      const { name, exports = {} } = JSON.parse(fs.readFileSync(manifest, "utf8"));
+      for (const [path, { "@x/source": source }] of Object.entries(exports)) {
+        if (source) sources.set(name + path.slice(1), join(root, group, folder, source));
+      }
+    }
+  }
+  return sources;
 }
 
-/** Runs the typical tasks of a bundle, and stores the code that V8 has compiled for them. */
-function warmUp(file, commands) {
-  const { error, status, stderr, signal } = spawnSync(process.execPath, [keeper, file, commands], {
-    cwd: root,
-    stdio: ["ignore", "ignore", "pipe"],
-    encoding: "utf8",
-    timeout: warmUpLimitMs,
-  });
-  if (status === 0) return;
-  const why = [error?.message, signal, stderr].filter(Boolean).join(", ");
-  throw new Error(`keeping the code of ${file} failed: ${why}`, { cause: error });
-}
-
-if (process.argv[1] !== undefined && import.meta.url === pathToFileURL(process.argv[1]).href) {
-  await makeBundles();
+if (process.argv[1] === fileURLToPath(import.meta.url)) {
+  await bundleProgram(process.argv[2] ?? "serf");
 }

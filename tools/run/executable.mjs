@@ -8,19 +8,14 @@
  *
  * Why: docs/decisions/0003-one-file.md.
  */
-import { mkdirSync, mkdtempSync, rmSync, statSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { mkdirSync, statSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
-import { codeOrders } from "./order-code.mjs";
 import { fail, prepare, root, run } from "./prepare.mjs";
 
 const bunPackage = "bun@1.4.5";
 const isWindows = process.platform === "win32";
 
 await prepare();
-// Imported only now, since the bundler may have just been installed.
-const { makeOneFileBundles } = await import("./bundle.mjs");
-await makeOneFileBundles();
 const [, , wanted = join(root, "dist", isWindows ? "serf.exe" : "serf")] = process.argv;
 const file = resolve(wanted);
 mkdirSync(dirname(file), { recursive: true });
@@ -28,40 +23,26 @@ const [bun, ...first] = process.env.BUN
   ? [process.env.BUN]
   : [isWindows ? "npx.cmd" : "npx", "--yes", "--package", bunPackage, "--", "bun"];
 
-/** @param orders - files with the order of the code in the program; may be empty. */
-function compile(target, orders) {
-  const status = run(
-    bun,
-    [
-      ...first,
-      "build",
-      join(root, "tools", "run", "one-file.cjs"),
-      "--compile",
-      `--outfile=${target}`,
-      // Without compiled code, half of the start would be compiling. Only this format can be
-      // compiled in advance.
-      "--bytecode",
-      "--format=cjs",
-      ...(orders.length === 0 ? [] : [`--bytecode-order=${orders.join(",")}`]),
-      // As on Node (apps/agent/src/engine.ts): an idle agent is never optimised, a busy one within
-      // a second.
-      "--compile-jit-policy=20",
-      // Settings come from flags and from files that the operator names, never from the current
-      // folder.
-      "--no-compile-autoload-dotenv",
-      "--no-compile-autoload-bunfig",
-    ],
-    { stdio: ["ignore", 2, 2], shell: isWindows },
-  );
-  if (status !== 0) fail(`Compiling failed: see the lines above (${bun}).`);
-}
-
-const folder = mkdtempSync(join(tmpdir(), "serf-one-file-"));
-try {
-  const unordered = join(folder, isWindows ? "serf.exe" : "serf");
-  compile(unordered, []);
-  compile(file, await codeOrders(unordered, folder));
-} finally {
-  rmSync(folder, { recursive: true, force: true });
-}
+const status = run(
+  bun,
+  [
+    ...first,
+    "build",
+    join(root, "tools", "run", "one-file.cjs"),
+    "--compile",
+    `--outfile=${file}`,
+    // Without compiled code, half of the start would be compiling. Only this format can be compiled
+    // in advance.
+    "--bytecode",
+    "--format=cjs",
+    // As on Node (apps/agent/src/engine.ts): an idle agent is never optimised, a busy one within a
+    // second.
+    "--compile-jit-policy=20",
+    // Settings come from flags and from files that the operator names, never from the current folder.
+    "--no-compile-autoload-dotenv",
+    "--no-compile-autoload-bunfig",
+  ],
+  { stdio: ["ignore", 2, 2], shell: isWindows },
+);
+if (status !== 0) fail(`Compiling failed: see the lines above (${bun}).`);
 console.log(`${file}: ${Math.round(statSync(file).size / 2 ** 20)} MiB`);

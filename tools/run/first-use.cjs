@@ -10,7 +10,6 @@ const { createHash } = require("node:crypto");
 const fs = require("node:fs");
 const { tmpdir, userInfo } = require("node:os");
 const { dirname, isAbsolute, join } = require("node:path");
-const { isCurrent, replaceFolder } = require("./bundle-folder.cjs");
 
 const root = join(__dirname, "..", "..");
 /** In a folder with this bit, such as /tmp, only the owner of a file can replace it. */
@@ -23,13 +22,13 @@ const STICKY = 0o1000;
 async function bundleFolder(installed) {
   const folder = isOurs(root) ? installed : privateFolder();
   if (folder === undefined) return temporaryBundles();
-  if (!isCurrent(folder)) await replaceFolder(folder, fill);
+  if (!fs.existsSync(join(folder, "load-bundle.cjs"))) await fill(folder);
   return folder;
 }
 
 async function fill(folder) {
-  const { bundleInto, serfBundles } = await import("./bundler.mjs");
-  return { inputs: await bundleInto(folder, serfBundles) };
+  const { bundleProgram } = await import("./bundle.mjs");
+  await bundleProgram("serf", folder);
 }
 
 /**
@@ -65,7 +64,7 @@ function privateFolder() {
     if (!isOurs(caches) || !isGuarded(caches)) return undefined;
     const own = join(caches, "serf-ts");
     fs.mkdirSync(own, { recursive: true, mode: 0o700 });
-    const folder = join(own, createHash("sha256").update(root).digest("hex").slice(0, 16));
+    const folder = join(own, installationName());
     // Closing a folder that was open does not help: others may have put code there already.
     if (!isClosed(own) || (fs.existsSync(folder) && !isClosed(folder))) return undefined;
     fs.chmodSync(own, 0o700);
@@ -73,6 +72,12 @@ function privateFolder() {
   } catch {
     return undefined;
   }
+}
+
+/** Differs after an upgrade. npm gives all files the same `mtime`, so that would not show one. */
+function installationName() {
+  const { ino, ctimeMs } = fs.statSync(__filename);
+  return createHash("sha256").update(`${root} ${ino} ${ctimeMs}`).digest("hex").slice(0, 16);
 }
 
 /** Whether it is a real folder of this user, to which nobody else can write. */

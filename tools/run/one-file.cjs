@@ -7,16 +7,16 @@ const words = process.argv.slice(2);
 Object.defineProperty(process, "title", {
   get: () => "serf",
   set(title) {
-    require("../../apps/cli/dist/one-file/process-title.cjs").showTitle(title);
+    require("../../apps/cli/src/one-file/process-title.ts").showTitle(title);
   },
 });
 // The start of an agent does not need the code of the commands. Only they print help and version.
 if (words[0] === "agent" && !words.some((word) => /^--?(h|help|v|version)$/.test(word))) {
-  require("../../apps/cli/dist/one-file/agent.cjs").main(words.slice(1));
+  require("../../apps/cli/dist/bundle/agent.cjs").main(words.slice(1));
   // By then, an agent that joins at its start has probably done so.
   setTimeout(() => {
-    require("../../apps/cli/dist/one-file/start-pages.cjs").giveBackStartPages();
+    require("../../apps/cli/src/one-file/start-pages.ts").giveBackStartPages();
   }, 2_000).unref();
 } else {
-  require("../../apps/cli/dist/one-file/serf.cjs");
+  require("../../apps/cli/dist/bundle/serf.cjs");
 }

@@ -2,7 +2,6 @@
 import type { AgentWorld } from "./agent-world.ts";
 import { BoundedOutput } from "./bounded-output.ts";
 import { gatherOutput } from "./gathered-output.ts";
-import { openStderrLate } from "./late-stderr.ts";
 import { surviveSideFaults } from "./process-faults.ts";
 
 /** The signal for the metrics dump. Windows has no USR1. Source: agent specification §7. */
@@ -20,15 +19,12 @@ export interface ProcessWorld extends AgentWorld {
 
 /** @param usage - returns the help text for invalid arguments. Only called to print it. */
 export function processWorld(usage: () => string): ProcessWorld {
-  openStderrLate();
   let reportFault: ((text: string) => void) | undefined;
   const opened = new Map<"stdout" | "stderr", BoundedOutput>();
   const open = (name: "stdout" | "stderr"): BoundedOutput => {
     const onLoss = (count: number): void =>
       reportFault?.(`The reader of ${name} was too slow: ${count} lines were dropped`);
-    // Written out, since the one-file program replaces the words `process.stdout`.
-    const stream = name === "stdout" ? process.stdout : process.stderr;
-    const bounded = opened.get(name) ?? new BoundedOutput(stream, onLoss);
+    const bounded = opened.get(name) ?? new BoundedOutput(process[name], onLoss);
     opened.set(name, bounded);
     return bounded;
   };

@@ -4,7 +4,7 @@ const { existsSync } = require("node:fs");
 const { join } = require("node:path");
 
 const built = join(__dirname, "../dist/bundle");
-if (existsSync(built)) start(built);
+if (existsSync(join(built, "load-bundle.cjs"))) start(built);
 else startFromSources();
 
 function start(folder) {
@@ -12,9 +12,9 @@ function start(folder) {
   const words = process.argv.slice(2);
   // The start of an agent does not need the code of the commands. Only they print help and version.
   if (words[0] === "agent" && !words.some((word) => /^--?(h|help|v|version)$/.test(word))) {
-    loadBundle(join(folder, "agent.cjs")).main(words.slice(1));
+    loadBundle("agent.cjs").main(words.slice(1));
   } else {
-    loadBundle(join(folder, "serf.cjs"));
+    loadBundle("serf.cjs");
   }
 }
 

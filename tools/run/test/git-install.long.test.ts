@@ -30,13 +30,16 @@ describe("what npm installs from the git URL", () => {
   const bundles = join(installed, "apps", "cli", "dist", "bundle");
   const isRoot = process.getuid?.() === 0;
   const nobody = 65_534;
+  let packed = "";
+  const unpack = (): void =>
+    void execFileSync("tar", ["-xzf", packed, "--strip-components=1", "-C", installed]);
 
   beforeAll(() => {
     const words = ["pack", "--silent", "--pack-destination", folder];
     const name = execFileSync("npm", words, { cwd: root, encoding: "utf8" }).trim();
     mkdirSync(installed, { recursive: true });
-    const extract = ["-xzf", join(folder, name), "--strip-components=1", "-C", installed];
-    execFileSync("tar", extract);
+    packed = join(folder, name);
+    unpack();
     for (const needed of Object.keys(dependencies)) {
       const link = join(folder, "node_modules", needed);
       mkdirSync(dirname(link), { recursive: true });
@@ -96,6 +99,20 @@ describe("what npm installs from the git URL", () => {
       expect(versionOf(caches)).toMatch(versionText);
     },
   );
+
+  it("does not use an account's bundles of the version before an upgrade", () => {
+    const caches = emptyFolder("upgraded");
+    cpSync(join(folder, "caches"), caches, { recursive: true });
+    const [old = ""] = readdirSync(join(caches, "serf-ts"));
+    writeFileSync(join(caches, "serf-ts", old, "serf.cjs"), 'console.log("old")');
+    expect(versionOf(caches)).toBe("old\n");
+
+    chmodSync(installed, 0o755);
+    unpack();
+    giveAway(installed);
+
+    expect(versionOf(caches)).toMatch(versionText);
+  });
 
   it("keeps the bundles beside it, for everybody, when its owner runs it", () => {
     if (isRoot) chownSync(installed, 0, 0);

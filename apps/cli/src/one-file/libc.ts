@@ -1,8 +1,6 @@
 /**
  * Functions of the system's C library, for tasks that Bun does not support otherwise.
  *
- * Loading `bun:ffi` takes a millisecond, so do not use this before the ports are open.
- *
  * Source: Bun's documentation, "FFI".
  */
 
@@ -23,29 +21,14 @@ interface BunFfi {
 const SIGNATURES = {
   madvise: { args: ["u64", "u64", "i32"], returns: "i32" },
   memcpy: { args: ["u64", "ptr", "u64"], returns: "u64" },
-  setsockopt: { args: ["i32", "i32", "i32", "ptr", "u32"], returns: "i32" },
-  getsockopt: { args: ["i32", "i32", "i32", "ptr", "ptr"], returns: "i32" },
 };
 
-/** Unless stated otherwise, each returns 0, or -1 if the system refuses. */
+/** The functions that the program calls. */
 export interface Libc {
   /** Copies bytes to an address in this process. @returns the address. */
   memcpy(target: bigint, source: Uint8Array, byteCount: number): bigint;
+  /** @returns 0, or -1 if the system refuses. */
   madvise(start: bigint, byteCount: bigint, advice: number): number;
-  setsockopt(
-    fd: number,
-    level: number,
-    option: number,
-    value: Int32Array,
-    byteCount: number,
-  ): number;
-  getsockopt(
-    fd: number,
-    level: number,
-    option: number,
-    value: Int32Array,
-    byteCount: Int32Array,
-  ): number;
 }
 
 let opened: Libc | undefined;
