@@ -51,24 +51,6 @@ importers:
       '@vitest/expect':
         specifier: 4.1.12
         version: 4.1.12
-      '@x/agent':
-        specifier: workspace:^
-        version: link:packages/agent
-      '@x/gossip-broadcast':
-        specifier: workspace:^
-        version: link:packages/gossip-broadcast
-      '@x/serf':
-        specifier: workspace:^
-        version: link:packages/serf
-      '@x/shards':
-        specifier: workspace:^
-        version: link:packages/shards
-      '@x/swim':
-        specifier: workspace:^
-        version: link:packages/swim
-      '@x/vivaldi':
-        specifier: workspace:^
-        version: link:packages/vivaldi
       fast-check:
         specifier: 4.11.0
         version: 4.11.0
@@ -78,6 +60,9 @@ importers:
       oxlint-tsgolint:
         specifier: 7.0.2008
         version: 7.0.2008
+      pnpm:
+        specifier: 10.34.9
+        version: 10.34.9
       prettier:
         specifier: 3.10.1
         version: 3.10.1
@@ -105,6 +90,10 @@ importers:
       '@x/swim':
         specifier: workspace:^
         version: link:../../packages/swim
+    devDependencies:
+      '@x/dashboard':
+        specifier: workspace:^
+        version: link:../dashboard
 
   apps/cli:
     devDependencies:
@@ -117,6 +106,9 @@ importers:
       '@x/cli':
         specifier: workspace:^
         version: link:../../packages/cli
+      '@x/dashboard':
+        specifier: workspace:^
+        version: link:../dashboard
 
   apps/dashboard:
     dependencies:
@@ -310,6 +302,13 @@ importers:
       '@x/agent':
         specifier: workspace:^
         version: link:../../packages/agent
+    devDependencies:
+      '@x/serf':
+        specifier: workspace:^
+        version: link:../../packages/serf
+      '@x/swim':
+        specifier: workspace:^
+        version: link:../../packages/swim
 
   tools/faults:
     devDependencies:
@@ -322,6 +321,9 @@ importers:
       '@x/agent':
         specifier: workspace:^
         version: link:../../packages/agent
+      '@x/serf':
+        specifier: workspace:^
+        version: link:../../packages/serf
       serf-rpc:
         specifier: 0.2.1
         version: 0.2.1
@@ -358,6 +360,8 @@ importers:
         specifier: workspace:^
         version: link:../../packages/vivaldi
 
+  tools/run: {}
+
   tools/simulate:
     dependencies:
       '@x/dashboard':
@@ -382,6 +386,12 @@ importers:
       '@types/dns-packet':
         specifier: ^5.6.5
         version: 5.6.5
+      '@x/agent':
+        specifier: workspace:^
+        version: link:../../packages/agent
+      '@x/gateway':
+        specifier: workspace:^
+        version: link:../../packages/gateway
 
   tools/simulator: {}
 
@@ -2133,6 +2143,11 @@ packages:
   playwright-core@1.65.1:
     resolution: {integrity: sha512-hqPpz7blSMPxWVdoeE1yiBSzXsKiVOd2k+kjCvmUywD2GPO2Dd9HfcWnq9NN0GHbNZDFgZ9JfBFr+X5/BLo0qw==}
     engines: {node: '>=20'}
+    hasBin: true
+
+  pnpm@10.34.9:
+    resolution: {integrity: sha512-9JtajqD97bRLs8DB1ldQkqU8KVDZW3rRXfEfF5dId6LeOgHAfpNOmyjOcW5RwJqUlixzBtCb4uHksYqMh2L9Mg==}
+    engines: {node: '>=18.12'}
     hasBin: true
 
   postcss@8.5.33:
@@ -4086,6 +4101,8 @@ snapshots:
   pify@4.0.1: {}
 
   playwright-core@1.65.1: {}
+
+  pnpm@10.34.9: {}
 
   postcss@8.5.33:
     dependencies:

@@ -1,4 +1,16 @@
+import { readdirSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { fileURLToPath } from "node:url";
 import { defineConfig, type Plugin } from "vitest/config";
+
+const root = fileURLToPath(new URL(".", import.meta.url));
+
+/** Started in the folder of a package, Vitest runs only the tests of that package. */
+const packages = ["packages", "apps", "tools"].flatMap((group) =>
+  readdirSync(join(root, group)).map((name) => `${group}/${name}`),
+);
+const ownPackage = packages.find((folder) => resolve(root, folder) === process.cwd());
+const otherPackages = packages.filter((folder) => ownPackage && folder !== ownPackage);
 
 /**
  * Tests that take long run only when they are asked for by name (`npx vitest run recipes.long`), and
@@ -23,6 +35,7 @@ const ownProcess = [
 ];
 const leftOutFiles = ["**/node_modules/**", "**/dist/**", "**/*.types.test.ts"].concat(
   leftOut.map((kind) => `**/*.${kind}.test.ts`),
+  otherPackages.map((folder) => `${folder}/**`),
 );
 
 const SOURCE = /(\/(?:packages\/[^/]+|tools\/simulator))\/src\/(.+)\.ts$/;
@@ -45,13 +58,20 @@ const builtPackages: Plugin = {
 const isBuilt = process.env["TEST_BUILT"] === "1";
 const conditions = isBuilt ? ["node"] : ["@x/source"];
 
+/** `npm test` counts the tests from a report of each package, which turbo keeps. */
+const report = { outputFile: join(process.cwd(), "reports", "tests.json") };
+
 export default defineConfig({
+  root,
   plugins: isBuilt ? [builtPackages] : [],
   resolve: { conditions },
   ssr: { resolve: { conditions, externalConditions: conditions } },
   test: {
     server: { deps: { external: [BUILT] } },
     setupFiles: ["tools/run/property-seed.ts"],
+    ...(process.env["TURBO_HASH"] && { reporters: ["minimal", ["json", report]] }),
+    // Simulations run with a hundred seeds under CI, and with a thousand every night.
+    env: process.env["CI"] ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "10" },
     pool: "forks",
     maxWorkers: 2,
     testTimeout: 60_000,

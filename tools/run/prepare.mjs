@@ -7,7 +7,7 @@
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { delimiter, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 export const root = fileURLToPath(new URL("../../", import.meta.url));
@@ -77,18 +77,35 @@ function install(log) {
   writeFileSync(stampFile, digest);
 }
 
-async function build(log) {
+/** How to start turbo: the arguments for Node, and the environment. It finds pnpm on the path. */
+export function turboCommand(args, variables = {}) {
+  const path = Object.keys(process.env).find((name) => name.toUpperCase() === "PATH") ?? "PATH";
+  const env = {
+    ...process.env,
+    ...variables,
+    [path]: `${join(root, "node_modules", ".bin")}${delimiter}${process.env[path] ?? ""}`,
+    TURBO_TELEMETRY_DISABLED: "1",
+  };
+  return {
+    words: [toolScript("turbo", "turbo"), "run", "--output-logs=errors-only", ...args],
+    env,
+  };
+}
+
+function build(log) {
   const isFirst = !existsSync(join(root, "apps", "cli", "dist", "bundle"));
+  // A test that turbo has started finds the packages built, and other tests are reading them.
+  if (!isFirst && process.env.TURBO_HASH !== undefined) return;
   log(isFirst ? "Building all packages ..." : "Checking that the build is current ...");
-  const status = runTool("typescript", "tsc", ["-b"], { stdio: ["ignore", 2, 2] });
-  if (status !== 0) fail("Building failed: see the lines above.");
-  // Imported only now, since the bundler may have just been installed.
-  const { writeThreadCode } = await import("./thread-code.mjs");
-  await writeThreadCode();
-  const { makeBundles } = await import("./bundle.mjs");
-  if (await makeBundles()) log("Bundled the serf program into apps/cli/dist/bundle.");
-  const { buildDashboard } = await import("../../apps/dashboard/build.mjs");
-  if (await buildDashboard()) log("Built the dashboard into apps/dashboard/dist.");
+  const { words, env } = turboCommand(["build", "--filter=!@x/lab"]);
+  const { status, stdout, stderr, error } = spawnSync(process.execPath, words, {
+    cwd: root,
+    env,
+    encoding: "utf8",
+    maxBuffer: Infinity,
+  });
+  if (status !== 0)
+    fail(`${error?.message ?? stdout + stderr}\nBuilding failed: see the lines above.`);
 }
 
 /** Installs and builds what is missing. @param log - prints the progress; to stderr by default. */
@@ -98,7 +115,7 @@ export async function prepare(log = (line) => process.stderr.write(`${line}\n`))
     fail(`Node ${process.versions.node} is too old: install Node 20.19 or newer.`);
   }
   install(log);
-  await build(log);
+  build(log);
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) await prepare();

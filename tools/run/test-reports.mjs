@@ -1,0 +1,61 @@
+/** Reads the report that Vitest writes for each package, or that turbo restores, and adds them up. */
+import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { join } from "node:path";
+
+export class TestReports {
+  totals = { passed: 0, failed: 0, skipped: 0 };
+  #startMs = Date.now();
+  /** The path of each report that has not come yet, by the folder of its package. */
+  #awaited = new Map();
+  #print;
+
+  /** Removes the reports of earlier runs. @param print - gets one line for each package. */
+  constructor(root, print) {
+    this.#print = print;
+    for (const group of ["packages", "apps", "tools"]) {
+      for (const name of readdirSync(join(root, group))) {
+        const path = join(root, group, name, "reports", "tests.json");
+        rmSync(path, { force: true });
+        this.#awaited.set(`${group}/${name}`, path);
+      }
+    }
+  }
+
+  /** Counts and prints the reports that have come since the last call. */
+  readNew() {
+    for (const [folder, path] of this.#awaited) {
+      const report = readWhole(path);
+      if (report === undefined) continue;
+      this.#awaited.delete(folder);
+      this.#add(folder, report);
+    }
+  }
+
+  #add(folder, report) {
+    const passed = report.numPassedTests;
+    // A file that cannot be loaded fails without a failed test.
+    const failed = report.numFailedTests || (report.success ? 0 : 1);
+    const skipped = report.numPendingTests + report.numTodoTests;
+    this.totals.passed += passed;
+    this.totals.failed += failed;
+    this.totals.skipped += skipped;
+    const seconds = Math.round((Date.now() - report.startTime) / 1000);
+    const parts = [
+      `${String(passed).padStart(5)} passed`,
+      failed > 0 && `${failed} FAILED`,
+      skipped > 0 && `${skipped} skipped`,
+      report.startTime < this.#startMs ? "unchanged" : `${seconds} s`,
+    ];
+    this.#print(`${folder.padEnd(26)}${parts.filter(Boolean).join(", ")}`);
+  }
+}
+
+/** @returns `undefined` while the file is missing or half written. */
+function readWhole(path) {
+  try {
+    return JSON.parse(readFileSync(path, "utf8"));
+  } catch (error) {
+    if (error instanceof SyntaxError || error.code === "ENOENT") return undefined;
+    throw error;
+  }
+}

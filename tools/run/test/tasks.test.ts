@@ -1,0 +1,85 @@
+import { execFileSync } from "node:child_process";
+import { readFileSync } from "node:fs";
+import { posix } from "node:path";
+import { fileURLToPath } from "node:url";
+import { describe, expect, it } from "vitest";
+
+const root = fileURLToPath(new URL("../../../", import.meta.url));
+
+interface Task {
+  readonly taskId: string;
+  readonly task: string;
+  readonly directory: string;
+  readonly command: string;
+  readonly dependencies: readonly string[];
+  readonly inputs: Readonly<Record<string, string>>;
+}
+
+const turbo = ["node_modules/turbo/bin/turbo", "run", "test", "lint", "typecheck", "--dry=json"];
+const { tasks } = JSON.parse(
+  execFileSync(process.execPath, turbo, {
+    cwd: root,
+    env: { ...process.env, TURBO_TELEMETRY_DISABLED: "1" },
+    encoding: "utf8",
+    maxBuffer: Infinity,
+  }),
+) as { readonly tasks: readonly Task[] };
+
+const ownInputs = (task: Task): string[] =>
+  Object.keys(task.inputs).map((path) => posix.join(task.directory, path));
+
+/** The task and all that it waits for. A change in an input of any of them runs it again. */
+function withDependencies(task: Task): Set<Task> {
+  const found = new Set([task]);
+  for (const { dependencies } of found) {
+    for (const other of tasks) if (dependencies.includes(other.taskId)) found.add(other);
+  }
+  return found;
+}
+
+/** The files of this repository that a file imports; for a package, its manifest. */
+function importsOf(path: string): string[] {
+  if (!/\.(tsx?|mjs)$/.test(path)) return [];
+  const text = readFileSync(root + path, "utf8");
+  const names = text.matchAll(/^(?:import|export|\}) [^"\n]*?from "(\.[^"]+|@x\/[a-z-]+)/gm);
+  return [...names].map(([, name = ""]) => {
+    if (name.startsWith(".")) return posix.join(posix.dirname(path), name);
+    const build = tasks.find(({ taskId }) => taskId === `${name}#build`);
+    return `${build?.directory}/package.json`;
+  });
+}
+
+describe("the tasks of turbo", () => {
+  const checks = tasks.filter(({ task }) => ["test", "lint", "typecheck"].includes(task));
+
+  it("exist in every package; only tools that run from their sources have no build", () => {
+    const missing = tasks
+      .filter(({ command, directory }) => command === "<NONEXISTENT>" && directory !== "")
+      .filter(({ task, directory }) => !(task === "build" && directory.startsWith("tools/")));
+
+    expect(checks.length).toBeGreaterThan(60);
+    expect(missing.map(({ taskId }) => taskId)).toEqual([]);
+  });
+
+  it("run again when any file that they import has changed", () => {
+    const unwatched = checks
+      .filter(({ task }) => task === "test")
+      .flatMap((task) => {
+        const watched = new Set([...withDependencies(task)].flatMap(ownInputs));
+        const read = new Set(ownInputs(task).filter((path) => path.startsWith(task.directory)));
+        for (const path of read) for (const imported of importsOf(path)) read.add(imported);
+        const missed = [...read].filter((path) => !watched.has(path) && !path.includes("/dist/"));
+        return missed.map((path) => `${task.taskId} reads ${path}`);
+      });
+
+    expect(unwatched).toEqual([]);
+  });
+
+  it("use the pnpm that has installed the project", () => {
+    const { packageManager, devDependencies } = JSON.parse(
+      readFileSync(`${root}package.json`, "utf8"),
+    ) as { packageManager: string; devDependencies: { pnpm: string } };
+
+    expect(`pnpm@${devDependencies.pnpm}`).toBe(packageManager);
+  });
+});
