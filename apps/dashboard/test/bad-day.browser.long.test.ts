@@ -12,7 +12,6 @@ import {
   type AgentProcess,
 } from "../../../tools/interop/src/agent-process.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
-import { buildDashboard } from "../build.mjs";
 import { PANEL, seriousFindings } from "./support/accessibility.ts";
 import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";
 import { takePicture } from "./support/pictures.ts";
@@ -60,7 +59,6 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
   };
 
   beforeAll(async () => {
-    await buildDashboard();
     await new Promise<void>((resolve) => void service.listen(0, "127.0.0.1", resolve));
     writeFileSync(join(folder, "tokens.json"), '{ "rpc_auth": "all", "http_read_token": "look" }');
     httpAddress = `127.0.0.1:${await freePort()}`;

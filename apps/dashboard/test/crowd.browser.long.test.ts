@@ -1,7 +1,6 @@
 /** Two thousand members: the page stays quick, and hostile texts stay texts. */
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { buildDashboard } from "../build.mjs";
 import { PANEL, seriousFindings } from "./support/accessibility.ts";
 import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";
 import { crowd, CrowdServer } from "./support/crowd-server.ts";
@@ -26,7 +25,6 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
   let page: Page;
 
   beforeAll(async () => {
-    await buildDashboard();
     [server, browser] = await Promise.all([CrowdServer.start(members), TestBrowser.start()]);
     page = await browser.open(server.url);
     await headline(page, "All 2,000 members are alive.");

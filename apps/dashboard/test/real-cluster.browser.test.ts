@@ -8,7 +8,6 @@ import {
   type AgentProcess,
 } from "../../../tools/interop/src/agent-process.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
-import { buildDashboard } from "../build.mjs";
 import { PANEL, seriousFindings } from "./support/accessibility.ts";
 import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";
 import { takePicture } from "./support/pictures.ts";
@@ -34,7 +33,6 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
   };
 
   beforeAll(async () => {
-    await buildDashboard();
     const port = await freePort();
     url = `http://127.0.0.1:${port}/ui/`;
     await start("alpha", `-http-addr=127.0.0.1:${port}`, "-tag=role=web");

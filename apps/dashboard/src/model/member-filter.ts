@@ -1,9 +1,10 @@
 /**
  * The search for members: `role:web failed 10.0.3`.
  *
- * A member must match all words. `service:NAME` selects the members with that service, `key:text`
- * and `key=text` search in a tag, the name of a condition selects that condition, and all other words
- * are searched in names, addresses and tags. Upper and lower case are the same.
+ * A member must match all words. `service:NAME` selects the members with that service, and
+ * `service:NAME:STATE` those on which it has that state. `key:text` and `key=text` search in a tag,
+ * the name of a condition selects that condition, and all other words are searched in names,
+ * addresses and tags. Upper and lower case are the same.
  */
 import { CONDITIONS, type MemberView } from "./member-view.ts";
 import { instancesOn } from "./services.ts";
@@ -25,7 +26,10 @@ function testOf(word: string): Test {
     Object.values(tags).some((tag) => tag.toLowerCase().includes(word));
   if (key === "") return isAnywhere;
   const hasService: Test = (member) =>
-    key === "service" && instancesOn(member).some(({ service }) => service.toLowerCase() === value);
+    key === "service" &&
+    instancesOn(member).some(({ service, state }) =>
+      [service, `${service}:${state}`].some((text) => text.toLowerCase() === value),
+    );
   // An address with a port looks like a tag, so both are tried.
   return (member) =>
     hasService(member) ||

@@ -27,6 +27,7 @@ export interface ServiceView extends Service<Provider> {
 
 const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "degraded", "healthy"];
 const STATE_ORDER: readonly string[] = ["critical", "failed", "warning", "draining"];
+const NAMED_LIMIT = 4;
 
 /** The services of these members, those in trouble first. Members that have left do not count. */
 export function serviceViews(members: readonly MemberView[]): readonly ServiceView[] {
@@ -44,8 +45,35 @@ export function serviceViews(members: readonly MemberView[]): readonly ServiceVi
       return { ...service, health, notPassing } as const;
     })
     .toSorted(
-      (one, other) => HEALTH_ORDER.indexOf(one.health) - HEALTH_ORDER.indexOf(other.health),
+      (one, other) =>
+        HEALTH_ORDER.indexOf(one.health) - HEALTH_ORDER.indexOf(other.health) ||
+        Math.sign(other.notPassing.length) - Math.sign(one.notPassing.length),
     );
+}
+
+/** What a service's card says about the instances that do not pass. */
+export interface Troubles {
+  readonly named: readonly InstanceView[];
+  /** How many others there are in each state, the worst first. */
+  readonly unnamed: readonly { readonly state: InstanceView["state"]; readonly count: number }[];
+}
+
+/**
+ * Names all instances that do not pass if they are few, and otherwise the first in each state. So
+ * many failures never hide a drain, nor the output of a check.
+ */
+export function troublesOf({ notPassing }: ServiceView): Troubles {
+  if (notPassing.length <= NAMED_LIMIT) return { named: notPassing, unnamed: [] };
+  const groups = STATE_ORDER.map((state) => notPassing.filter((each) => each.state === state));
+  return {
+    // The second of two needs no more room than "and 1 more".
+    named: groups.flatMap((group) => (group.length === 2 ? group : group.slice(0, 1))),
+    unnamed: groups.flatMap(([first, ...others]) =>
+      first !== undefined && others.length > 1
+        ? [{ state: first.state, count: others.length }]
+        : [],
+    ),
+  };
 }
 
 /** The services of one member. */

@@ -1,14 +1,13 @@
 /** One card for each service: how many instances are usable, and why the others are not. */
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import type { InstanceView, ServiceView } from "../model/services.ts";
+import { troublesOf, type InstanceView, type ServiceView } from "../model/services.ts";
 import { countText, numberText } from "../model/time-text.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { useCheckOutputs } from "./check-outputs.ts";
 import { InstanceReason, InstanceState, stateSigns } from "./instance-state.tsx";
 
 const CARDS_SHOWN = 8;
-const INSTANCES_SHOWN = 2;
 /** Up to this number each instance has its own piece of the bar. */
 const PIECES_LIMIT = 24;
 
@@ -23,7 +22,10 @@ export function ServicesPanel(props: ServicesPanelProps): ComponentChild {
   const { services, source, open, filter } = props;
   const [showsAll, setShowsAll] = useState(false);
   const shown = showsAll ? services : services.slice(0, CARDS_SHOWN);
-  const outputOf = useCheckOutputs(source, shown.flatMap(namedInstances));
+  const outputOf = useCheckOutputs(
+    source,
+    shown.flatMap((service) => troublesOf(service).named),
+  );
   if (services.length === 0) return null;
   return (
     <section class="services-panel" aria-label="Services">
@@ -47,8 +49,8 @@ interface CardProps extends Pick<ServicesPanelProps, "open" | "filter"> {
 }
 
 function Card({ service, outputOf, open, filter }: CardProps): ComponentChild {
-  const { health, instances, name, notPassing, usableCount } = service;
-  const named = namedInstances(service);
+  const { health, instances, name, usableCount } = service;
+  const { named, unnamed } = troublesOf(service);
   const listMembers = (): void => filter(`service:${name}`);
   return (
     <li class={`panel service service-${health}`}>
@@ -73,11 +75,16 @@ function Card({ service, outputOf, open, filter }: CardProps): ComponentChild {
           <InstanceReason instance={instance} output={outputOf(instance)} />
         </div>
       ))}
-      {notPassing.length > named.length && (
-        <button type="button" class="link soft instance" onClick={listMembers}>
-          and {numberText(notPassing.length - named.length)} more
+      {unnamed.map(({ count, state }) => (
+        <button
+          type="button"
+          key={state}
+          class="link soft instance"
+          onClick={() => filter(`service:${name}:${state}`)}
+        >
+          and {numberText(count)} more {state}
         </button>
-      )}
+      ))}
     </li>
   );
 }
@@ -97,8 +104,4 @@ function Bar({ service }: { readonly service: ServiceView }): ComponentChild {
       ))}
     </div>
   );
-}
-
-function namedInstances({ notPassing }: ServiceView): readonly InstanceView[] {
-  return notPassing.slice(0, INSTANCES_SHOWN);
 }

@@ -2,6 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { entryText } from "../../src/model/entry-text.ts";
 import { memberFilter } from "../../src/model/member-filter.ts";
+import { troublesOf } from "../../src/model/services.ts";
 import { serviceSummaryOf } from "../../src/model/summary.ts";
 import type { MemberRecord } from "../../src/source/cluster-source.ts";
 import { record } from "../support/member-records.ts";
@@ -31,6 +32,40 @@ describe("the services of the page", () => {
     ["db and web have no usable instance.", [critical, { ...database, status: "failed" }]],
   ])("are summed up as %j", (sentence, members) => {
     expect(serviceSummaryOf(modelOf(...members).services)?.sentence).toBe(sentence);
+  });
+
+  const failed = { ...passing, status: "failed" } as const;
+  it.each<[Partial<MemberRecord>[], string[]]>([
+    [
+      [drained, failed, critical, passing],
+      ["m2 critical", "m1 failed", "m0 draining"],
+    ],
+    [
+      [failed, failed, failed, failed, critical, critical, drained],
+      ["m4 critical", "m5 critical", "m0 failed", "m6 draining", "3 more failed"],
+    ],
+  ])("name an instance in every state that does not pass (%#)", (members, lines) => {
+    const cards = modelOf(...members).services.map(troublesOf);
+
+    expect(
+      cards.flatMap(({ named, unnamed }) => [
+        ...named.map(({ member, state }) => `${member.name} ${state}`),
+        ...unnamed.map(({ count, state }) => `${count} more ${state}`),
+      ]),
+    ).toEqual(lines);
+  });
+
+  it("come first if an instance is drained, since the page may not show all", () => {
+    const { services } = modelOf(database, passing, drained);
+
+    expect(services.map(({ name }) => name)).toEqual(["web", "db"]);
+  });
+
+  it("can be searched for by their state", () => {
+    const { memberList } = modelOf(passing, critical, drained);
+    const found = memberList.filter(memberFilter("service:web:draining"));
+
+    expect(found.map(({ name }) => name)).toEqual(["m2"]);
   });
 
   it("stay usable while their member is only suspected", () => {

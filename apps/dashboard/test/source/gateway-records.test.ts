@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { readHappening } from "../../src/source/http/gateway-records.ts";
+import { readHappening, readStatus } from "../../src/source/http/gateway-records.ts";
 
 describe("records of the gateway", () => {
   it.each(["member-suspected", "suspicion-refuted", "member-partition", "member-partition-healed"])(
@@ -12,6 +12,14 @@ describe("records of the gateway", () => {
       );
     },
   );
+
+  it.each([
+    [{ ready: false, reason: "no seed answers", doubt: "" }, "no seed answers"],
+    [{ ready: true, reason: "", doubt: "no seed answers" }, "no seed answers"],
+    [{ ready: true, reason: "", doubt: "" }, ""],
+  ])("say whether the list is in doubt: %j", (status, doubt) => {
+    expect(readStatus(status).doubt).toBe(doubt);
+  });
 
   it("of kinds that this page does not know are left out", () => {
     expect(readHappening({ event: "member-promoted", members: [] }, 0)).toBeUndefined();

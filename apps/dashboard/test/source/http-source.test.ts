@@ -3,6 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { Connection, SourceObserver } from "../../src/source/cluster-source.ts";
 import { HttpSource } from "../../src/source/http/http-source.ts";
 import { crowd, CrowdServer } from "../support/crowd-server.ts";
+import { tabStorage } from "../support/tab-storage.ts";
 
 /** Keeps what it hears until a test asks for it. */
 class Notes implements SourceObserver {
@@ -45,19 +46,6 @@ class Notes implements SourceObserver {
   figuresRead(): void {}
   statusRead(): void {}
   logged(): void {}
-}
-
-/** What a browser keeps for a tab. */
-function tabStorage(): Storage {
-  const items = new Map<string, string>();
-  return {
-    length: 0,
-    clear: () => items.clear(),
-    getItem: (key) => items.get(key) ?? null,
-    key: () => null,
-    removeItem: (key) => void items.delete(key),
-    setItem: (key, value) => void items.set(key, value),
-  };
 }
 
 async function follow(server: CrowdServer): Promise<{

@@ -3,11 +3,9 @@
  *
  * Answers what the page asks for, as `docs/http.md` has it, and tells events when it is told to.
  */
-import { readFileSync } from "node:fs";
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { join } from "node:path";
-import { dashboardFolder } from "../../build.mjs";
+import { dashboardFiles } from "../../build.mjs";
 
 export interface CrowdMember {
   readonly name: string;
@@ -28,13 +26,15 @@ const FINDING = {
 };
 const CENTRES = ["frankfurt", "virginia", "singapore", "sydney", "paulo"];
 
+let page: ReturnType<typeof dashboardFiles> | undefined;
+
 export class CrowdServer {
   readonly members: readonly CrowdMember[];
   /** While it is away, gateways keep what it said last; older ones keep the members only. */
   agent: "there" | "away" | "away, its figures too" = "there";
   readonly #server: Server;
   readonly #numbers: ReadonlyMap<string, number>;
-  readonly #streams = new Set<ServerResponse>();
+  readonly #streams = new Map<ServerResponse, string>();
   #lastId = 1;
 
   private constructor(members: readonly CrowdMember[], key: string) {
@@ -42,7 +42,8 @@ export class CrowdServer {
     this.#numbers = new Map(members.map(({ name }, index) => [name, index]));
     this.#server = createServer(({ headers, method, url = "" }, response) => {
       const path = url.replace(/\?.*/, "");
-      if (path.startsWith("/ui/")) return this.#sendFile(path.slice(4) || "index.html", response);
+      if (path.startsWith("/ui/"))
+        return void this.#sendFile(path.slice(4) || "index.html", response);
       if (key !== "" && headers.authorization !== `Bearer ${key}`) {
         response.writeHead(401).end(JSON.stringify({ detail: "No token was sent." }));
         return undefined;
@@ -51,7 +52,8 @@ export class CrowdServer {
         response.writeHead(503).end(JSON.stringify({ detail: "No connection" }));
         return undefined;
       }
-      if (method === "GET" && path === "/v1/events") return this.#openStream(response);
+      const isStream = method === "GET" && (path === "/v1/events" || path === "/v1/logs");
+      if (isStream) return this.#openStream(path, response);
       const answer = this.#answer(path);
       response.writeHead(answer === undefined ? 404 : 200, { "content-type": "application/json" });
       response.end(JSON.stringify(answer ?? { detail: "not in this test" }));
@@ -73,20 +75,38 @@ export class CrowdServer {
 
   /** Somebody has sent an event. */
   sendEvent(name: string, payload: string): void {
-    this.#tell([{ event: "user", name, ltime: "1", payload }]);
+    this.tell("/v1/events", [{ event: "user", name, ltime: "1", payload }]);
   }
 
   /** One event for each, as an agent that gathers nothing would tell them. */
   fail(members: readonly CrowdMember[]): void {
     for (const member of members) member.status = "failed";
-    this.#tell(
+    this.tell(
+      "/v1/events",
       members.map((member) => ({ event: "member-failed", members: [this.#listed(member)] })),
     );
   }
 
   /** The agent has noticed that many failed together. */
   tellPartition(members: readonly CrowdMember[]): void {
-    this.#tell([{ event: "member-partition", members: members.map((each) => this.#listed(each)) }]);
+    this.tell("/v1/events", [
+      { event: "member-partition", members: members.map((each) => this.#listed(each)) },
+    ]);
+  }
+
+  /** Whether somebody follows this stream. */
+  hasReader(path: string): boolean {
+    return [...this.#streams.values()].includes(path);
+  }
+
+  /** Sends records to those who follow this stream now. Their default time is now. */
+  tell(path: string, records: readonly object[]): void {
+    const time = new Date().toISOString();
+    const lines = records.map((record) => {
+      this.#lastId += 1;
+      return `${JSON.stringify({ id: this.#lastId, time, ...record })}\n`;
+    });
+    for (const [stream, its] of this.#streams) if (its === path) stream.write(lines.join(""));
   }
 
   async close(): Promise<void> {
@@ -94,27 +114,19 @@ export class CrowdServer {
     await new Promise((resolve) => this.#server.close(resolve));
   }
 
-  #tell(records: readonly object[]): void {
-    const time = new Date().toISOString();
-    const lines = records.map((record) => {
-      this.#lastId += 1;
-      return `${JSON.stringify({ id: this.#lastId, time, ...record })}\n`;
-    });
-    for (const stream of this.#streams) stream.write(lines.join(""));
-  }
-
-  #openStream(response: ServerResponse): void {
+  #openStream(path: string, response: ServerResponse): void {
     response.writeHead(200, { "content-type": "application/x-ndjson" });
     response.flushHeaders();
-    this.#streams.add(response);
+    this.#streams.set(response, path);
     response.on("close", () => this.#streams.delete(response));
   }
 
-  #sendFile(name: string, response: ServerResponse): void {
+  async #sendFile(name: string, response: ServerResponse): Promise<void> {
+    const { files } = await (page ??= dashboardFiles());
     const type = TYPES[name.replace(/.*\./, "")] ?? "text/plain";
     const policy = "default-src 'self'; style-src 'self'; script-src 'self'";
     response.writeHead(200, { "content-type": type, "content-security-policy": policy });
-    response.end(readFileSync(join(dashboardFolder, name)));
+    response.end(files[name]);
   }
 
   #answer(path: string): unknown {

@@ -24,6 +24,8 @@ export interface RequestOptions {
   readonly signal?: AbortSignal;
   /** For streams: the id of the last record that was received. */
   readonly lastRecordId?: number;
+  /** For streams: called if the gateway has no stored record to begin with. */
+  readonly caughtUp?: () => void;
 }
 
 /** Statuses of a proxy whose server does not answer. */
@@ -34,7 +36,7 @@ const CLOCKS_AGREE_MS = 2_000;
 export class GatewayClient {
   /** The token. It is only stored for this tab. */
   key: string | undefined;
-  /** How far the gateway's clock is ahead of this one; 0 if they differ by less than a second. */
+  /** How far the gateway's clock is ahead of this one; 0 if they differ by less than two seconds. */
   clockOffsetMs = 0;
   /** What serves this page, as the subject of a sentence. Users do not know it as "the gateway". */
   serverName = "The agent";
@@ -61,6 +63,7 @@ export class GatewayClient {
     told: (record: unknown) => void,
   ): Promise<void> {
     const response = await this.#request(method, path, "application/x-ndjson", options);
+    if (response.headers.has("last-event-id")) options.caughtUp?.();
     if (response.body === null) return;
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = "";

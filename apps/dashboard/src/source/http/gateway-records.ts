@@ -56,7 +56,8 @@ export function readStatus(answer: unknown): GatewayStatus {
   return {
     fault: agent["answers"] === false ? textOf(agent["fault"]) : undefined,
     isInsideAgent: agent["isInside"] !== false,
-    doubt: textOf(fields["reason"]),
+    // The first is set while the agent is not ready, the second once it has stopped waiting.
+    doubt: textOf(fields["reason"]) || textOf(fields["doubt"]),
     missing: listOf(fields["missing"]).map(readMember),
     may: {
       change: may["change"] !== false,

@@ -14,7 +14,7 @@ import type {
   Question,
   SourceObserver,
 } from "../cluster-source.ts";
-import { GatewayClient, GatewayFault } from "./gateway-client.ts";
+import { GatewayClient, GatewayFault, type RequestOptions } from "./gateway-client.ts";
 import {
   fieldsOf,
   readAnswer,
@@ -27,12 +27,10 @@ import {
   readOutputs,
   readStatus,
   recordId,
-  textOf,
   timeOf,
 } from "./gateway-records.ts";
-import { readLogLine } from "./log-history.ts";
+import { LogReader } from "./log-reader.ts";
 import { Suspicions } from "./suspicions.ts";
-import { ToldSuspicions } from "./told-suspicions.ts";
 
 /** All events, and those that only some agents have. The latter must be requested by name. */
 const EVENTS_PATH =
@@ -53,14 +51,7 @@ const RETRY_MS = { first: 500, most: 10_000 };
  * Events say which members have changed. The list is read after them, in case an event was lost.
  */
 const LIST_AFTER_EVENT_MS = 1_000;
-/** Stored events arrive at once. If none has arrived after this time, there are none. */
-const FIRST_EVENT_MS = 700;
-/**
- * Agents collect changes of members for some seconds before they report them, but write them to the
- * log at once.
- */
-const MEMBER_EVENT_DELAY_MS = 4_000;
-/** Log lines that are older than this were written before the page was opened. */
+/** Events and log lines that are older than this are history, not news. */
 const PAST_MS = 2_000;
 
 export class HttpSource implements ClusterSource {
@@ -69,7 +60,6 @@ export class HttpSource implements ClusterSource {
   readonly #storage: Storage;
   /** The path of each stream, with the id of its last record. */
   readonly #lastRecordIds = new Map<string, number>();
-  #newestLineMs = 0;
   #hasHistory = false;
   /** Whether the agent reports suspicions as events. Then they need not be read from its log. */
   #hearsSuspicions = false;
@@ -189,6 +179,7 @@ export class HttpSource implements ClusterSource {
     let hasLastData = false;
     let retryMs = RETRY_MS.first;
     let live: AbortController | undefined;
+    const log = new LogReader(observer);
     while (!signal.aborted) {
       let pauseMs = FIGURES_EVERY_MS;
       try {
@@ -197,7 +188,11 @@ export class HttpSource implements ClusterSource {
         observer.statusRead(agentStatus, this.nowMs());
         if (live === undefined) {
           live = new AbortController();
-          this.#followAll(observer, agentStatus, AbortSignal.any([signal, live.signal]));
+          const whileLive = AbortSignal.any([signal, live.signal]);
+          this.#relist = this.#listMembers(observer, whileLive);
+          void this.#followCoordinates(observer, whileLive);
+          void this.#followEvents(observer, log, whileLive);
+          if (agentStatus.may.logs) void this.#followLog(observer, log, whileLive);
           observer.connectionChanged({ kind: "live" });
         }
         heardMs = this.nowMs();
@@ -254,15 +249,6 @@ export class HttpSource implements ClusterSource {
     }
   }
 
-  #followAll(observer: SourceObserver, { may }: AgentStatus, signal: AbortSignal): void {
-    this.#relist = this.#listMembers(observer, signal);
-    void this.#followCoordinates(observer, signal);
-    // The log goes further back than the stored events, but has less information.
-    void this.#followEvents(observer, signal).then((oldestMs) =>
-      may.logs ? this.#followLog(observer, oldestMs, signal) : undefined,
-    );
-  }
-
   async #members(): Promise<ReturnType<typeof readMembers>> {
     return readMembers(await this.#client.json("GET", "v1/members"));
   }
@@ -297,61 +283,49 @@ export class HttpSource implements ClusterSource {
     }
   }
 
-  /** @returns when the oldest stored event happened; now if there is none. */
-  #followEvents(observer: SourceObserver, signal: AbortSignal): Promise<number> {
+  async #followEvents(
+    observer: SourceObserver,
+    log: LogReader,
+    signal: AbortSignal,
+  ): Promise<void> {
     const startMs = this.nowMs();
-    return new Promise((resolve) => {
-      const none = setTimeout(() => resolve(startMs), FIRST_EVENT_MS);
-      void this.#followStream(EVENTS_PATH, signal, (record) => {
-        const happening = readHappening(record, this.nowMs());
-        if (happening?.kind === "member-suspected") this.#hearsSuspicions = true;
-        // When the page is opened, events that are no longer stored are not reported as missing.
-        if (happening === undefined || (happening.kind === "gap" && !this.#hasHistory)) return;
-        this.#hasHistory = true;
-        clearTimeout(none);
-        resolve(Math.min(startMs, happening.atMs));
-        const isPast = happening.atMs < startMs - PAST_MS;
-        observer.happened(happening, isPast);
-        if (!isPast && happening.kind !== "user" && happening.kind !== "query") this.#relist?.();
-      });
+    const caughtUp = (): void => log.eventsBegin(this.nowMs());
+    await this.#followStream(EVENTS_PATH, { signal, caughtUp }, (record) => {
+      const timeMs = timeOf(fieldsOf(record)["time"]);
+      if (timeMs !== undefined) log.eventsBegin(timeMs);
+      const happening = readHappening(record, this.nowMs());
+      if (happening?.kind === "member-suspected") this.#hearsSuspicions = true;
+      // When the page is opened, events that are no longer stored are not reported as missing.
+      if (happening === undefined || (happening.kind === "gap" && !this.#hasHistory)) return;
+      this.#hasHistory = true;
+      const isPast = happening.atMs < startMs - PAST_MS;
+      observer.happened(happening, isPast);
+      if (!isPast && happening.kind !== "user" && happening.kind !== "query") this.#relist?.();
     });
   }
 
-  /** Reads what happened before the oldest event once, and follows suspicions from then on. */
-  async #followLog(observer: SourceObserver, oldestMs: number, signal: AbortSignal): Promise<void> {
+  /** Follows the log, which is also the only place where HashiCorp's agent tells of suspicions. */
+  async #followLog(observer: SourceObserver, log: LogReader, signal: AbortSignal): Promise<void> {
     const suspicions = new Suspicions(observer, signal);
-    const told = new ToldSuspicions();
     const startMs = this.nowMs();
-    // After an interruption the agent sends its last lines again.
-    const seenMs = this.#newestLineMs;
-    await this.#followStream("v1/logs", signal, (record) => {
-      const { line, time } = fieldsOf(record);
-      observer.logged(textOf(line));
-      const happening = readLogLine(textOf(line), timeOf(time));
-      if (happening === undefined || happening.atMs <= seenMs) return;
-      this.#newestLineMs = Math.max(this.#newestLineMs, happening.atMs);
-      const isNew = happening.atMs > startMs - PAST_MS;
-      if (happening.kind === "member-suspected" && isNew && !this.#hearsSuspicions) {
-        suspicions.add(happening);
-      }
-      const delayMs = "names" in happening ? MEMBER_EVENT_DELAY_MS : PAST_MS;
-      // No event tells of keys.
-      const hasEvent = happening.kind !== "key" && happening.atMs >= oldestMs - delayMs;
-      const isUntold = told.isNews(happening) && !hasEvent;
-      if (isUntold) observer.happened(happening, true);
+    await this.#followStream("v1/logs", { signal }, (record) => {
+      const happening = log.read(record);
+      if (happening?.kind !== "member-suspected" || this.#hearsSuspicions) return;
+      if (happening.atMs > startMs - PAST_MS) suspicions.add(happening);
     });
   }
 
   /** Follows a stream. If it breaks off, continues from the last record. */
   async #followStream(
     path: string,
-    signal: AbortSignal,
+    request: RequestOptions & { readonly signal: AbortSignal },
     told: (record: unknown) => void,
   ): Promise<void> {
+    const { signal } = request;
     let retryMs = RETRY_MS.first;
     while (!signal.aborted) {
       // The id 0 requests all stored records.
-      const options = { signal, lastRecordId: this.#lastRecordIds.get(path) ?? 0 };
+      const options = { ...request, lastRecordId: this.#lastRecordIds.get(path) ?? 0 };
       const read = (record: unknown): void => {
         const id = recordId(record);
         if (id !== undefined) this.#lastRecordIds.set(path, id);
@@ -381,10 +355,12 @@ function asFault(error: unknown): GatewayFault {
 function sleep(ms: number, signal: AbortSignal): Promise<void> {
   return new Promise((resolve) => {
     if (signal.aborted) return resolve();
-    const timer = ms === Infinity ? undefined : setTimeout(resolve, ms);
-    signal.addEventListener("abort", () => {
+    const end = (): void => {
       clearTimeout(timer);
+      signal.removeEventListener("abort", end);
       resolve();
-    });
+    };
+    const timer = ms === Infinity ? undefined : setTimeout(end, ms);
+    signal.addEventListener("abort", end);
   });
 }
