@@ -26,7 +26,10 @@ const machine = [
 
 const { words, env } = turboCommand(
   [
-    ...["test", "typecheck", "lint", "lint:root"],
+    "test",
+    "typecheck",
+    "lint",
+    "lint:root",
     "--continue=dependencies-successful",
     "--log-order=grouped",
     // The long tests measure time between real processes, so they get the processors alone.
