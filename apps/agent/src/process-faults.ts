@@ -6,7 +6,7 @@
  * it, and a supervisor starts a new one.
  */
 import { inspect } from "node:util";
-import { isCoreFault } from "@x/swim/node";
+import { isCoreFault } from "@x/swim/internal";
 
 /** @returns a function after which uncaught errors end the process again. */
 export function surviveSideFaults(report: (text: string) => void): () => void {

@@ -7,7 +7,8 @@ import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { argumentKinds, checkArgument } from "@x/swim";
-import { configuredAddresses, lookupHost } from "@x/swim/node";
+import { configuredAddresses } from "@x/swim/internal";
+import { lookupHost } from "@x/swim/node";
 import type { AgentConfig } from "./config/agent-config.ts";
 import { parsePort, splitHostOptionalPort } from "./go-text/host-port.ts";
 

@@ -4,13 +4,8 @@
  *
  * Read next: `retry-join.ts` for the first part, `join-search.ts` of `@x/swim` for the second.
  */
-import {
-  type AddressOutcome,
-  longDelay,
-  searchForMembers,
-  type SearchingMember,
-  type SearchRound,
-} from "@x/swim/node";
+import { searchForMembers, type SearchingMember, type SearchRound } from "@x/swim/internal";
+import { type AddressOutcome, longDelay } from "@x/swim/node";
 import type { CompleteAgentConfig } from "./config/agent-config.ts";
 import { readJoinList } from "./join-sources.ts";
 import type { LogLevel } from "./log/log-level.ts";

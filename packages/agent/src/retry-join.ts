@@ -4,7 +4,7 @@
  *
  * Source: agent specification §9.
  */
-import { type AttemptResult, repeatJoin } from "@x/swim/node";
+import { type AttemptResult, repeatJoin } from "@x/swim/internal";
 import type { LogLevel } from "./log/log-level.ts";
 
 /** The addresses, the number of attempts, and the functions that it needs. */

@@ -1,6 +1,7 @@
 /** Keeps {@link Shards} up to date with the members of a running cluster. */
 import { argumentKinds, checkOptions } from "@x/swim";
-import { systemClock, type Clock, type LongTimer } from "@x/swim/node";
+import { systemClock } from "@x/swim/internal";
+import type { Clock, LongTimer } from "@x/swim/node";
 import { candidates, type ListedMember, type Selection } from "./candidates.ts";
 import { Shards } from "./shards.ts";
 

@@ -56,7 +56,7 @@ export class SwimError extends Error {
   }
 }
 
-/** A bug in this package, not a mistake of its caller. */
+/** A bug in this package, not a mistake of its caller. @internal */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";
 }

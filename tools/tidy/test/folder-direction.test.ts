@@ -30,6 +30,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "node",
       "node/testing",
       "node/thread",
+      "node/internal",
     ],
   },
   serf: {

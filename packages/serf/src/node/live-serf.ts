@@ -7,6 +7,7 @@
  * Read next: `running-serf.ts` (the interface), `start-serf.ts` (creates one).
  */
 import { SwimError, type JoinOutcome, type JoinTarget } from "@x/swim";
+import { addressOutcomes, unresolvedOutcome } from "@x/swim/internal";
 import {
   type Clock,
   endpointText,
@@ -15,7 +16,7 @@ import {
   type Overflow,
   PendingCalls,
 } from "@x/swim/node";
-import { type AddressOutcome, addressOutcomes, unresolvedOutcome } from "@x/swim/node";
+import type { AddressOutcome } from "@x/swim/node";
 import type { SwimReport } from "@x/swim";
 import type { Coordinate } from "@x/vivaldi";
 import {

@@ -1,5 +1,6 @@
 /** Lets a member of Serf use the search of `@x/swim/node`: for the option `retryJoin`, and for the agent. */
-import { runRetryJoin, type SearchingMember, type Transport } from "@x/swim/node";
+import { runRetryJoin, type SearchingMember } from "@x/swim/internal";
+import type { Transport } from "@x/swim/node";
 import type { RunningSerf } from "./running-serf.ts";
 import type { StartSerfOptions } from "./start-options.ts";
 

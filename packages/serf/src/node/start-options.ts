@@ -4,7 +4,8 @@
  * Read next: `start-serf.ts`.
  */
 import type { Keyring, SwimOptionsInput, SwimProfile, SwimReport } from "@x/swim";
-import { EventBuffer, retryJoinKinds } from "@x/swim/node";
+import { retryJoinKinds } from "@x/swim/internal";
+import { EventBuffer } from "@x/swim/node";
 import type { Overflow, RetryJoinOptions, Transport, TransportReport } from "@x/swim/node";
 import { argumentKinds, checkOptions, type ArgumentKind } from "../core/arguments.ts";
 import { eventBytes } from "../core/event-bytes.ts";

@@ -5,9 +5,9 @@
  */
 import { hostname } from "node:os";
 import { Keyring, type SwimReport } from "@x/swim";
+import { joinResolver } from "@x/swim/internal";
 import {
   fillRandom,
-  joinResolver,
   nodeAead,
   NodeDriver,
   parseBindAddress,

@@ -1,7 +1,7 @@
 /** The address syntax of `join`. Source: behaviour specification §9, "Address syntax". */
 import { SwimError } from "../errors.ts";
 
-/** An address before name resolution. */
+/** An address before name resolution. @internal */
 export interface JoinAddress {
   /** The member's name, given before the first `/`. */
   readonly name?: string;
@@ -19,6 +19,7 @@ export interface JoinAddress {
  * An IPv6 address needs no brackets if there is no port. So if the text starts with `[`, a port follows
  * only a `:` after the last `]`. In any other text a port follows a `:` only if there is exactly one `:`.
  *
+ * @internal
  * @param defaultPort - used if the text has no port; this member's own bind port, as in the reference.
  * @throws {SwimError} `invalid-address`.
  *

@@ -8,7 +8,7 @@ import { warnOfMisspelling } from "./unknown-option.ts";
 /** What a caller can send. Text is sent as UTF-8. */
 export type Payload = string | Uint8Array;
 
-/** Which values an argument may have, and how an error message describes them. */
+/** Which values an argument may have, and how an error message describes them. @internal */
 export interface ArgumentKind {
   readonly expected: string;
   accepts(value: unknown): boolean;
@@ -25,7 +25,7 @@ type KindName =
   | "signal"
   | "unchecked";
 
-/** Kinds of arguments. `unchecked`: checked elsewhere. */
+/** Kinds of arguments. `unchecked`: checked elsewhere. @internal */
 export const argumentKinds: Readonly<Record<KindName, ArgumentKind>> = {
   text: { expected: "text", accepts: (value) => typeof value === "string" },
   number: { expected: "a number", accepts: (value) => typeof value === "number" },
@@ -44,7 +44,7 @@ export const argumentKinds: Readonly<Record<KindName, ArgumentKind>> = {
   unchecked: { expected: "anything", accepts: () => true },
 };
 
-/** @throws {TypeError} unless the value is of the kind. */
+/** @throws {TypeError} unless the value is of the kind. @internal */
 export function checkArgument(name: string, value: unknown, kind: ArgumentKind): void {
   if (kind.accepts(value)) return;
   throw new TypeError(`${name} is ${shownValue(value)}: give ${kind.expected}`);
@@ -53,6 +53,7 @@ export function checkArgument(name: string, value: unknown, kind: ArgumentKind):
 /**
  * Unknown options are ignored, with one warning if they look misspelt.
  *
+ * @internal
  * @param call - what the options are for.
  * @throws {TypeError} naming an option of the wrong type.
  */
@@ -73,7 +74,7 @@ export function checkOptions(
   }
 }
 
-/** @throws {TypeError} for anything but text, bytes or nothing. */
+/** @throws {TypeError} for anything but text, bytes or nothing. @internal */
 export function payloadBytes(payload: Payload | null | undefined): Uint8Array | undefined {
   if (payload === undefined || payload === null || isBytes(payload)) return payload ?? undefined;
   if (typeof payload === "string") return encodeName(payload);
@@ -113,7 +114,11 @@ const SHOWN_CHARACTERS = 60;
 /** Items of an array shown in a message. */
 const SHOWN_ITEMS = 4;
 
-/** A value in a message of an error: its beginning if it is text, its type if it is an object. */
+/**
+ * A value in a message of an error: its beginning if it is text, its type if it is an object.
+ *
+ * @internal
+ */
 export function shownValue(value: unknown): string {
   if (typeof value === "string") {
     const start = value.slice(0, SHOWN_CHARACTERS);

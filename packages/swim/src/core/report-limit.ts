@@ -43,7 +43,11 @@ interface KindLimit {
 /** Reported after a flood: how many reports of one kind were dropped. */
 type SuppressedReport = Extract<SwimReport, { kind: "reports-suppressed" }>;
 
-/** Passes the first reports of a flood and counts the others. Works for reports of any layer. */
+/**
+ * Passes the first reports of a flood and counts the others. Works for reports of any layer.
+ *
+ * @internal
+ */
 export class ReportLimit<Report extends { readonly kind: string }> {
   readonly #provoked: ReadonlySet<Report["kind"]>;
   readonly #levelOf: ((report: Report) => ReportLevel) | undefined;

@@ -10,7 +10,7 @@ const IDLE = -1;
 /** `runDue` has removed the timer from the heap and will run it next. */
 const DUE = -2;
 
-/** One timer. Keep it to move or cancel it. */
+/** One timer. Keep it to move or cancel it. @internal */
 export class Timer {
   dueMs: number;
   /** Of two timers that are due at the same time, the one with the lower number runs first. */
@@ -30,7 +30,7 @@ export class Timer {
   }
 }
 
-/** A binary heap of timers: set, move and cancel in O(log n). */
+/** A binary heap of timers: set, move and cancel in O(log n). @internal */
 export class TimerTable {
   readonly #heap: Timer[] = [];
   /** The timers that the current `runDue` runs. */

@@ -1,4 +1,4 @@
-/** Limits a rate: on average `perSecond` per second, and at most as many at once. */
+/** Limits a rate: on average `perSecond` per second, and at most as many at once. @internal */
 export class TokenBucket {
   readonly #perSecond: number;
   #tokens: number;

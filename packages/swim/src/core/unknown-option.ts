@@ -26,6 +26,7 @@ const warnedNames = new Set<string>();
  * Warns, once for each name, about keys of `options` that look like a misspelling of a known option
  * that is not given.
  *
+ * @internal
  * @param call - what the options are for.
  */
 export function warnOfMisspelling(call: string, options: object, known: readonly string[]): void {

@@ -160,7 +160,11 @@ interface PooledName extends NameKey {
   latest: MemberRecord | undefined;
 }
 
-/** Names with numbers, and records, for all cores that share the pool. Unused names are forgotten. */
+/**
+ * Names with numbers, and records, for all cores that share the pool. Unused names are forgotten.
+ *
+ * @internal
+ */
 export class MemberRecordPool {
   readonly #names = new Map<string, PooledName>();
   readonly #freeNumbers: number[] = [];

@@ -25,6 +25,7 @@ import {
   type InterfaceAddress,
 } from "./private-address.ts";
 
+/** @internal */
 export interface AdvertisedAddressOptions {
   /** The address that the sockets are bound to. */
   readonly bindAddress: string;
@@ -42,6 +43,7 @@ export interface AdvertisedAddressOptions {
 }
 
 /**
+ * @internal
  * @throws {TypeError} if `advertiseAddress` is no IP address.
  * @throws {SwimError} `no-private-address` if all addresses are bound, none is set, and the
  *   machine has no private one, nor a public one with `isEncrypted`.
@@ -96,7 +98,7 @@ export function mustNameSource(bound: Endpoint, advertised: Endpoint): boolean {
   return bound.address !== advertised.address || bound.port !== advertised.port;
 }
 
-/** Where a member listens and can be reached: options for its core. */
+/** Where a member listens and can be reached: options for its core. @internal */
 export interface WhereFound {
   readonly bindPort: number;
   readonly advertiseEndpoint: Endpoint;
@@ -106,6 +108,7 @@ export interface WhereFound {
 /**
  * Options of a member that listens at `bound`.
  *
+ * @internal
  * @param found.advertise - the address that others must use, with or without a port, if the user set one.
  * @param found.isForeign - the user gave the transport, so we do not know from where it sends datagrams.
  * @param found.isEncrypted - only encrypted messages are accepted, so a public address may be chosen.

@@ -8,7 +8,7 @@ import type { Aead } from "../wire/aead.ts";
 
 const TAG_BYTES = 16;
 
-/** AES-GCM by OpenSSL; the key's length chooses AES-128, AES-192 or AES-256. */
+/** AES-GCM by OpenSSL; the key's length chooses AES-128, AES-192 or AES-256. @internal */
 export const nodeAead: Aead = {
   seal(key, nonce, plaintext, additionalData) {
     const cipher = createCipheriv(algorithm(key), key, nonce);
@@ -40,6 +40,8 @@ export const nodeAead: Aead = {
 /**
  * Loads OpenSSL, which takes five milliseconds. Call it at the start, so that the first packet need not
  * wait. If many processes on one machine join at once, these times add up.
+ *
+ * @internal
  */
 export function prepareAead(): void {
   const nothing = new Uint8Array(0);

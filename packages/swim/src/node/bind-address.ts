@@ -1,7 +1,7 @@
 /** Parses the address to listen on, as users write it. */
 import { isIPv4, isIPv6 } from "node:net";
 
-/** An IP address and a port to bind. */
+/** An IP address and a port to bind. @internal */
 export interface BindAddress {
   readonly address: string;
   /** 0 lets the system choose. */
@@ -15,6 +15,7 @@ export const DEFAULT_PORT = 7_946;
  * Parses `address`, `address:port`, `[v6]` or `[v6]:port`. Host names are not allowed, so that the start of a
  * member does not depend on DNS.
  *
+ * @internal
  * @param defaultPort - for texts without a port. Default 7946.
  * @throws {TypeError} if it is none of these.
  *

@@ -4,7 +4,7 @@
  * PowerShell's `>` writes UTF-16; editors on Windows put a byte-order mark before UTF-8.
  */
 
-/** The text of a file. */
+/** The text of a file. @internal */
 export interface DecodedText {
   /** Without a byte-order mark. */
   readonly text: string;
@@ -15,7 +15,11 @@ export interface DecodedText {
   readonly invalidLine?: number;
 }
 
-/** Decodes the bytes of a text file. Without a byte-order mark, it detects the encoding. */
+/**
+ * Decodes the bytes of a text file. Without a byte-order mark, it detects the encoding.
+ *
+ * @internal
+ */
 export function decodeText(bytes: Uint8Array): DecodedText {
   const encoding = encodingOf(bytes);
   const text = new TextDecoder(encoding).decode(bytes);

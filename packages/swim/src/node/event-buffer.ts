@@ -41,6 +41,7 @@ interface ReaderLimits<Event> {
 }
 
 /**
+ * @internal
  * @example
  * const buffer = new EventBuffer<string>();
  * const reader = buffer.subscribe();

@@ -8,6 +8,7 @@ import { lookup } from "node:dns/promises";
 import { isIPv4 } from "node:net";
 
 /**
+ * @internal
  * @returns every address of the name, IPv4 before IPv6, otherwise in the resolver's order.
  * @throws the system's error if it does not know the name, and for text that only looks like an
  *   IPv4 address (`isMalformedIpv4`).
@@ -26,7 +27,7 @@ export function ipv4First(addresses: readonly string[]): string[] {
   return [...addresses.filter(isIPv4), ...addresses.filter((address) => !isIPv4(address))];
 }
 
-/** What to do about `isMalformedIpv4`. */
+/** What to do about `isMalformedIpv4`. @internal */
 export const malformedIpv4Advice =
   "an IPv4 address has four decimal numbers without leading zeros, such as 10.1.0.2";
 
@@ -36,6 +37,7 @@ export const malformedIpv4Advice =
  * The C library reads such text in its own way: `010.001.002.003` becomes 8.1.2.3 (octal), and
  * `10.1.2` becomes 10.1.0.2. A typing error would then lead to another machine.
  *
+ * @internal
  * @example
  * isMalformedIpv4("10.1.2"); // => true
  * isMalformedIpv4("10.1.0.2"); // => false

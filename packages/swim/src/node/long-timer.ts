@@ -8,13 +8,13 @@
 /** The longest time of Node's own timers. */
 const LONGEST_WAIT_MS = 2_147_483_647;
 
-/** A running timer. */
+/** A running timer. @internal */
 export interface LongTimer {
   /** Cancels the timer. Does nothing if the callback has run. */
   cancel(): void;
 }
 
-/** Options of a timer. */
+/** Options of a timer. @internal */
 export interface LongTimerOptions {
   /** Whether the timer keeps the process running. Default true, as with `setTimeout`. */
   readonly keepsAlive?: boolean;
@@ -23,6 +23,7 @@ export interface LongTimerOptions {
 /**
  * Calls back once, after `delayMs`.
  *
+ * @internal
  * @param delayMs - `Infinity` waits for ever.
  * @throws {RangeError} if `delayMs` is not a number.
  */
@@ -47,6 +48,7 @@ export function startLongTimer(
 /**
  * Resolves after `delayMs`, or at once when `signal` is aborted.
  *
+ * @internal
  * @returns whether the whole time has passed.
  */
 export function longDelay(delayMs: number, signal?: AbortSignal): Promise<boolean> {

@@ -20,6 +20,8 @@ import type { Transport, TransportHandler, TransportReport } from "./transport.t
 /**
  * Receives the events and reports of the core. It is never called during a call of the core, so it may use
  * `call`. An error that it throws becomes an uncaught exception of the process.
+ *
+ * @internal
  */
 export interface DriverListener<Event, Report> {
   onEvent?(event: Event): void;
@@ -48,6 +50,7 @@ const STALL_MS = 10;
  *
  * Bind the transport first, because the core must know its port to announce it.
  *
+ * @internal
  * @example
  * const transport = await SocketTransport.bind({ bindAddress: "127.0.0.1", bindPort: 0 });
  * const core = makeCore(transport.localEndpoint);

@@ -1,6 +1,8 @@
 /**
  * Calls that wait for an answer of a core. Each ends with the answer, when its signal aborts, or when the
  * member is closed. So no call waits for ever.
+ *
+ * @internal
  */
 export class PendingCalls {
   readonly #rejecters = new Set<(reason: unknown) => void>();

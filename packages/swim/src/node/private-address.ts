@@ -8,7 +8,7 @@ import { BlockList, isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { addressText } from "../wire/index.ts";
 
-/** One address of one interface of this machine. */
+/** One address of one interface of this machine. @internal */
 export interface InterfaceAddress {
   readonly interfaceName: string;
   readonly address: string;

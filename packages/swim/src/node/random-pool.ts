@@ -13,7 +13,7 @@ const PORTION_LIMIT_BYTES = 256;
 const POOL = new Uint8Array(POOL_BYTES);
 let usedBytes = POOL_BYTES;
 
-/** Fills with unpredictable bytes from the operating system's generator. */
+/** Fills with unpredictable bytes from the operating system's generator. @internal */
 export function fillRandom(bytes: Uint8Array): void {
   if (bytes.length > PORTION_LIMIT_BYTES) {
     randomFillSync(bytes);

@@ -13,6 +13,7 @@ import { DEFAULT_DNS_CONFIG_PATH, readFirstNameServer } from "./resolver-file.ts
 import { queryAddresses } from "./server-query.ts";
 import { endpointText, errorCode } from "./stream-failure.ts";
 
+/** @internal */
 export interface ResolveOptions {
   /** Used if the text has no port: this member's own bind port, as in the reference. */
   readonly defaultPort: number;
@@ -34,6 +35,7 @@ const DEFAULT_DNS_TIMEOUT_MS = 2_000;
  * For a host name with a dot, the first server in `dnsConfigPath` is asked. If that fails or finds
  * nothing, and for names without a dot, the system's resolver is asked.
  *
+ * @internal
  * @returns one target for each address, at least one.
  * @throws {SwimError} `invalid-address` if the text has another form; `unresolved-address` if no resolver
  *   knows the name. Then `cause` is an `AggregateError` with the error of each resolver.

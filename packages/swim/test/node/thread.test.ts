@@ -2,9 +2,9 @@
 import { threadCode } from "#thread-code";
 import { expect, it } from "vitest";
 import { Keyring, KeyringError, payloadText, SwimError } from "@x/swim";
+import { MemberThread } from "@x/swim/internal";
 import { startSwim } from "@x/swim/node";
 import { startSwimThread } from "@x/swim/thread";
-import { MemberThread } from "@x/swim/thread-bridge";
 
 const bind = "127.0.0.1:0";
 const key = new Uint8Array(16).fill(1);

@@ -1,11 +1,6 @@
 /** Starts a member in a worker thread with one call. */
 import { threadCode } from "#thread-code";
-import {
-  MemberThread,
-  refuseInThread,
-  runInThread,
-  type ThreadOptions,
-} from "@x/swim/thread-bridge";
+import { MemberThread, refuseInThread, runInThread, type ThreadOptions } from "@x/swim/internal";
 import { argumentKinds, checkArgument } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
 import { Base64Error } from "../../keys/base64.ts";

@@ -1,6 +1,6 @@
 /** The code of the thread that `startSerfThread` starts. The build turns it into `#thread-code`. */
 import { Keyring } from "@x/swim";
-import { serveProgram } from "@x/swim/thread-bridge";
+import { serveProgram } from "@x/swim/internal";
 import type { Payload } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
 import type { QueryEvent, SerfEvent } from "../../serf-event.ts";

@@ -1,6 +1,6 @@
 /** A member whose calls go to its thread. `running-serf.ts` documents them. */
-import { systemClock, type Clock, type EventBuffer, type Overflow } from "@x/swim/node";
-import { warnOfFailedThread, type MemberThread } from "@x/swim/thread-bridge";
+import { systemClock, warnOfFailedThread, type MemberThread } from "@x/swim/internal";
+import type { Clock, EventBuffer, Overflow } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import {
   argumentKinds,

@@ -1,0 +1,29 @@
+/**
+ * `@x/swim/internal`: what our own packages share with this one. Any version may change it.
+ *
+ * @internal
+ * @packageDocumentation
+ */
+
+// Driving a core.
+export { systemClock } from "../clock.ts";
+export { isCoreFault } from "../core-fault.ts";
+
+// Finding a cluster.
+export { addressOutcomes, unresolvedOutcome } from "../address-outcome.ts";
+export { configuredAddresses } from "../idle-addresses.ts";
+export { repeatJoin, type AttemptResult } from "../join-attempts.ts";
+export { joinResolver } from "../join-resolver.ts";
+export {
+  searchForMembers,
+  type JoinList,
+  type SearchingMember,
+  type SearchRound,
+} from "../join-search.ts";
+export { retryJoinKinds, runRetryJoin } from "../retry-join.ts";
+export { lookupSrv } from "../srv-lookup.ts";
+
+// Running another kind of member in a thread.
+export { MemberThread, type ThreadOptions } from "../thread/member-thread.ts";
+export { serveProgram } from "../thread/serve-program.ts";
+export { refuseInThread, runInThread, warnOfFailedThread } from "../thread/thread-run.ts";
