@@ -5,8 +5,6 @@
  * ten thousand members and then rests allocates almost nothing, so that forty megabytes of garbage
  * would stay for hours. Therefore a heap that has grown much and no longer changes is collected. This
  * is done twice, because V8 only marks the pages as free the first time. Each time takes 10 to 40 ms.
- *
- * Source: measured with `pnpm bench:cluster known-members`.
  */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
