@@ -1,5 +1,5 @@
 /**
- * `node tools/run/bundle.mjs [PROGRAM]`: bundles `serf`, or `serf-agent`, into `dist/bundle` of its
+ * `node tools/run/bundle.mjs PROGRAM`: bundles `serf`, or `serf-agent`, into `dist/bundle` of its
  * app. Why there are bundles: docs/decisions/0002-two-bundles.md.
  *
  * This also runs after an installation from the git URL, so it uses only the sources and the runtime
@@ -64,12 +64,6 @@ export async function bundleProgram(program, folder = folderOf(program)) {
   fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
   for (const { path, contents } of made.flat()) replaceFile(join(folder, basename(path)), contents);
   replaceFile(join(folder, basename(loader)), fs.readFileSync(loader));
-}
-
-/** Bundles both programs. */
-export async function makeBundles() {
-  for (const program of Object.keys(PROGRAMS)) await bundleProgram(program);
-  return true;
 }
 
 function folderOf(program) {
@@ -177,5 +171,7 @@ function ownSources() {
 }
 
 if (process.argv[1] === fileURLToPath(import.meta.url)) {
-  await bundleProgram(process.argv[2] ?? "serf");
+  const [, , program] = process.argv;
+  if (!Object.hasOwn(PROGRAMS, program)) throw new Error("name a program: serf or serf-agent");
+  await bundleProgram(program);
 }
