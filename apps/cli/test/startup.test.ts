@@ -51,9 +51,7 @@ describe("serf members", () => {
     expect([...rooms].filter((room) => /packages\/(serf|swim|vivaldi)/.test(room))).toEqual([]);
     expect(
       loaded.filter((path) =>
-        /packages\/agent\/src\/(?!config\/|go-text\/|rpc\/|event-filter|log\/log-line|log\/line-limit)/.test(
-          path,
-        ),
+        /packages\/agent\/src\/(?!config\/|go-text\/|rpc\/|event-filter|log\/log-line)/.test(path),
       ),
     ).toEqual([]);
     expect(loaded).not.toContain("packages/agent/src/config/load-config.ts");

@@ -43,7 +43,6 @@ describe("@x/agent", () => {
     expect(Object.keys(flags).sort()).toEqual([
       "DurationError",
       "FlagError",
-      "LineLimit",
       "TagError",
       "agentFlags",
       "didYouMean",

@@ -28,7 +28,6 @@ export {
   namedKinds,
   parseEventFilters,
 } from "../event-filter.ts";
-export { LineLimit } from "../log/line-limit.ts";
 export { harmless } from "../log/log-line.ts";
 export { readInputFile } from "./input-file.ts";
 export { programVersion } from "./program-version.ts";
