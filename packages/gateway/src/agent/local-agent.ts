@@ -8,14 +8,8 @@ import type {
   MetricsSnapshot,
   RpcBackend,
 } from "@x/agent";
-import { diagnose, type Diagnosis } from "@x/agent/doctor";
-import {
-  addressText,
-  connectRpc,
-  RpcError,
-  type RpcEvent,
-  type RpcKeyOutcome,
-} from "@x/agent/rpc-client";
+import type { Diagnosis } from "@x/agent/doctor";
+import { addressText, RpcError, type RpcEvent, type RpcKeyOutcome } from "@x/agent/rpc-client";
 import type { Member } from "@x/serf";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord } from "./event-record.ts";
@@ -40,8 +34,8 @@ export interface LocalAgentParts {
   readonly agent: Pick<Agent, "backend" | "serf" | "rpcAddress">;
   readonly log: Pick<AgentLog, "ring"> & Partial<Pick<AgentLog, "log">>;
   readonly metrics: Pick<Metrics, "snapshot">;
-  /** The token of the agent's RPC port; empty = none. */
-  readonly authKey: string;
+  /** Has no effect, since nothing goes through the agent's RPC port. */
+  readonly authKey?: string;
 }
 
 const LEVELS: readonly LogLevel[] = ["TRACE", "DEBUG", "INFO", "WARN", "ERR"];
@@ -133,17 +127,11 @@ export class LocalAgent implements GatewayAgent {
     return (await this.#logs.read(level)).feed;
   }
 
-  /** Uses the RPC port, as `serf doctor` does. */
-  async diagnose(): Promise<Diagnosis> {
-    const { agent, authKey } = this.#parts;
-    const { rpcAddress } = agent;
-    if (rpcAddress === undefined) throw new RpcError("remote", "it has no RPC port");
-    const client = await connectRpc({ address: rpcAddress, authKey });
-    try {
-      return await diagnose(client, { rpcAddress });
-    } finally {
-      await client.close();
-    }
+  diagnose(): Promise<Diagnosis> {
+    return this.#do(({ operator }) => {
+      if (operator === undefined) throw new Error("this agent has no doctor");
+      return operator.diagnose(this.#parts.agent.rpcAddress);
+    });
   }
 
   metrics(): MetricsSnapshot {

@@ -135,6 +135,14 @@ it("refuses an event for which the agent in this process has no room", async () 
   await local.close();
 });
 
+it("has the doctor of the agent in this process, also without an RPC port", async () => {
+  const { backend, serf } = agent;
+  const local = new LocalAgent({ ...parts, agent: { backend, serf, rpcAddress: undefined } });
+
+  expect(await local.diagnose()).toMatchObject({ memberCount: 1, services: [{ name: "web" }] });
+  await local.close();
+});
+
 it("keeps its last data and says so when the connection is lost", async () => {
   const remote = adapters.get("over RPC");
   const [figures, coordinate] = [await remote?.stats(), await remote?.coordinate("own")];
