@@ -41,6 +41,14 @@ describe.skipIf(reference === undefined || programOnPath("dig", "bind9-dnsutils"
       await group.close();
     });
 
+    it("goes on after SIGHUP beside an agent", async () => {
+      beside?.signal("SIGHUP");
+      await beside?.sees("SIGHUP is ignored");
+
+      const question = ["@127.0.0.1", "-p", ports[1] ?? "", "+short", "other.node.serf"];
+      expect(await outputOf("dig", question)).toBe("127.0.0.1\n");
+    });
+
     it.each([
       ["in our agent", 0, "+notcp"],
       ["in our agent", 0, "+tcp"],

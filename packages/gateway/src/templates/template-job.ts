@@ -42,6 +42,7 @@ export class TemplateJob {
   readonly #report: (text: string) => void;
   #template: Template;
   #reported = new Set<string>();
+  readonly #reportedDoubts = new Set<string>();
   /** What was last written to a target that cannot be read again, such as the null device. */
   #written: Buffer | undefined;
   #isCommandDue = false;
@@ -71,6 +72,7 @@ export class TemplateJob {
       return;
     }
     this.#report(`${this.spec.source} was read again`);
+    this.#reportedDoubts.clear();
     this.#reportDoubts();
   }
 
@@ -82,6 +84,7 @@ export class TemplateJob {
       if (!this.#reported.has(warning)) this.#report(`${this.spec.target}: ${warning}`);
     }
     this.#reported = warnings;
+    this.#reportDoubts();
     return text;
   }
 
@@ -167,7 +170,10 @@ export class TemplateJob {
   }
 
   #reportDoubts(): void {
-    for (const doubt of this.#template.doubts()) this.#report(`${this.spec.source}: ${doubt}`);
+    for (const doubt of this.#template.doubts()) {
+      if (!this.#reportedDoubts.has(doubt)) this.#report(`${this.spec.source}: ${doubt}`);
+      this.#reportedDoubts.add(doubt);
+    }
   }
 }
 

@@ -2,7 +2,8 @@
  * Finds mistakes in a template that are no errors for Liquid. It writes nothing for an unknown name
  * and skips a loop over it, so such a template would replace a good file by a useless one.
  */
-import { didYouMean } from "@x/agent/flags";
+import { didYouMean, goQuote } from "@x/agent/flags";
+import type { MissingField } from "./missing-fields.ts";
 import { FIELDS } from "./template-scope.ts";
 
 const VARIABLES: readonly string[] = ["members", "services"];
@@ -39,15 +40,35 @@ export function checkNames({ globals }: TemplateNames, name: string): void {
   throw new RangeError(`${name}: ${unknownText(first)}`);
 }
 
-/** Names that are probably mistakes, as texts for the operator. */
-export function doubtsAbout({ globals, fields }: TemplateNames): readonly string[] {
+/**
+ * Names that are probably mistakes, as texts for the operator.
+ *
+ * @param missing - what renderings have shown. The text alone shows only misspelt fields.
+ */
+export function doubtsAbout(
+  { globals, fields }: TemplateNames,
+  missing: readonly MissingField[],
+): readonly string[] {
   const unknown = globals.filter((name) => !VARIABLES.includes(name)).map(unknownText);
   const misspelt = fields
     .filter(([variable, field]) => variable !== "services" && !FIELDS.includes(field))
     .map(([, field]) => ({ field, meant: didYouMean(field, FIELDS) }))
-    .filter(({ meant }) => meant !== "")
-    .map(({ field, meant }) => `a member has no "${field}".${meant}`);
-  return [...new Set([...unknown, ...misspelt])];
+    .filter(({ meant }) => meant !== "");
+  return [
+    ...new Set([
+      ...unknown,
+      ...misspelt.map(({ field, meant }) => `there is no field "${field}".${meant}`),
+      ...missing
+        .filter(({ field }) => !misspelt.some((each) => each.field === field))
+        .map(missingText),
+    ]),
+  ];
+}
+
+function missingText({ owner, field, known }: MissingField): string {
+  const advice =
+    known.length === 0 ? "Take one item, as with [0] or a loop" : `It has ${known.join(", ")}`;
+  return `${owner} has no ${goQuote(field)}. ${advice}`;
 }
 
 function unknownText(name: string): string {

@@ -5,6 +5,7 @@ import { instancesOf } from "@x/serf/services";
 import type { ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
 import { type ClusterInstance, serviceLists } from "../agent/service-lists.ts";
 import { guarded, type MemberText } from "./member-text.ts";
+import type { MissingFields } from "./missing-fields.ts";
 
 type Text = string | MemberText;
 
@@ -68,18 +69,31 @@ export class OwnServices implements Iterable<TemplateInstance> {
   }
 }
 
-export function templateMember(member: ClusterMember): TemplateMember {
+/** The variable `members`. */
+export function templateMembers(
+  members: readonly ClusterMember[],
+  missing: MissingFields,
+): readonly TemplateMember[] {
+  return missing.watch(
+    "the list of members",
+    members.map((member) => templateMember(member, missing)),
+  );
+}
+
+function templateMember(member: ClusterMember, missing: MissingFields): TemplateMember {
   const tags = templateTags(member);
   const services = instancesOf(member).map((instance) =>
-    templateInstance(instance, mark(member, instance.service, "role"), tags),
+    templateInstance(instance, mark(member, instance.service, "role"), tags, missing),
   );
-  return {
-    ...memberJson(member),
+  const json = memberJson(member);
+  return missing.watch("a member", {
+    ...json,
+    protocol: missing.watch("a member's protocol", json.protocol),
     name: mark(member, member.name, "name"),
     tags,
     ip: member.address,
     services: new OwnServices(services),
-  };
+  });
 }
 
 /**
@@ -91,6 +105,7 @@ export function templateMember(member: ClusterMember): TemplateMember {
 export function templateServices(
   list: TrustedList,
   spellings: readonly string[],
+  missing: MissingFields,
 ): Table<readonly TemplateInstance[]> {
   const entries = Array.from(serviceLists(list), ([name, { instances, usable }]) => {
     const origins = instances.map(({ member }) => ({
@@ -100,9 +115,15 @@ export function templateServices(
     }));
     const given = usable.map((instance) => {
       const { member } = instance;
-      return templateInstance(instance, mark(member, member.name, "name"), templateTags(member));
+      return templateInstance(
+        instance,
+        mark(member, member.name, "name"),
+        templateTags(member),
+        missing,
+      );
     });
-    return [guarded(name, origins), given] as const;
+    const pair = [guarded(name, origins), missing.watch("a list of instances", given)] as const;
+    return missing.watch("a pair of a service's name and its instances", pair);
   });
   const byName = new Map(entries.map(([name, given]) => [String(name), given]));
   const services = table(entries);
@@ -117,10 +138,18 @@ function templateInstance(
   { member: { address: ip }, port, state }: ClusterInstance,
   name: Text,
   tags: Table<Text>,
+  missing: MissingFields,
 ): TemplateInstance {
   const address =
     port === undefined ? joinHostPort(ip, 0).replace(/:0$/, "") : joinHostPort(ip, port);
-  return { name, ip, port: port ?? null, address, state, tags };
+  return missing.watch("an instance of a service", {
+    name,
+    ip,
+    port: port ?? null,
+    address,
+    state,
+    tags,
+  });
 }
 
 function templateTags(member: ClusterMember): Table<Text> {

@@ -10,9 +10,10 @@ import type { ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
 import { isWhollyUsable } from "../agent/service-lists.ts";
 import { registerGuardedFilters } from "./guarded-filters.ts";
 import { originsIn, type TextOrigin } from "./member-text.ts";
+import { MissingFields } from "./missing-fields.ts";
 import { limitedContext, templateLimits } from "./render-limits.ts";
 import { checkLanguage, checkNames, doubtsAbout, type TemplateNames } from "./template-mistakes.ts";
-import { templateMember, templateServices } from "./template-scope.ts";
+import { templateMembers, templateServices } from "./template-scope.ts";
 
 /** The search for members that make a template fail may take as long as this many renderings. */
 const SEARCH_RENDERINGS = 3;
@@ -45,6 +46,7 @@ export class Template {
   readonly #parsed: ParsedTemplate[];
   readonly #names: TemplateNames;
   readonly #renderMs: number;
+  readonly #missing = new MissingFields();
   /** The marked texts that reached the output of the current rendering. */
   #refused: TextOrigin[] = [];
 
@@ -76,9 +78,9 @@ export class Template {
     checkNames(this.#names, name);
   }
 
-  /** Names in the template that are probably mistakes. */
+  /** Names in the template that are probably mistakes. A rendering may find further ones. */
   doubts(): readonly string[] {
-    return doubtsAbout(this.#names);
+    return doubtsAbout(this.#names, this.#missing.found);
   }
 
   /** @throws the template's error, unless it is enough to leave out some members. */
@@ -149,8 +151,8 @@ export class Template {
       variable === "services" ? [field] : [],
     );
     const scope = {
-      members: members.map(templateMember),
-      services: templateServices(list, [...new Set(spellings)]),
+      members: templateMembers(members, this.#missing),
+      services: templateServices(list, [...new Set(spellings)], this.#missing),
     };
     this.#refused = [];
     const context = limitedContext(this.#engine, scope, this.#renderMs);

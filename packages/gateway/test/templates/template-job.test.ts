@@ -25,6 +25,16 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     return { outcome: await job.update(members), reports };
   }
 
+  it("run although the template reads a field that does not exist, which is reported", async () => {
+    writeFileSync(join(folder, "wrong"), "{{ members[0].address }}");
+
+    expect((await update("empty", { source: "wrong", command: "echo ran" })).reports).toEqual([
+      expect.stringMatching(/^wrong: a member has no "address"/),
+      "empty was written",
+      "ran",
+    ]);
+  });
+
   it("show what they print, also when they leave a server running", async () => {
     expect(await update("out", { command: "sleep 2 & echo reloaded" })).toEqual({
       outcome: "changed",

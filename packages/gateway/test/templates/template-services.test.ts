@@ -50,11 +50,41 @@ describe("services in a template", () => {
       "my-db:5432 web:8080 ",
     ],
     ["{{ members[0].services | where: 'state', 'critical' | map: 'name' }}", "my-db"],
+    ["{{ members[0].tags.nosuch }}{{ members[0].services.nosuch.port }}{{ members[99].ip }}", ""],
+    ["{{ members | group_by: 'status' | map: 'name' | join }}", "alive failed"],
     ["{{ members[1].ip | host_port: 9100 }}", "[fd00:0:0:0:0:0:0:2]:9100"],
   ])("render %s", (source, text) => {
     const template = new Template(source, "t");
 
     expect([template.render(list).text, template.doubts()]).toEqual([text, []]);
+  });
+
+  const instanceLacks = (field: string): string =>
+    `an instance of a service has no "${field}". It has name, ip, port, address, state, tags`;
+
+  it.each([
+    ["{% for s in services.web %}{{ s.addr }}{% endfor %}", instanceLacks("addr")],
+    [
+      "{% for s in services.web %}{% if s.status %}x{% endif %}{% endfor %}",
+      instanceLacks("status"),
+    ],
+    ["{% assign s = services.web | first %}{{ s.host }}", instanceLacks("host")],
+    ["{{ services.web | where: 'status', 'alive' | size }}", instanceLacks("status")],
+    ["{{ services.web | map: 'addr' | join }}", instanceLacks("addr")],
+    ["{{ services.web | sort: 'weight' | size }}", instanceLacks("weight")],
+    ["{{ members[0].services.web.status }}", instanceLacks("status")],
+    ["{% for m in members %}{{ m.address }}{% endfor %}", 'a member has no "address". It has name'],
+    ["{{ members[0].protocol.current }}", `a member's protocol has no "current"`],
+    ["{{ services.web.address }}", 'a list of instances has no "address". Take one item'],
+    ["{{ members.a.ip }}", 'the list of members has no "a"'],
+    ["{% for s in services %}{{ s.name }}{% endfor %}", 'and its instances has no "name"'],
+    ["{% for s in services.web %}{{ s.adress }}{% endfor %}", 'Did you mean "address"?'],
+  ])("do not have what %s reads, which is said once", (source, doubt) => {
+    const template = new Template(source, "t");
+
+    template.render(list);
+
+    expect(template.doubts()).toEqual([expect.stringContaining(doubt)]);
   });
 
   it("keep a member with an odd name if the template makes a word of it", () => {

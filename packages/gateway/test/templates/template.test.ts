@@ -53,7 +53,7 @@ describe("Template", () => {
 
     expect(new Template(source, "t").doubts()).toEqual([
       'there is no "memebrs"; templates have "members" and "services"',
-      'a member has no "nmae". Did you mean "name"?',
+      'there is no field "nmae". Did you mean "name"?',
     ]);
   });
 
