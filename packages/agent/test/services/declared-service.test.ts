@@ -68,6 +68,27 @@ describe("readServices", () => {
     expect(() => readServices([entry])).toThrow(text);
   });
 
+  it("names every fault of one entry, each once", () => {
+    const check = { http: "localhost", intervall: "1s", timeout: 5, rise: 0, tls_skip_verify: 1 };
+    const entries = [{ name: "web_1", port: "80", tags: [], check }, "db:x", "DB:5432"];
+    const faults = [
+      'no key "tags"',
+      "DNS label",
+      `'port' is "80"`,
+      'no key "intervall"',
+      "'tls_skip_verify' is 1",
+      `'http' is "localhost"`,
+      "'timeout' is 5",
+      "'rise' is 0",
+      `'port' is "x"`,
+      "declared twice",
+    ];
+
+    expect(() => readServices(entries)).toThrow(
+      new RegExp(`^${faults.map((fault) => `Invalid service .*${fault}.*`).join("\n")}$`),
+    );
+  });
+
   it("names every invalid entry, and a name that is used twice", () => {
     expect(() => readServices(["a", "web:80", "WEB:81"])).toThrow(/"a": .*\n.*declared twice$/);
   });

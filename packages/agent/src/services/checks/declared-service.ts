@@ -39,68 +39,97 @@ const LARGEST_COUNT = 100;
 
 type Fields = ReadonlyMap<string, unknown>;
 
-/** Why one entry is invalid. */
+/** One fault of an entry. */
 class EntryError extends Error {}
 
-/** @throws {AggregateError} with one error for each invalid entry. Its message has them all. */
-export function readServices(entries: readonly unknown[]): readonly DeclaredService[] {
-  const services = new Map<string, DeclaredService>();
-  const faults: Error[] = [];
-  for (const entry of entries) {
+/** Collects the faults of one entry, so that none hides another. */
+class Faults {
+  readonly texts: string[] = [];
+
+  /** @returns `undefined` if `read` has found a fault. */
+  attempt<Value>(read: () => Value): Value | undefined {
     try {
-      const service = readService(typeof entry === "string" ? entryOfText(entry) : entry);
-      if (services.has(service.name.toLowerCase())) throw new EntryError("it is declared twice");
-      services.set(service.name.toLowerCase(), service);
+      return read();
     } catch (error) {
       if (!(error instanceof EntryError)) throw error;
-      const name = (entry as { readonly name?: unknown } | null)?.name ?? entry;
-      faults.push(new RangeError(`Invalid service ${JSON.stringify(name)}: ${error.message}`));
+      this.texts.push(error.message);
+      return undefined;
     }
   }
-  if (faults.length === 0) return [...services.values()];
-  throw new AggregateError(faults, faults.map(({ message }) => message).join("\n"));
+}
+
+/** @throws {AggregateError} with one error for each fault. Its message has them all. */
+export function readServices(entries: readonly unknown[]): readonly DeclaredService[] {
+  const services: DeclaredService[] = [];
+  const names = new Set<string>();
+  const errors: Error[] = [];
+  for (const entry of entries) {
+    const faults = new Faults();
+    const service = faults.attempt(() =>
+      readService(typeof entry === "string" ? entryOfText(entry) : entry, names, faults),
+    );
+    if (service !== undefined) services.push(service);
+    const label = JSON.stringify((entry as { readonly name?: unknown } | null)?.name ?? entry);
+    for (const text of faults.texts)
+      errors.push(new RangeError(`Invalid service ${label}: ${text}`));
+  }
+  if (errors.length === 0) return services;
+  throw new AggregateError(errors, errors.map(({ message }) => message).join("\n"));
 }
 
 function entryOfText(text: string): unknown {
   const [, name, port, path] = /^([^:]*):([^:]*)(?::(\/.*))?$/s.exec(text.trim()) ?? [];
   if (port === undefined) throw new EntryError("write NAME:PORT or NAME:PORT:/PATH");
-  return {
-    name,
-    port: readPort(port) ?? port,
-    check: path === undefined ? { tcp: `:${port.trim()}` } : { http: path },
-  };
+  const number = readPort(port);
+  // An invalid port is one fault, and not a second one of its check.
+  if (number === undefined) return { name, port };
+  return { name, port: number, check: path === undefined ? { tcp: `:${number}` } : { http: path } };
 }
 
-function readService(entry: unknown): DeclaredService {
-  const fields = fieldsOf("a service", entry, SERVICE_KEYS);
-  const name = textOf(fields, "name");
+/**
+ * The result only counts if `faults` stays empty.
+ *
+ * @param names - of the entries so far, in lower case. This one is added.
+ */
+function readService(
+  entry: unknown,
+  names: Set<string>,
+  faults: Faults,
+): DeclaredService | undefined {
+  const fields = fieldsOf("a service", entry, SERVICE_KEYS, faults);
+  const name = faults.attempt(() => takeName(textOf(fields, "name"), names));
+  const port = faults.attempt(() => wholeNumberOf("port", fields.get("port"), 65_535));
+  const check = fields.has("check") ? readCheck(fields.get("check"), faults) : undefined;
+  return name === undefined || port === undefined ? undefined : { name, port, check };
+}
+
+function takeName(name: string, names: Set<string>): string {
   if (!isServiceName(name)) {
     throw new EntryError("its name must be a DNS label: 1 to 63 letters, digits and inner hyphens");
   }
-  const port = wholeNumberOf("port", fields.get("port"), 65_535);
-  if (!fields.has("check")) return { name, port, check: undefined };
-  const check = fieldsOf("'check'", fields.get("check"), CHECK_KEYS);
-  return {
-    name,
-    port,
-    check: {
-      probe: readProbe(check),
-      intervalMs: durationOf(check, "interval"),
-      timeoutMs: durationOf(check, "timeout"),
-      rise: wholeNumberOf("rise", check.get("rise") ?? DEFAULT_COUNT, LARGEST_COUNT),
-      fall: wholeNumberOf("fall", check.get("fall") ?? DEFAULT_COUNT, LARGEST_COUNT),
-    },
-  };
+  if (names.has(name.toLowerCase())) throw new EntryError("it is declared twice");
+  names.add(name.toLowerCase());
+  return name;
 }
 
-function readProbe(check: Fields): Probe {
+function readCheck(value: unknown, faults: Faults): DeclaredCheck | undefined {
+  const check = fieldsOf("'check'", value, CHECK_KEYS, faults);
+  const skipsVerify = faults.attempt(() => flagOf(check, "tls_skip_verify")) ?? false;
+  const probe = faults.attempt(() => readProbe(check, { skipsVerify }));
+  const [intervalMs = 0, timeoutMs = 0] = ["interval", "timeout"].map((key) =>
+    faults.attempt(() => durationOf(check, key)),
+  );
+  const [rise = 0, fall = 0] = ["rise", "fall"].map((key) =>
+    faults.attempt(() => wholeNumberOf(key, check.get(key) ?? DEFAULT_COUNT, LARGEST_COUNT)),
+  );
+  return probe && { probe, intervalMs, timeoutMs, rise, fall };
+}
+
+function readProbe(check: Fields, { skipsVerify }: { readonly skipsVerify: boolean }): Probe {
   const [kind, other] = PROBE_KEYS.filter((key) => check.has(key));
   if (kind === undefined || other !== undefined) {
     throw new EntryError("'check' needs exactly one of 'http', 'tcp' and 'script'");
   }
-  const skipsVerify = check.get("tls_skip_verify") ?? false;
-  if (typeof skipsVerify !== "boolean")
-    throw wrong("tls_skip_verify", skipsVerify, "true or false");
   const text = textOf(check, kind);
   if (kind === "script") return { kind, script: text };
   if (kind === "tcp") return { kind, ...readTcpAddress(text) };
@@ -122,7 +151,7 @@ function readTcpAddress(text: string): { readonly host: string; readonly port: n
 }
 
 /** As for all keys of a configuration, capitals make no difference, and `null` means absent. */
-function fieldsOf(what: string, value: unknown, keys: readonly string[]): Fields {
+function fieldsOf(what: string, value: unknown, keys: readonly string[], faults: Faults): Fields {
   if (typeof value !== "object" || value === null || Array.isArray(value)) {
     throw new EntryError(`${what} must be an object with the keys ${keys.join(", ")}`);
   }
@@ -131,9 +160,8 @@ function fieldsOf(what: string, value: unknown, keys: readonly string[]): Fields
     const key = spelling.toLowerCase();
     if (!keys.includes(key)) {
       const advice = didYouMean(key, keys) || ` Its keys are ${keys.join(", ")}.`;
-      throw new EntryError(`${what} has no key ${JSON.stringify(spelling)}.${advice}`);
-    }
-    if (item !== null && item !== undefined) fields.set(key, item);
+      faults.texts.push(`${what} has no key ${JSON.stringify(spelling)}.${advice}`);
+    } else if (item !== null && item !== undefined) fields.set(key, item);
   }
   return fields;
 }
@@ -142,6 +170,12 @@ function textOf(fields: Fields, key: string): string {
   const value = fields.get(key);
   if (typeof value === "string" && value.trim() !== "") return value.trim();
   throw wrong(key, value, "a text");
+}
+
+function flagOf(fields: Fields, key: string): boolean {
+  const value = fields.get(key) ?? false;
+  if (typeof value === "boolean") return value;
+  throw wrong(key, value, "true or false");
 }
 
 function wholeNumberOf(key: string, value: unknown, largest: number): number {
