@@ -5,7 +5,7 @@ import { createServer } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import {
   AgentGroup,
   type AgentProcess,
@@ -184,6 +184,31 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
     });
 
     if (program === ours) return;
+
+    it("loses a service that a restarted serf check no longer has, and no other", async () => {
+      const check = (...flags: string[]): RunningProgram =>
+        RunningProgram.serf(ours, ["check", `-rpc-addr=127.0.0.1:${rpcPort}`, ...flags]);
+      const neighbour = check(`-service=shop:${web.port}`);
+      onTestFinished(async () => void (await neighbour.kill()));
+      await serf(agent, "tags", "-set=service.manual=1:passing");
+      await sees("serf.check", "mail,ntp,shop,web");
+      await checker.kill();
+      rmSync(join(own, "more/mail.json"));
+
+      checker = check(...declarations());
+
+      await sees("service.mail", undefined);
+      expect(await tagsSeenBy(watcher)).toEqual({
+        "serf.check": "ntp,shop,web",
+        "service.manual": "1:passing",
+        "service.ntp": "123:passing",
+        "service.shop": `${web.port}:passing`,
+        "service.web": `${web.port}:passing`,
+      });
+      expect(checker.output.match(/Deleting the tag \S+/g)).toEqual([
+        'Deleting the tag "service.mail":',
+      ]);
+    });
 
     it("is critical when serf check is stopped", async () => {
       expect(await checker.kill("SIGTERM")).toBe(0);

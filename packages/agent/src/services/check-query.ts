@@ -15,7 +15,8 @@ export const CHECK_QUERY = "serf.check";
 const ANSWER_TIMEOUT_MS = 2_000;
 /** Each service takes one query, and other members decide how many services there are. */
 const ASKED_SERVICE_LIMIT = 32;
-const ANSWER = /^(?:passing|warning|critical): /;
+/** How the answer of a check begins. */
+export const ANSWER: RegExp = /^(?:passing|warning|critical): /;
 
 /** A query to send. */
 export interface CheckQuery {

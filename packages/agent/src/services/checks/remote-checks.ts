@@ -6,12 +6,13 @@
  * delays them by up to three seconds.
  */
 import type { Tags } from "@x/serf";
-import { serviceTags } from "@x/serf/services";
+import { serviceTagName, serviceTags } from "@x/serf/services";
 import type { LogLevel } from "../../log/log-level.ts";
 import { connectRpc } from "../../rpc/client/connect-rpc.ts";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 import { CHECK_QUERY } from "../check-query.ts";
+import { findAbandoned, LIST_TAG, listTag } from "./checked-list.ts";
 import type { DeclaredService } from "./declared-service.ts";
 import { ServiceChecks } from "./service-checks.ts";
 import { checkRoomWithDrain } from "./service-room.ts";
@@ -37,7 +38,7 @@ interface OwnMember {
 export class RemoteChecks {
   readonly #options: RemoteChecksOptions;
   readonly #checks: ServiceChecks;
-  /** Every tag that this has set, so that it can delete those of services that a reload removes. */
+  /** The tags of its services, and those of former ones until it has deleted them. */
   readonly #ownTags = new Set<string>();
   #services: readonly DeclaredService[];
   #reloaded: readonly DeclaredService[] | undefined;
@@ -86,14 +87,14 @@ export class RemoteChecks {
     let listener: RpcClient | undefined;
     try {
       const self = await ownMember(client, signal);
-      if (!this.#hasStarted) checkRoomWithDrain(this.#services, await readTags(client, signal));
       await this.#checks.apply(this.#services, self.address);
-      this.#hasStarted = true;
-      this.#lastFault = "";
-      this.#options.log("INFO", `Checking for the member ${JSON.stringify(self.name)}`);
       // HashiCorp's agent handles nothing else on a connection while a change of tags spreads.
       listener = await this.#connect(signal);
       void this.#answerQueries(listener, self).then(() => client.close());
+      if (!this.#hasStarted) await this.#takeOverTags(client, self, signal);
+      this.#hasStarted = true;
+      this.#lastFault = "";
+      this.#options.log("INFO", `Checking for the member ${JSON.stringify(self.name)}`);
       while (!signal.aborted) {
         await this.#applyReload(client, self, signal);
         if (!(await this.#correctTags(client, signal))) await this.#pause(signal);
@@ -103,14 +104,47 @@ export class RemoteChecks {
     }
   }
 
+  /**
+   * Finds the tags that an earlier `serf check` has left, so that they are deleted.
+   *
+   * @throws {RangeError} if the services do not fit, even without those.
+   */
+  async #takeOverTags(client: RpcClient, self: OwnMember, signal: AbortSignal): Promise<void> {
+    for (const { name } of this.#services) this.#ownTags.add(serviceTagName(name));
+    const tags = await readTags(client, signal);
+    for (const tag of await findAbandoned(client, self.name, this.#others(tags), signal)) {
+      this.#options.log(
+        "INFO",
+        `Deleting the tag ${JSON.stringify(tag)}: nothing checks that service any more`,
+      );
+      this.#ownTags.add(tag);
+    }
+    this.#checkRoom(this.#services, tags);
+  }
+
+  #others(tags: Tags): Tags {
+    return Object.fromEntries(Object.entries(tags).filter(([tag]) => !this.#ownTags.has(tag)));
+  }
+
+  #listTag(services: readonly DeclaredService[], tags: Tags): Tags {
+    return listTag(
+      this.#others(tags),
+      services.map(({ name }) => name),
+    );
+  }
+
+  /** @throws {RangeError} if the services do not fit beside the agent's other tags. */
+  #checkRoom(services: readonly DeclaredService[], tags: Tags): void {
+    checkRoomWithDrain(services, { ...this.#others(tags), ...this.#listTag(services, tags) });
+  }
+
   async #applyReload(client: RpcClient, self: OwnMember, signal: AbortSignal): Promise<void> {
     if (this.#reloaded === undefined) return;
-    const tags = Object.entries(await readTags(client, signal));
+    const tags = await readTags(client, signal);
     const services = this.#reloaded;
     this.#reloaded = undefined;
     try {
-      const others = tags.filter(([tag]) => !this.#ownTags.has(tag));
-      checkRoomWithDrain(services, Object.fromEntries(others));
+      this.#checkRoom(services, tags);
     } catch (error) {
       return this.#options.log("ERR", `Failed to reload: ${(error as Error).message}`);
     }
@@ -121,19 +155,20 @@ export class RemoteChecks {
   /** @returns whether it has changed the tags. A state may have changed again in that time. */
   async #correctTags(client: RpcClient, signal: AbortSignal): Promise<boolean> {
     const tags = await readTags(client, signal);
-    const set = this.#checks.tags;
-    for (const tag of Object.keys(set)) this.#ownTags.add(tag);
-    const wrong = [...this.#ownTags].filter((tag) => tags[tag] !== set[tag]);
-    if (wrong.length === 0) return false;
+    for (const tag of Object.keys(this.#checks.tags)) this.#ownTags.add(tag);
+    const set = { ...this.#checks.tags, ...this.#listTag(this.#services, tags) };
+    const wrong = [...this.#ownTags, LIST_TAG].filter((tag) => tags[tag] !== set[tag]);
     try {
-      await client.updateTags({ set, deleted: wrong }, { signal });
-      return true;
+      if (wrong.length > 0) await client.updateTags({ set, deleted: wrong }, { signal });
+      // From now on, somebody else may announce a former service.
+      for (const tag of this.#ownTags) if (!(tag in set)) this.#ownTags.delete(tag);
+      return wrong.length > 0;
     } catch (error) {
       if (!(error instanceof RpcError) || error.code !== "remote") throw error;
       this.#report(`Failed to set the tags: ${error.message}`);
       // Other tags may have taken the room for `critical`. No tag is better than one that passes.
       const now = await readTags(client, signal);
-      const deleted = wrong.filter((tag) => tag in now && now[tag] !== set[tag]);
+      const deleted = [...this.#ownTags].filter((tag) => tag in now && now[tag] !== set[tag]);
       if (deleted.length > 0) await client.updateTags({ deleted }, { signal });
       return false;
     }
