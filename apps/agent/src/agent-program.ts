@@ -63,6 +63,22 @@ export async function runAgentProgram(
   for (const fault of read.faults) output.say(fault, "ERR");
   if (read.faults.length > 0) return 1;
   for (const notice of read.notices) output.say(notice, "WARN");
+  const stopWarnings = output.isJson
+    ? world.onWarning?.((text) => output.writeErr(text, "WARN"))
+    : undefined;
+  try {
+    return await startAndRun(read, world, output);
+  } finally {
+    stopWarnings?.();
+  }
+}
+
+/** @returns the exit code. */
+async function startAndRun(
+  read: ReadConfig,
+  world: AgentWorld,
+  output: ProgramOutput,
+): Promise<number> {
   let program: AgentProgram;
   try {
     program = await AgentProgram.start(read, world, output);

@@ -12,4 +12,10 @@ export interface AgentWorld {
    * @returns a function that stops this.
    */
   onFault?(report: (text: string) => void): () => void;
+  /**
+   * Reports the warnings of the runtime, which then does not print them itself.
+   *
+   * @returns a function that stops this.
+   */
+  onWarning?(report: (text: string) => void): () => void;
 }

@@ -22,3 +22,21 @@ export function surviveSideFaults(report: (text: string) => void): () => void {
   process.on("uncaughtException", listener);
   return () => process.off("uncaughtException", listener);
 }
+
+/**
+ * Takes over the warnings that Node would print as plain text.
+ *
+ * @returns a function after which Node prints them again.
+ */
+export function redirectWarnings(report: (text: string) => void): () => void {
+  // Node prints them with a listener of its own, which `--no-warnings` leaves out.
+  const printers = process.listeners("warning");
+  const listener = ({ name, message, code }: NodeJS.ErrnoException): void => {
+    if (printers.length > 0) report(`${code === undefined ? "" : `[${code}] `}${name}: ${message}`);
+  };
+  process.removeAllListeners("warning").on("warning", listener);
+  return () => {
+    process.off("warning", listener);
+    for (const printer of printers) process.on("warning", printer);
+  };
+}

@@ -2,7 +2,7 @@
 import type { AgentWorld } from "./agent-world.ts";
 import { BoundedOutput } from "./bounded-output.ts";
 import { gatherOutput } from "./gathered-output.ts";
-import { surviveSideFaults } from "./process-faults.ts";
+import { redirectWarnings, surviveSideFaults } from "./process-faults.ts";
 
 /** The signal for the metrics dump. Windows has no USR1. Source: agent specification §7. */
 const dumpSignal = process.platform === "win32" ? "SIGBREAK" : "SIGUSR1";
@@ -47,6 +47,7 @@ export function processWorld(usage: () => string): ProcessWorld {
       reportFault = report;
       return surviveSideFaults(report);
     },
+    onWarning: redirectWarnings,
     onSignal(handler) {
       const listeners = SIGNALS.map((signal) => {
         // The handler gets the same name for this signal on every system.

@@ -36,8 +36,15 @@ export interface ReloadedParts {
 interface ReloadStep {
   /** Stands before the message of an error. */
   readonly failure: string;
-  /** @param config - the new values of the keys that a reload applies, and the old ones of all others. */
-  readonly apply: (config: CompleteAgentConfig, parts: ReloadedParts) => void | Promise<void>;
+  /**
+   * @param config - the new values of the keys that a reload applies, and the old ones of all others.
+   * @param onWarning - for a warning that the step has logged, and that the caller should see too.
+   */
+  readonly apply: (
+    config: CompleteAgentConfig,
+    parts: ReloadedParts,
+    onWarning: (text: string) => void,
+  ) => void | Promise<void>;
 }
 
 /** Each runs at every reload, also if one before it has failed. */
@@ -46,7 +53,10 @@ const STEPS: readonly ReloadStep[] = [
     failure: "Failed to set the log level",
     apply: ({ logLevel }, { log }) => log.setLevel(logLevel.toUpperCase() as LogLevel),
   },
-  { failure: "Failed to update tags", apply: (config, { agent }) => agent.reload(config) },
+  {
+    failure: "Failed to update tags",
+    apply: (config, { agent }, onWarning) => agent.reload(config, onWarning),
+  },
   {
     failure: "Failed to reload the HTTP server",
     apply: (config, { gateway }) => gateway?.reload(config),
@@ -70,19 +80,20 @@ export class Reloader {
     const reloaded = this.#last.then(async () => {
       const { output } = this.#parts;
       output.say("Reloading configuration...");
-      const outcome = await this.#apply();
+      const logged: string[] = [];
+      const outcome = await this.#apply((text) => logged.push(text));
       for (const notice of outcome.notices) output.say(notice, "WARN");
       for (const fault of outcome.faults) output.say(fault, "ERR");
       for (const key of outcome.restartKeys) {
         output.say(`Warning: '${key}' has changed, and is not applied until a restart`, "WARN");
       }
-      return outcome;
+      return { ...outcome, notices: [...outcome.notices, ...logged] };
     });
     this.#last = reloaded.catch(() => undefined);
     return reloaded;
   }
 
-  async #apply(): Promise<ReloadOutcome> {
+  async #apply(onWarning: (text: string) => void): Promise<ReloadOutcome> {
     const { agent, log } = this.#parts;
     const examined = examineConfig(this.#words, hostname);
     const { notices } = examined;
@@ -99,7 +110,7 @@ export class Reloader {
     const { reloadedKeys, restartKeys } = configChanges(agent.config, next);
     for (const { failure, apply } of STEPS) {
       try {
-        await apply(config, this.#parts);
+        await apply(config, this.#parts, onWarning);
       } catch (error) {
         faults.push(`${failure}: ${(error as Error).message}`);
       }

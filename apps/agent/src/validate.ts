@@ -1,4 +1,5 @@
 /** Finds every fault that would keep an agent from starting, and starts nothing. */
+import { foreignAddressWarnings } from "./foreign-addresses.ts";
 import { readConfig } from "./read-config.ts";
 import { runChecks, startChecks } from "./start-checks.ts";
 
@@ -6,7 +7,7 @@ import { runChecks, startChecks } from "./start-checks.ts";
 export interface Validation {
   /** Each with the flag, or the key and file, of its value. Empty if it is valid. */
   readonly faults: readonly string[];
-  /** Warnings, which do not prevent a start. */
+  /** Warnings. They do not prevent a start, or only one on this machine. */
   readonly notices: readonly string[];
 }
 
@@ -20,6 +21,6 @@ export interface Validation {
 export async function validateConfig(words: readonly string[]): Promise<Validation> {
   const read = await readConfig(words);
   // A check may find again what the values alone have shown.
-  const faults = new Set([...read.faults, ...(await runChecks(startChecks, read))]);
-  return { faults: [...faults], notices: read.notices };
+  const faults = [...new Set([...read.faults, ...(await runChecks(startChecks, read))])];
+  return { faults, notices: [...read.notices, ...(await foreignAddressWarnings(read, faults))] };
 }

@@ -93,6 +93,17 @@ describe("a reload", () => {
     expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
   });
 
+  it("tells its caller of the tags that it discards, and prints that once", async () => {
+    const { client, world } = await start({});
+    await client.updateTags({ set: { canary: "yes" } });
+
+    const text = 'Reload discards tags set at run time: "canary=yes"';
+    expect((await client.reload())?.notices).toEqual([expect.stringContaining(text)]);
+    expect((await client.reload())?.notices).toEqual([]);
+    await world.prints(`[WARN] agent: ${text}`);
+    expect(world.stdout.split(text)).toHaveLength(2);
+  });
+
   it("names a token that has changed inside its file", async () => {
     const { client } = await start({ rpc_auth_file: file("token", "old\n") }, "old");
 
@@ -181,6 +192,33 @@ describe("validateConfig", () => {
         .map((fault) => /\(key '(\w+)' in /.exec(fault)?.[1] ?? fault)
         .sort(),
     ).toEqual(Object.keys(faulty).sort());
+  });
+
+  it("warns of each address to listen on that this machine does not have", async () => {
+    const foreign = {
+      bind: "192.0.2.1",
+      rpc_addr: "[2001:db8::1]:7373",
+      http_addr: "192.0.2.1:8373",
+      dns_addr: "2001:db8::1",
+    };
+    const more = { rpc_auth: "token", advertise: "192.0.2.9" };
+    const path = file("a.json", { ...foreign, ...more });
+    const own = [
+      "-bind=0.0.0.0:1",
+      "-rpc-addr=localhost:1",
+      "-http-addr=localhost",
+      "-dns-addr=127.0.0.1",
+    ];
+
+    expect(await validateConfig([`-config-file=${path}`])).toEqual({
+      faults: [],
+      notices: Object.entries(foreign).map(
+        ([key, value]) =>
+          `Warning: '${value}' is not an address of this machine, so the agent would not start here (key '${key}' in '${path}')`,
+      ),
+    });
+    expect(await validateConfig(own)).toEqual({ faults: [], notices: [] });
+    expect(await validateConfig(["-bind=192.0.2.1:99999"])).toMatchObject({ notices: [] });
   });
 
   it("reads the files of tags and keys", async () => {

@@ -317,15 +317,16 @@ export class Agent {
    * Applies the settings that a reload may change: handlers, tags, and those that the surrounding
    * program uses. All others need a restart and keep their old values.
    *
+   * @param onWarning - gets each warning that the reload logs, such as that it discards tags.
    * @throws with the text for the operator if the tags could not be announced.
    */
-  async reload(next: AgentConfig): Promise<void> {
+  async reload(next: AgentConfig, onWarning?: (text: string) => void): Promise<void> {
     const config = reloadedConfig(this.#config, next);
     const { eventHandlers } = config;
     this.#config = config;
     this.#handlers.setHandlers(eventHandlers.flatMap(parseHandlerSpec));
     this.#retries?.reload(config);
-    const change = await this.#tags.reload(config, this.#serf);
+    const change = await this.#tags.reload(config, this.#serf, onWarning);
     if (change !== undefined) await this.backend.updateTags(change);
   }
 

@@ -146,10 +146,15 @@ export class OwnTags {
   /**
    * Applies the services of a new configuration.
    *
+   * @param onWarning - gets the warning about discarded tags, as the log does.
    * @returns the change that gives the member its new tags; `undefined` if there is nothing to do.
    * @throws the text for the operator. Nothing has changed then.
    */
-  async reload(config: TagsConfig, serf: RunningSerf): Promise<TagChange | undefined> {
+  async reload(
+    config: TagsConfig,
+    serf: RunningSerf,
+    onWarning?: (text: string) => void,
+  ): Promise<TagChange | undefined> {
     const oldChecks = Object.keys(this.#checkTags);
     // Deviation: the reference empties the tags file here (agent specification §7).
     const isInFile = config.tagsFile !== "";
@@ -160,7 +165,7 @@ export class OwnTags {
     await this.#applyServices(config, lasting, () => serf.localMember.endpoint.address);
     const { set, deleted } = isInFile
       ? { set: {}, deleted: [] }
-      : this.#changeTo(config.tags, without(serf.localMember.tags, oldChecks));
+      : this.#changeTo(config.tags, without(serf.localMember.tags, oldChecks), onWarning);
     this.#config = config;
     if (isInFile && this.#checking === undefined) return undefined;
     return { set, deleted: [...deleted, ...oldChecks] };
@@ -210,7 +215,7 @@ export class OwnTags {
   }
 
   /** The change from the present tags to configured ones. It leaves drains alone. */
-  #changeTo(configured: Tags, present: Tags): TagChange {
+  #changeTo(configured: Tags, present: Tags, onWarning?: (text: string) => void): TagChange {
     const drains = Object.keys(this.#runTimeDrains(present));
     const others = without(present, drains);
     const discarded = Object.entries(this.#withoutChecks(others))
@@ -218,7 +223,9 @@ export class OwnTags {
       .map((tag) => JSON.stringify(tag.join("=")));
     if (discarded.length > 0) {
       const advice = "To keep such tags, use -tags-file";
-      this.#log("WARN", `Reload discards tags set at run time: ${discarded.join(", ")}. ${advice}`);
+      const text = `Reload discards tags set at run time: ${discarded.join(", ")}. ${advice}`;
+      this.#log("WARN", text);
+      onWarning?.(text);
     }
     return { set: without(configured, drains), deleted: Object.keys(others) };
   }
