@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
-import { AgentGroup, runCommand } from "../src/agent-process.ts";
+import { AgentGroup, freePort, runCommand } from "../src/agent-process.ts";
 import { ourProgram, referenceProgram } from "../src/programs.ts";
+import { RunningProgram } from "../src/running-program.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
@@ -61,13 +62,44 @@ describe("an operator", () => {
     });
   });
 
-  it("is told by the doctor that a healthy agent has no problems", async () => {
+  it("is told by the doctor that an agent is alone, and of no problems after its remedy", async () => {
     const agent = await group.start(ours, { node });
+    const other = await group.start(ours, { node: "other" });
 
+    const alone = await agent.command(ours, ["doctor"]);
+    const remedy = /'serf (join .*)ADDRESS'/.exec(alone.stdout)?.[1] ?? "";
+    await runCommand(ours, `${remedy}${other.bind}`.split(" "));
+
+    expect(alone).toMatchObject({
+      exitCode: 0,
+      stdout: expect.stringMatching(/^The checks that could be made [^]* is alone/) as string,
+    });
     expect(await agent.command(ours, ["doctor"])).toMatchObject({
       exitCode: 0,
-      stdout: "No problems found among 1 member.\n",
+      stdout: "No problems found among 2 members.\n",
     });
+  });
+
+  it("reads a warning of Node as JSON", async () => {
+    const check = { http: `https://127.0.0.1:${await freePort()}/` };
+    write({ log_format: "json", services: [{ name: "web", port: 443, check }] });
+    const words = ["agent", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0", `-config-file=${path}`];
+    const env = { NODE_TLS_REJECT_UNAUTHORIZED: "0" };
+    const agent = new RunningProgram(ours.executable, [...ours.words, ...words], env);
+
+    await agent.sees("EventMemberJoin").finally(() => agent.kill("SIGTERM"));
+
+    expect(
+      agent.output
+        .trimEnd()
+        .split("\n")
+        .map((line): unknown => JSON.parse(line)),
+    ).toContainEqual(
+      expect.objectContaining({
+        level: "WARN",
+        message: expect.stringContaining("NODE_TLS_REJECT_UNAUTHORIZED") as string,
+      }),
+    );
   });
 });
 

@@ -169,6 +169,13 @@ describe.skipIf(redisServer === undefined || jq === undefined)("the Redis recipe
     });
   });
 
+  it("gives the doctor no reason to name a healthy replica", async () => {
+    await until("the doctor finds nothing", async () => {
+      const said = await third.agent?.command(ours, ["doctor"]);
+      return said?.exitCode === 0 && /^redis-primary +1\/3$/m.test(said.stdout);
+    });
+  });
+
   it("fills a replica again that has restarted empty", async () => {
     await third.loseData();
 

@@ -9,7 +9,7 @@ import type { HostFindings } from "./host-findings.ts";
 import { logFindings } from "./log-findings.ts";
 import { memberFindings } from "./member-findings.ts";
 import { healthFindings, networkFindings, ownNetworkFindings } from "./network-findings.ts";
-import { joinFindings, ownFault } from "./own-findings.ts";
+import { aloneNotes, joinFindings, ownFault } from "./own-findings.ts";
 import { type AgentCommand, agentCommand } from "./remedies.ts";
 import { serviceFindings } from "./service-findings.ts";
 import { symptomsOf } from "./symptom.ts";
@@ -37,7 +37,12 @@ export function diagnosisOf(
       usable: usableCount,
       total: instances.length,
     })),
-    unchecked: [...examination.unchecked, ...host.unchecked],
+    unchecked: [
+      // A finding about a failed join says more.
+      ...(cluster.some(({ member }) => member === self.name) ? [] : aloneNotes(examination, serf)),
+      ...examination.unchecked,
+      ...host.unchecked,
+    ],
   };
 }
 

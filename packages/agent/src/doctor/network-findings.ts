@@ -198,29 +198,35 @@ function largeFinding(
     member: isHere ? examination.self.name : group.member,
     problem: `Large UDP packets between this machine and ${isHere ? "all others" : group.names} are lost, so events and news come late.`,
     evidence: `Packets of ${bytes} bytes pass. Larger ones, as the agents send them, were lost each time.${streams}`,
-    fix: largeRemedy(examination, bytes),
+    fix: largeRemedy(examination, group, bytes),
   };
 }
 
 /** Where long TCP messages are lost, an agent that is restarted may not be able to join again. */
 function largeRemedy(
   { areStreamsLost, canShrinkPackets, network, self }: Examination,
+  { paths: [first] }: Group,
   bytes: number,
 ): string {
   const family = self.address.includes(":") ? 6 : 4;
   const mtu = bytes + HEADER_BYTES[family];
   const flag = `-packet-size=${bytes}`;
-  const isFlagEnough = canShrinkPackets === true && areStreamsLost !== true;
-  const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
-  const lowerMtu = `ip link set dev ${device} mtu ${mtu}`;
   const place = "on every member; or repair the MTU of that path";
-  const warning = mtu < LEAST_IPV6_MTU ? `. This MTU turns IPv6 off on ${device}` : "";
-  if (bytes < PACKET_BYTES.min) return remedy(lowerMtu, place + warning);
-  if (isFlagEnough || (family === 6 && mtu < LEAST_IPV6_MTU)) {
-    return remedy(restartWith(flag), place);
+  let flagLimit = "helps only UDP";
+  if (bytes < PACKET_BYTES.min) flagLimit = `cannot be below ${PACKET_BYTES.min}`;
+  else if (canShrinkPackets !== true) flagLimit = "is not known to HashiCorp's agent";
+  else if (areStreamsLost !== true) return remedy(restartWith(flag), place);
+  const aboutFlag = `The flag ${flag} (packet_size) ${flagLimit}`;
+  // A lower MTU would take away the addresses at which the members reach each other.
+  if (family === 6 && mtu < LEAST_IPV6_MTU) {
+    return remedy(
+      `ip route get ${shellWord(first?.member.address ?? "ADDRESS")}`,
+      `here, shows where that path begins; give each of its links an MTU of at least ${LEAST_IPV6_MTU}, which IPv6 needs. ${aboutFlag}`,
+    );
   }
-  const limit = canShrinkPackets === true ? "helps only UDP" : "is not known to HashiCorp's agent";
-  return remedy(lowerMtu, `${place}. The flag ${flag} (packet_size) ${limit}${warning}`);
+  const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
+  const warning = mtu < LEAST_IPV6_MTU ? `. This MTU turns IPv6 off on ${device}` : "";
+  return remedy(`ip link set dev ${device} mtu ${mtu}`, `${place}. ${aboutFlag}${warning}`);
 }
 
 function slowFinding({ paths, member, names }: Group): Finding {

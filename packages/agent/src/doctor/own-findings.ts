@@ -162,6 +162,15 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
   );
 }
 
+/** An agent without others may be the first of a new cluster, or a seed that has forgotten its own. */
+export function aloneNotes({ members, self }: Examination, serf: AgentCommand): readonly string[] {
+  if (members.some((member) => isLiving(member) && member.name !== self.name)) return [];
+  return [
+    "The network and other members: this agent is alone. If it belongs to a cluster, run " +
+      `'${serf("join", [], "ADDRESS")}' with the address of a member, and give it -retry-join for its next start.`,
+  ];
+}
+
 function placeOf({ address, text }: JoinAttempt): string {
   return address === "" ? text : address;
 }

@@ -23,10 +23,13 @@ const USUAL_BYTES = defaultAgentConfig.packetSizeBytes;
 const LARGEST_PROBE_BYTES = 9_000;
 /** A member answers over TCP if the datagram would come closer than this to its packet size. */
 const INWARD_RESERVE_BYTES = 5;
-/** The sizes that a remedy may name, largest first. */
+/**
+ * The sizes that a remedy may name, largest first. 1,252 and 1,232 bytes fill the least MTU of IPv6,
+ * with the headers of IPv4 and of IPv6.
+ */
 const STEPS = [
-  8_000, 4_000, 1_400, 1_350, 1_300, 1_250, 1_200, 1_150, 1_100, 1_050, 1_000, 900, 800, 700, 600,
-  512,
+  8_000, 4_000, 1_400, 1_350, 1_300, 1_252, 1_232, 1_200, 1_150, 1_100, 1_050, 1_000, 900, 800, 700,
+  600, 512,
 ];
 /** A size must fail in so many more rounds, in each of which a smaller one has passed. */
 const ROUNDS = 3;

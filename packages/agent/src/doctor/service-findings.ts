@@ -7,8 +7,13 @@ import { quoted, shown, someNames } from "./wording.ts";
 
 /** Other members decide how many services there are. */
 const FINDING_LIMIT = 32;
+/** How a check says that it fails on purpose, as that for a primary does on each replica. */
+const STANDBY = /^standby\b/i;
 
-/** One finding for the instances of a service that have the same state and the same output. */
+/**
+ * One finding for the instances of a service that have the same state and the same output. Those that
+ * are drained or on standby count only if no instance is usable.
+ */
 export function serviceFindings(
   { instances, members, self }: Examination,
   serf: AgentCommand,
@@ -21,8 +26,8 @@ export function serviceFindings(
   const groups = new Map<string, Examination["instances"][number][]>();
   for (const instance of instances) {
     const { service, state, output } = instance;
-    // A drain is on purpose, unless it leaves nothing.
-    if (state === "passing" || (state === "draining" && !unusable.has(service))) continue;
+    const isOnPurpose = state === "draining" || STANDBY.test(output ?? "");
+    if (state === "passing" || (isOnPurpose && !unusable.has(service))) continue;
     const key = JSON.stringify([state, service, output]);
     groups.set(key, [...(groups.get(key) ?? []), instance]);
   }
@@ -45,6 +50,9 @@ export function serviceFindings(
       const evidence = `The reason for the drain is ${quoted(drainReason)}.`;
       return [{ ...about, problem, evidence, fix }];
     }
+    const help = STANDBY.test(output ?? "")
+      ? "make one of its instances the active one"
+      : `repair or start the service on ${where}`;
     return [
       {
         ...about,
@@ -53,10 +61,7 @@ export function serviceFindings(
           output === undefined
             ? "Its check does not pass, and its output did not come."
             : `Its check says ${quoted(output)}.`,
-        fix: remedy(
-          serf("services", [], service),
-          `here, shows when it passes again; repair or start the service on ${where}`,
-        ),
+        fix: remedy(serf("services", [], service), `here, shows when it passes again; ${help}`),
       },
     ];
   });

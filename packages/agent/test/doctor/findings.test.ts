@@ -2,7 +2,7 @@ import { instancesOf } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import { diagnosisOf } from "../../src/doctor/diagnosis.ts";
 import type { Examination, JoinAttempt, Path, SeenMember } from "../../src/doctor/examination.ts";
-import type { Finding } from "../../src/doctor/finding.ts";
+import type { Diagnosis, Finding } from "../../src/doctor/finding.ts";
 import { parseChains } from "../../src/doctor/firewall-chains.ts";
 import { failedPings, loggedJoinAttempts, readLog } from "../../src/doctor/log-lines.ts";
 
@@ -27,7 +27,7 @@ const all = (change: Partial<Path>): Path[] => [b, c, d].map((to) => path(to, ch
 const onlyB = (change: Partial<Path>): Path[] => [path(b, change), path(c), path(d)];
 
 /** What member `a` finds in a healthy cluster of four, with changes. */
-function find(change: Partial<Examination> = {}, rpcAddress?: string): readonly Finding[] {
+function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string): Diagnosis {
   const { paths = all({}) } = change;
   const examination: Examination = {
     self,
@@ -49,7 +49,11 @@ function find(change: Partial<Examination> = {}, rpcAddress?: string): readonly 
     unchecked: [],
     ...change,
   };
-  return diagnosisOf(examination, { findings: [], unchecked: [] }, rpcAddress).findings;
+  return diagnosisOf(examination, { findings: [], unchecked: [] }, rpcAddress);
+}
+
+function find(change?: Partial<Examination>, rpcAddress?: string): readonly Finding[] {
+  return diagnosis(change, rpcAddress).findings;
 }
 
 /** Kind, member, and the command of the remedy. */
@@ -126,6 +130,30 @@ describe("findings about paths", () => {
     ]);
   });
 
+  it("never lower the MTU below what IPv6 needs if the members use it", () => {
+    const onIpv6 = (passingBytes: number, change: Partial<Examination>): string[] =>
+      brief({
+        self: { ...self, address: "fd00::1" },
+        network: { ...network, interfaces: new Map([["fd00::1", "ens5"]]) },
+        paths: [path({ ...b, address: "fd00::2" }, { passingBytes }), path(c)],
+        ...change,
+      }).map((line) => line.replace("large-packets-lost b: ", ""));
+
+    expect([
+      ...onIpv6(1_232, { canShrinkPackets: false }),
+      ...onIpv6(1_050, { canShrinkPackets: true }),
+      ...onIpv6(1_050, { canShrinkPackets: false }),
+      ...onIpv6(1_050, { canShrinkPackets: true, areStreamsLost: true }),
+      ...onIpv6(700, { canShrinkPackets: true }),
+    ]).toEqual([
+      "ip link set dev ens5 mtu 1280",
+      "serf agent -packet-size=1050 ...",
+      "ip route get fd00::2",
+      "ip route get fd00::2",
+      "ip route get fd00::2",
+    ]);
+  });
+
   it("call a member slow only beside faster ones, and this agent only if nothing else is wrong", () => {
     expect(brief({ paths: onlyB({ delayMs: 1_500 }) })).toEqual(["slow b: top"]);
     expect(brief({ paths: all({ delayMs: 1_500 }) })).toEqual([]);
@@ -196,6 +224,17 @@ describe("findings about joins", () => {
     expect(brief({ paths: [], joinAttempts, settings })).toEqual([
       "other-key a: serf keys -install=KEY && serf keys -use=KEY",
     ]);
+  });
+
+  it("are none for an agent that is alone, which says that it could check nothing with others", () => {
+    const gone = path(member("gone", 9, { status: "left" }), { tcp: "refused", udp: "lost" });
+    const note = expect.stringMatching(/is alone.*'serf join -rpc-addr=db:7373 ADDRESS'/) as string;
+
+    for (const paths of [[], [gone]]) {
+      expect(diagnosis({ paths }, "db:7373")).toMatchObject({ findings: [], unchecked: [note] });
+    }
+    expect(diagnosis().unchecked).toEqual([]);
+    expect(diagnosis({ paths: [], joinAttempts: [attempt("refused")] }).unchecked).toEqual([]);
   });
 
   it("are none for a spare seed that is down, and one as soon as it runs apart", () => {
@@ -294,6 +333,23 @@ describe("findings about services", () => {
         problem: "The service web is critical on b, c.",
         evidence: 'Its check says "HTTP 500\\nrm -rf".',
       },
+    ]);
+  });
+
+  it("name instances on standby only if no instance is usable", () => {
+    const [standby, active] = [{ "service.db": "5432:critical" }, { "service.db": "5432:passing" }];
+    const saying = (outputs: readonly string[], ...tags: Record<string, string>[]): string[] => {
+      const { instances = [], ...rest } = withTags(...tags);
+      const said = instances.map((each, index) => ({ ...each, output: outputs[index] ?? "" }));
+      return find({ ...rest, instances: said }).map(({ problem }) => problem);
+    };
+
+    expect(saying(["standby: a replica", "Standby"], standby, standby, active)).toEqual([]);
+    expect(saying(["standby", "standbys lost"], standby, standby, active)).toEqual([
+      "The service db is critical on c.",
+    ]);
+    expect(saying(["standby", "standby"], standby, standby)).toEqual([
+      "The service db is critical on b, c, and no instance is usable.",
     ]);
   });
 
