@@ -2,7 +2,7 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, describe, expect, it } from "vitest";
+import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { AgentGroup, freePort, runCommand } from "../src/agent-process.ts";
 import { ourProgram, referenceProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
@@ -86,8 +86,10 @@ describe("an operator", () => {
     const words = ["agent", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0", `-config-file=${path}`];
     const env = { NODE_TLS_REJECT_UNAUTHORIZED: "0" };
     const agent = new RunningProgram(ours.executable, [...ours.words, ...words], env);
+    onTestFinished(async () => void (await agent.kill()));
 
-    await agent.sees("EventMemberJoin").finally(() => agent.kill("SIGTERM"));
+    await agent.sees("EventMemberJoin");
+    await agent.kill("SIGTERM");
 
     expect(
       agent.output

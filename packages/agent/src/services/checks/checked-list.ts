@@ -44,7 +44,7 @@ export async function findAbandoned(
     const query = { name: CHECK_QUERY, payload: Buffer.from(name), filterNodes: [member] };
     try {
       for (const timeoutMs of TIMEOUTS_MS) {
-        for await (const answer of await client.query({ ...query, timeoutMs }, { signal })) {
+        for await (const answer of client.query({ ...query, timeoutMs }, { signal })) {
           const text = answer.kind === "response" ? Buffer.from(answer.payload).toString() : "";
           if (ANSWER.test(text)) return true;
         }
