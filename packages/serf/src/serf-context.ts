@@ -17,6 +17,7 @@ import type { DedupVerdict, DedupWindow } from "./core/dedup-window.ts";
 import { LamportClock } from "./core/lamport-clock.ts";
 import type { SerfQuantity } from "./core/measure.ts";
 import { MemberRegistry } from "./members/member-registry.ts";
+import { SharedPast } from "./members/shared-past.ts";
 import type { LamportTime, SerfEvent } from "./serf-event.ts";
 import type { ResolvedSerfOptions } from "./serf-options.ts";
 import {
@@ -117,6 +118,7 @@ export class SerfContext {
   readonly environment: SerfEnvironment;
   readonly swim: Swim;
   readonly registry: MemberRegistry = new MemberRegistry();
+  readonly sharedPast: SharedPast = new SharedPast(this.registry);
   readonly timers: TimerTable = new TimerTable();
   readonly outbox: Outbox = new Outbox();
   readonly clocks: Clocks = {

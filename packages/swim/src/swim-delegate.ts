@@ -51,8 +51,13 @@ export interface SwimDelegate {
    * @param copies - each returned message counts as sent this often.
    */
   takeFreshBroadcasts?(overheadBytes: number, limitBytes: number, copies: number): Uint8Array[];
-  /** State to send in a push/pull. */
-  localState?(isJoin: boolean): Uint8Array;
+  /**
+   * State to send in a push/pull.
+   *
+   * @param partnerName - whom this member asks: empty if it knows only an address. Absent in an answer, since a
+   *   request does not name its sender.
+   */
+  localState?(isJoin: boolean, partnerName?: string): Uint8Array;
   /** Called with the state that the other side sent in a push/pull, unless it is empty. */
   mergeRemoteState?(state: Uint8Array, isJoin: boolean, nowMs: number): void;
   /** Every event, before it is emitted, in order. */

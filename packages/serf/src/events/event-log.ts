@@ -120,7 +120,7 @@ export class EventLog {
     this.#events.push(event);
     this.#byKey.set(key, event);
     this.#bytes += bytes;
-    this.#lastReceivedMs = nowMs;
+    this.#lastReceivedMs = Math.max(this.#lastReceivedMs, nowMs);
     return { verdict: "new", event };
   }
 
@@ -139,10 +139,16 @@ export class EventLog {
     return events.slice(countBefore(events, first), countBefore(events, last + 1n));
   }
 
-  /** The events of the last `slotCount` times as a push/pull carries them: one slot for each time, in a ring. */
-  recentSlots(clockTime: LamportTime): readonly (RecentUserEvents | undefined)[] {
+  /**
+   * The events of the last `slotCount` times as a push/pull carries them: one slot for each time, in a ring.
+   *
+   * @param afterMs - leaves out the events that were not received after this moment.
+   */
+  recentSlots(clockTime: LamportTime, afterMs?: number): readonly (RecentUserEvents | undefined)[] {
     const slotCount = BigInt(this.#slotCount);
-    const recent = this.within({ first: clockTime - slotCount, last: clockTime });
+    const recent = this.within({ first: clockTime - slotCount, last: clockTime }).filter(
+      ({ receivedMs }) => afterMs === undefined || receivedMs > afterMs,
+    );
     let freeBytes = STATE_BYTES_LIMIT;
     const tooMany = recent.findLastIndex(({ bytes }) => {
       freeBytes -= bytes - eventBytes({ name: "" }) + STATE_EVENT_OVERHEAD_BYTES;

@@ -160,7 +160,9 @@ export class EventRepair {
     const onlyOurs = ranges.flatMap((range) =>
       this.#log.within(range).filter(({ fingerprint }) => !onlyTheirs.delete(fingerprint)),
     );
-    this.#sendEvents(partner, onlyOurs, nowMs);
+    const afterMs = this.#context.sharedPast.beginMs(inventory.from, nowMs);
+    const shared = onlyOurs.filter(({ receivedMs }) => receivedMs > afterMs);
+    this.#sendEvents(partner, shared, nowMs);
     if (onlyTheirs.size > 0 && !isReply) {
       this.#sendInventory(partner, { ranges, isReply: true }, nowMs);
     }

@@ -168,15 +168,16 @@ export class UserEvents {
   }
 
   /**
-   * The events of another cluster from before the two met: they count as seen, and are never delivered. Earlier
-   * ones are not fetched. Our own cluster may still use such times, so they are not refused.
+   * The events of another cluster from before the two met: they count as seen long ago, so they are neither
+   * delivered nor passed on. Earlier ones are not fetched. Our own cluster may still use such times, so they are
+   * not refused.
    */
   skip(
     slots: PushPullStateMessage["events"],
     clockTime: LamportTime | undefined,
     nowMs: number,
   ): void {
-    for (const message of messagesOf(slots)) this.#remember(message, nowMs);
+    for (const message of messagesOf(slots)) this.#remember(message, nowMs, -Infinity);
     if (clockTime === undefined) return;
     this.#gaps.skipTo(clockTime);
     this.repair.beginAt(clockTime);
@@ -217,7 +218,7 @@ export class UserEvents {
   }
 
   /** Every event passes here. @returns nothing if it is invalid. */
-  #remember(message: UserEventMessage, nowMs: number): LogOutcome | undefined {
+  #remember(message: UserEventMessage, nowMs: number, receivedMs = nowMs): LogOutcome | undefined {
     const context = this.#context;
     const { lamportTime, name, payload = NO_PAYLOAD } = message;
     const bytes = nameByteLength(name) + payload.length;
@@ -227,7 +228,7 @@ export class UserEvents {
       return undefined;
     }
     if (!context.witness("event", lamportTime)) return undefined;
-    const outcome = this.log.admit(message, nowMs);
+    const outcome = this.log.admit(message, receivedMs);
     if (outcome.verdict === "too-old") {
       const currentTime = context.clocks.event.time;
       const messageKind = "user-event";

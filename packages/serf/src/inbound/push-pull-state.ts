@@ -43,8 +43,11 @@ export class PushPullState {
     this.#userEvents = userEvents;
   }
 
-  encode(): Uint8Array {
-    const { clocks, registry } = this.#context;
+  /** @param partnerName - as in `SwimDelegate.localState`. */
+  encode(isJoin: boolean = false, partnerName?: string): Uint8Array {
+    const { clocks, nowMs, registry, sharedPast } = this.#context;
+    const answersJoin = isJoin && partnerName === undefined;
+    const afterMs = answersJoin ? undefined : sharedPast.beginMs(partnerName, nowMs);
     const statusTimes = new Map<string, LamportTime>();
     const leftMembers: string[] = [];
     for (const entry of registry.entries()) {
@@ -57,7 +60,7 @@ export class PushPullState {
       statusTimes,
       leftMembers,
       eventLamportTime: clocks.event.time,
-      events: this.#userEvents.log.recentSlots(clocks.event.time),
+      events: this.#userEvents.log.recentSlots(clocks.event.time, afterMs),
       queryLamportTime: clocks.query.time,
     });
   }
@@ -73,6 +76,7 @@ export class PushPullState {
       return;
     }
     this.#noticeMerger(state, nowMs);
+    this.#context.sharedPast.noteState(nowMs);
     // A minimum far in the future would silence all events for ever.
     const eventTime = this.#witnessClocks(state) ? state.eventLamportTime : undefined;
     this.#mergeIntents(state, nowMs);
@@ -81,7 +85,7 @@ export class PushPullState {
       this.#userEvents.raiseMinimumTime(eventTime);
     }
     if (oldEvents === "skip-listed") this.#userEvents.skip(state.events, eventTime, nowMs);
-    else this.#userEvents.merge(state.events, eventTime, nowMs);
+    else this.#userEvents.merge(oldEvents === "leave-out" ? [] : state.events, eventTime, nowMs);
   }
 
   /** Reports a state of another cluster: it lists several members, but not this one. */

@@ -57,7 +57,7 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
       measured(parts().context.queues.takeFresh(overheadBytes, limitBytes, copies)),
     hasBroadcasts: () => parts().context.queues.hasAny,
     hasFreshBroadcasts: () => parts().context.queues.hasFresh,
-    localState: () => parts().pushPull.encode(),
+    localState: (isJoin, partnerName) => parts().pushPull.encode(isJoin, partnerName),
     mergeRemoteState(state, isJoin, nowMs) {
       const entered = enter(nowMs);
       entered?.pushPull.merge(state, isJoin && entered.joins, nowMs);

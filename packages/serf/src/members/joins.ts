@@ -20,7 +20,12 @@ export type OldEvents =
   /** A new member: nothing from before this state is ever delivered. */
   | "skip-all"
   /** Two clusters meet. Their clocks differ, so times say nothing: only the events in this state are skipped. */
-  | "skip-listed";
+  | "skip-listed"
+  /**
+   * A member joins its own cluster again. The state may have events of a cluster that has merged with ours, so
+   * none is taken from it. Those that this member has missed come as in any other case (`shared-past.ts`).
+   */
+  | "leave-out";
 
 /** The running join, and those that wait for it. */
 export class Joins {
@@ -59,11 +64,15 @@ export class Joins {
     const { size } = this.#context.registry;
     const isIgnoring = this.#current?.ignoresOldEvents ?? this.#isStillIgnoring;
     if (size > 1) this.#isStillIgnoring = false;
-    if (!isIgnoring) return "deliver";
+    if (!isIgnoring) {
+      return this.#current === undefined && this.#membership.isJoiningAgain
+        ? "leave-out"
+        : "deliver";
+    }
     const { failed, memberCount } = this.#before;
     if (!this.#hasJoined || memberCount <= 1) return "skip-all";
     const isOwnCluster = size <= memberCount || [...listed].some(([name]) => failed.has(name));
-    return isOwnCluster ? "deliver" : "skip-listed";
+    return isOwnCluster ? "leave-out" : "skip-listed";
   }
 
   /** @throws {SerfError} `not-alive`. */

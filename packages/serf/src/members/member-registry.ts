@@ -3,7 +3,7 @@
  *
  * It decides every transition between alive, leaving, left and failed, from the events of SWIM and
  * from intents. It returns what has changed; `membership.ts` takes care of events, rebroadcasts and
- * timers. An entry is small: a record shared with SWIM, a status and three numbers. The object for
+ * timers. An entry is small: a record shared with SWIM, a status and four numbers. The object for
  * users is created when it is read.
  *
  * Source: Serf specification §5.
@@ -27,6 +27,8 @@ export class RegistryEntry {
   statusTime: LamportTime;
   /** Since when it has been leaving, left or failed; monotonic milliseconds. */
   changedAtMs: number = 0;
+  /** When it came into the table. */
+  metMs: number = 0;
   /** Erase it as soon as it has left. */
   isPrunePending: boolean = false;
   /** Position in the registry's list. */
@@ -72,7 +74,12 @@ export class MemberRegistry {
   };
 
   #revision = 0;
+  #lastMetMs = -Infinity;
 
+  /** When the last new member came into the table. */
+  get lastMetMs(): number {
+    return this.#lastMetMs;
+  }
   /** Counts the changes that are visible in a `Member`. */
   get revision(): number {
     return this.#revision;
@@ -119,6 +126,8 @@ export class MemberRegistry {
     }
     const entry = new RegistryEntry(member, "none", early?.lamportTime ?? 0n);
     entry.index = this.#list.length;
+    entry.metMs = nowMs;
+    this.#lastMetMs = nowMs;
     this.#list.push(entry);
     this.#byName.set(member.name, entry);
     this.#move(entry, early?.kind === "leave" ? "leaving" : "alive", nowMs);

@@ -7,7 +7,7 @@
  *
  * Source: Serf specification §5, §6.2, §8.5; its weaknesses 1 to 4.
  */
-import type { Member as SwimMember, SwimEvent } from "@x/swim";
+import type { JoinTarget, Member as SwimMember, SwimEvent } from "@x/swim";
 import { endpointText } from "../core/endpoint-text.ts";
 import type { EventChain } from "../events/event-chain.ts";
 import { FlapDamping } from "./flap-damping.ts";
@@ -45,6 +45,7 @@ export class Membership {
   readonly #partition: PartitionWatch;
   readonly missing: MissingMembers;
   #lastReannouncedMs = -Infinity;
+  #joiningAgainCount = 0;
 
   constructor(
     context: SerfContext,
@@ -139,6 +140,22 @@ export class Membership {
     const message: JoinIntentMessage = { kind: "join", lamportTime, node: name };
     this.handleJoinIntent(message, nowMs);
     queues.queueJoin(message, encodeSerfMessage(message));
+  }
+
+  /** Whether a call of `joinAgain` waits for its answer. */
+  get isJoiningAgain(): boolean {
+    return this.#joiningAgainCount > 0;
+  }
+
+  /** Joins a member that this one has lost or never reached. @param joined - called only if that succeeds. */
+  joinAgain(target: JoinTarget, nowMs: number, joined: () => void): void {
+    this.#joiningAgainCount += 1;
+    this.#context.swim.join([target], nowMs, ({ joinedCount }) => {
+      this.#joiningAgainCount -= 1;
+      if (joinedCount === 0 || this.#context.state !== "alive") return;
+      joined();
+      this.announceAgain(this.#context.nowMs);
+    });
   }
 
   /**

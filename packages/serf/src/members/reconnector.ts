@@ -35,7 +35,7 @@ export class Reconnector {
 
   /** One attempt. The owner calls it every `reconnectIntervalMs`. */
   attempt(nowMs: number): void {
-    const { registry, swim, state } = this.#context;
+    const { registry, state } = this.#context;
     const { presentCount } = registry;
     // A held member (`flap-damping.ts`) is reachable.
     const failed = [...registry.failed].filter(({ name }) => !this.#membership.isHeld(name));
@@ -49,10 +49,8 @@ export class Reconnector {
     const { endpoint } = entry.swimMember;
     this.#context.report({ kind: "reconnect-attempted", name, endpoint });
     const target = { name, endpoint, text: `${name}/${endpointText(endpoint)}` };
-    swim.join([target], nowMs, ({ joinedCount }) => {
-      if (joinedCount === 0 || this.#context.state !== "alive") return;
-      this.#context.report({ kind: "reconnected", name, endpoint });
-      this.#membership.announceAgain(this.#context.nowMs);
-    });
+    this.#membership.joinAgain(target, nowMs, () =>
+      this.#context.report({ kind: "reconnected", name, endpoint }),
+    );
   }
 }

@@ -79,7 +79,7 @@ export class Seeds {
 
   /** One attempt. The owner calls it every `seedRetryMs`. */
   attempt(nowMs: number): void {
-    const { options, registry, state, swim } = this.#context;
+    const { options, registry, state } = this.#context;
     if (state !== "alive" || this.#silent.size === 0) return;
     // A member of the table has been found already; if it failed or left, other code takes care of
     // it.
@@ -96,11 +96,9 @@ export class Seeds {
     const { name = "", endpoint } = seed.target;
     const report = { name, address: endpointText(endpoint) };
     this.#context.report({ kind: "rejoin-attempted", ...report });
-    swim.join([seed.target], nowMs, ({ joinedCount }) => {
-      if (joinedCount === 0 || this.#context.state !== "alive") return;
+    this.#membership.joinAgain(seed.target, nowMs, () => {
       this.#silent.delete(key);
       this.#context.report({ kind: "rejoined", ...report });
-      this.#membership.announceAgain(this.#context.nowMs);
     });
   }
 }

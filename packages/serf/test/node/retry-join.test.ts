@@ -97,6 +97,7 @@ describe("retryJoin of startSerf", () => {
     network.heal();
 
     await network.until(() => alive(c) === "a,b,c,d");
+    await network.until(() => names.length > 0, { withinMs: 2_000 });
     expect(names).toEqual(["missed"]);
   });
 

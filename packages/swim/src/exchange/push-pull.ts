@@ -132,7 +132,7 @@ export class PushPull {
     }
     const request = {
       target: endpoint,
-      message: () => this.#localState(isJoin, purpose === "catch-up" ? "self" : "everybody"),
+      message: () => this.#localState(isJoin, name, purpose === "catch-up" ? "self" : "everybody"),
       timeoutMs: options.streamTimeoutMs,
       expectsReply: true,
       failed,
@@ -234,10 +234,14 @@ export class PushPull {
     return row === undefined ? undefined : table.record(row);
   }
 
-  #localState(isJoin: boolean, scope: "everybody" | "self" = "everybody"): PushPullMessage {
+  #localState(
+    isJoin: boolean,
+    partnerName?: string,
+    scope: "everybody" | "self" = "everybody",
+  ): PushPullMessage {
     const { measure, table } = this.#context;
     for (const state of WIRE_STATES) measure(`${state}-members`, table.count(state));
-    const userState = this.#context.delegate.localState?.(isJoin) ?? NO_STATE;
+    const userState = this.#context.delegate.localState?.(isJoin, partnerName) ?? NO_STATE;
     return { kind: "push-pull", isJoin, nodes: recordsToSend(this.#context, scope), userState };
   }
 

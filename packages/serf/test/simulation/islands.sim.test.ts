@@ -1,0 +1,114 @@
+import { describe, expect, it } from "vitest";
+import { Cluster, type ClusterSetup } from "../support/cluster.ts";
+
+const EAST = ["east-1", "east-2", "east-3"];
+const WEST = ["west-1", "west-2", "west-3"];
+const ALL = [...EAST, ...WEST];
+/** Time for several regular exchanges of state. */
+const EXCHANGES_MS = 100_000;
+
+function send(cluster: Cluster, sender: string, name: string): void {
+  cluster.call(sender, (core, nowMs) => core.userEvent(name, "", { coalesce: false }, nowMs));
+  cluster.simulation.runFor(50);
+}
+
+/** Two clusters. The east has had one event, the west five, and the last of them `ageMs` ago. */
+function islands(ageMs: number, setup: Partial<ClusterSetup> = {}): Cluster {
+  const cluster = new Cluster({ seed: 1, memberCount: 0, ...setup });
+  for (const name of ALL) cluster.add(name);
+  for (const [seed = "", ...others] of [EAST, WEST]) {
+    for (const name of others) cluster.join(name, seed, { attempts: 3 });
+  }
+  cluster.simulation.runFor(10_000);
+  send(cluster, "east-1", "old east");
+  for (let count = 0; count < 5; count += 1) send(cluster, "west-1", "old west");
+  cluster.simulation.runFor(ageMs);
+  cluster.told.length = 0;
+  return cluster;
+}
+
+function merge(cluster: Cluster, contact: string = "east-2", contacted: string = "west-2"): void {
+  cluster.join(contact, contacted, { attempts: 3 });
+  cluster.simulation.runUntil(() => cluster.agreesOn(ALL), { withinMs: 60_000 });
+}
+
+/** For each member, the events since the islands were built, sorted. */
+function heard(cluster: Cluster): Record<string, readonly string[]> {
+  return Object.fromEntries(ALL.map((name) => [name, cluster.userEvents(name).toSorted()]));
+}
+
+function everybody(events: readonly string[]): Record<string, readonly string[]> {
+  return Object.fromEntries(ALL.map((name) => [name, events]));
+}
+
+describe("when two clusters become one", () => {
+  it.each([
+    { ageMs: 5_000, contact: "east-2", contacted: "west-2" },
+    { ageMs: 5_000, contact: "west-2", contacted: "east-2" },
+    { ageMs: 70_000, contact: "east-2", contacted: "west-2" },
+  ])("nobody gets the other side's old events, and all get the new ones: %j", (story) => {
+    const cluster = islands(story.ageMs, { network: { lossRatio: 0.05 } });
+
+    merge(cluster, story.contact, story.contacted);
+    send(cluster, "east-3", "new east");
+    send(cluster, "west-3", "new west");
+    cluster.simulation.runFor(EXCHANGES_MS);
+
+    expect(heard(cluster)).toEqual(everybody(["new east", "new west"]));
+  });
+
+  it("a member that is cut off meanwhile gets what its own side has sent", () => {
+    const cluster = islands(5_000);
+    cluster.simulation.isolate("east-3").forMs(20_000);
+    send(cluster, "east-1", "missed");
+    cluster.simulation.runFor(10_000);
+
+    merge(cluster);
+    cluster.simulation.runFor(EXCHANGES_MS);
+
+    expect(EAST.map((name) => cluster.userEvents(name))).toEqual(EAST.map(() => ["missed"]));
+    expect(WEST.flatMap((name) => cluster.userEvents(name))).not.toContain("old east");
+  });
+
+  it("a later partition brings the events of its time, and still no old ones", () => {
+    const cluster = islands(5_000);
+    merge(cluster);
+    cluster.simulation.runFor(5_000);
+
+    // So long that only a reconnect ends it, and only a state brings the events.
+    cluster.simulation.partition(EAST).forMs(150_000);
+    send(cluster, "east-3", "apart east");
+    send(cluster, "west-3", "apart west");
+    cluster.simulation.runFor(150_000 + 2 * EXCHANGES_MS);
+
+    expect(heard(cluster)).toEqual(everybody(["apart east", "apart west"]));
+  });
+
+  it("a later member that asks for a replay gets old events, and keeps them to itself", () => {
+    const cluster = islands(5_000);
+    merge(cluster);
+    cluster.add("late");
+
+    cluster.join("late", "west-1", { ignoreOldEvents: false });
+    cluster.simulation.runFor(EXCHANGES_MS);
+
+    expect(cluster.userEvents("late")).toContain("old west");
+    expect(heard(cluster)).toEqual(everybody([]));
+  });
+});
+
+it("an event that a member has sent before its first join reaches the cluster", () => {
+  const cluster = new Cluster({ seed: 1, memberCount: 2 }).form();
+  cluster.add("late");
+  send(cluster, "late", "hello");
+  cluster.simulation.runFor(30_000);
+
+  cluster.join("late", "m0");
+  cluster.simulation.runFor(5_000);
+
+  expect(cluster.names.map((name) => cluster.userEvents(name))).toEqual([
+    ["hello"],
+    ["hello"],
+    ["hello"],
+  ]);
+});
