@@ -1,9 +1,9 @@
 /**
  * Reads the JSON of files that people edit.
  *
- * `JSON.parse` is not used, because its errors quote the text, which may be a key, and do not
- * always name the position. Also, only the first value of a configuration file counts, as in the
- * reference.
+ * `JSON.parse` makes the value, after a check of our own. Its errors would quote the text, which may
+ * be a key, and do not always name the position. The check has the reference's messages, and finds
+ * the end of the first value, which alone counts in a configuration file.
  *
  * Source: agent specification §2.
  */
@@ -19,19 +19,11 @@ export class JsonError extends Error {
 
 /** How deep arrays and objects may be nested. */
 export const DEPTH_LIMIT = 64;
-const NUMBER_PATTERN = /-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
+const WORDS = ["true", "false", "null"];
+const SPACE = /[ \t\r\n]*/y;
+const DIGITS = /\d+/y;
 // oxlint-disable-next-line no-control-regex -- JSON forbids them inside texts
 const PLAIN_TEXT = /[^"\\\u0000-\u001f]*/y;
-const ESCAPES = new Map([
-  ['"', '"'],
-  ["\\", "\\"],
-  ["/", "/"],
-  ["b", "\b"],
-  ["f", "\f"],
-  ["n", "\n"],
-  ["r", "\r"],
-  ["t", "\t"],
-]);
 
 /**
  * Reads a text that contains exactly one value.
@@ -40,8 +32,10 @@ const ESCAPES = new Map([
  *   character with line and column, also if it follows the value.
  */
 export function readJson(text: string): JsonValue {
-  const end = "unexpected end of JSON input";
-  return new JsonReader(text, { nothing: end, cut: end }).readOnly();
+  const reader = new JsonReader(text, "unexpected end of JSON input");
+  const value = reader.readValue();
+  if (!reader.skipToEnd()) throw reader.unexpected("after top-level value");
+  return value;
 }
 
 /**
@@ -54,152 +48,111 @@ export function readJson(text: string): JsonValue {
  * readFirstJson('{"a": 1} and the rest'); // => { a: 1 }
  */
 export function readFirstJson(text: string): JsonValue {
-  return new JsonReader(text, { nothing: "EOF", cut: "unexpected EOF" }).readFirst();
-}
-
-/** The two messages of the reference for a text that ends too early. */
-interface EndTexts {
-  readonly nothing: string;
-  readonly cut: string;
+  const reader = new JsonReader(text, "unexpected EOF");
+  if (reader.skipToEnd()) throw new JsonError("EOF");
+  return reader.readValue();
 }
 
 class JsonReader {
   readonly #text: string;
-  readonly #endTexts: EndTexts;
+  readonly #cutMessage: string;
   #at = 0;
 
-  constructor(text: string, endTexts: EndTexts) {
-    this.#endTexts = endTexts;
+  /** @param cutMessage - the error for a text that ends too early. */
+  constructor(text: string, cutMessage: string) {
     this.#text = text.startsWith("\ufeff") ? text.slice(1) : text;
+    this.#cutMessage = cutMessage;
   }
 
-  readOnly(): JsonValue {
-    const value = this.readFirst();
-    this.#skipSpace();
-    if (this.#at < this.#text.length) throw this.#unexpected("after top-level value");
-    return value;
+  readValue(): JsonValue {
+    const start = this.#at;
+    this.#skipValue(0);
+    return JSON.parse(this.#text.slice(start, this.#at)) as JsonValue;
   }
 
-  readFirst(): JsonValue {
-    this.#skipSpace();
-    if (this.#at >= this.#text.length) throw new JsonError(this.#endTexts.nothing);
-    return this.#readValue(0);
+  /** Skips white space. @returns whether the text ends after it. */
+  skipToEnd(): boolean {
+    this.#take(SPACE);
+    return this.#at === this.#text.length;
   }
 
-  #readValue(depth: number): JsonValue {
-    if (depth > DEPTH_LIMIT) throw this.#fault(`nesting deeper than ${DEPTH_LIMIT}`);
-    this.#skipSpace();
-    const character = this.#peek();
-    if (character === "{") return this.#readObject(depth);
-    if (character === "[") return this.#readArray(depth);
-    if (character === '"') return this.#readString();
-    for (const [word, value] of [
-      ["true", true],
-      ["false", false],
-      ["null", null],
-    ] as const) {
-      if (character === word[0]) return this.#readWord(word, value);
-    }
-    NUMBER_PATTERN.lastIndex = this.#at;
-    const number = NUMBER_PATTERN.exec(this.#text);
-    if (number === null) throw this.#unexpected("looking for beginning of value");
-    this.#at += number[0].length;
-    return Number(number[0]);
-  }
-
-  #readWord<T>(word: string, value: T): T {
-    for (const expected of word) {
-      if (this.#peek() !== expected) throw this.#unexpected(`in literal ${word}`);
-      this.#at += 1;
-    }
-    return value;
-  }
-
-  #readObject(depth: number): JsonValue {
-    const entries = new Map<string, JsonValue>();
-    this.#at += 1;
-    this.#skipSpace();
-    if (this.#take("}")) return {};
-    for (;;) {
-      this.#skipSpace();
-      if (this.#peek() !== '"') {
-        throw this.#unexpected("looking for beginning of object key string");
-      }
-      const key = this.#readString();
-      this.#skipSpace();
-      if (!this.#take(":")) throw this.#unexpected("after object key");
-      entries.set(key, this.#readValue(depth + 1));
-      this.#skipSpace();
-      if (this.#take("}")) return Object.fromEntries(entries);
-      if (!this.#take(",")) throw this.#unexpected("after object key:value pair");
-    }
-  }
-
-  #readArray(depth: number): JsonValue {
-    const items: JsonValue[] = [];
-    this.#at += 1;
-    this.#skipSpace();
-    if (this.#take("]")) return items;
-    for (;;) {
-      items.push(this.#readValue(depth + 1));
-      this.#skipSpace();
-      if (this.#take("]")) return items;
-      if (!this.#take(",")) throw this.#unexpected("after array element");
-    }
-  }
-
-  #readString(): string {
-    let text = "";
-    this.#at += 1;
-    for (;;) {
-      PLAIN_TEXT.lastIndex = this.#at;
-      const run = PLAIN_TEXT.exec(this.#text)?.[0] ?? "";
-      text += run;
-      this.#at += run.length;
-      if (this.#take('"')) return text;
-      if (this.#peek() !== "\\") throw this.#unexpected("in string literal");
-      this.#at += 1;
-      text += this.#readEscape();
-    }
-  }
-
-  #readEscape(): string {
-    const letter = this.#peek();
-    if (letter === "u") {
-      const digits = this.#text.slice(this.#at + 1, this.#at + 5);
-      if (!/^[0-9a-fA-F]{4}$/.test(digits)) {
-        this.#at += 1;
-        throw this.#unexpected("in \\u hexadecimal character escape");
-      }
-      this.#at += 5;
-      return String.fromCharCode(Number.parseInt(digits, 16));
-    }
-    const plain = ESCAPES.get(letter);
-    if (plain === undefined) throw this.#unexpected("in string escape code");
-    this.#at += 1;
-    return plain;
-  }
-
-  #peek(): string {
-    const character = this.#text[this.#at];
-    if (character === undefined) throw new JsonError(this.#endTexts.cut);
-    return character;
-  }
-
-  #take(character: string): boolean {
-    if (this.#peek() !== character) return false;
-    this.#at += 1;
-    return true;
-  }
-
-  #skipSpace(): void {
-    while (" \t\r\n".includes(this.#text[this.#at] ?? "x")) this.#at += 1;
-  }
-
-  #unexpected(context: string): JsonError {
-    const character = this.#peek();
-    const shown = character === "'" ? "\\'" : JSON.stringify(character).slice(1, -1);
+  /** The error for the next character. */
+  unexpected(context: string): JsonError {
+    const code = this.#text.codePointAt(this.#at);
+    if (code === undefined) return new JsonError(this.#cutMessage);
+    const character = String.fromCodePoint(code);
+    const shown = { "'": "\\'", '"': '"' }[character] ?? JSON.stringify(character).slice(1, -1);
     return this.#fault(`invalid character '${shown}' ${context}`);
+  }
+
+  #skipValue(depth: number): void {
+    if (depth > DEPTH_LIMIT) throw this.#fault(`nesting deeper than ${DEPTH_LIMIT}`);
+    this.#take(SPACE);
+    if (this.#take("{")) return this.#skipObject(depth);
+    if (this.#take("[")) return this.#skipArray(depth);
+    if (this.#take('"')) return this.#skipString();
+    const word = WORDS.find((each) => each[0] === this.#text[this.#at]);
+    if (word === undefined) return this.#skipNumber();
+    for (const letter of word) this.#expect(letter, `in literal ${word} (expecting '${letter}')`);
+  }
+
+  #skipObject(depth: number): void {
+    if (this.#takeAfterSpace("}")) return;
+    do {
+      this.#take(SPACE);
+      this.#expect('"', "looking for beginning of object key string");
+      this.#skipString();
+      this.#take(SPACE);
+      this.#expect(":", "after object key");
+      this.#skipValue(depth + 1);
+    } while (this.#takeAfterSpace(","));
+    this.#expect("}", "after object key:value pair");
+  }
+
+  #skipArray(depth: number): void {
+    if (this.#takeAfterSpace("]")) return;
+    do this.#skipValue(depth + 1);
+    while (this.#takeAfterSpace(","));
+    this.#expect("]", "after array element");
+  }
+
+  #skipString(): void {
+    while (this.#take(PLAIN_TEXT) && this.#take("\\")) {
+      const digitCount = this.#text[this.#at] === "u" ? 4 : 0;
+      this.#expect(/["\\/bfnrtu]/y, "in string escape code");
+      for (let digit = 0; digit < digitCount; digit += 1) {
+        this.#expect(/[0-9a-f]/iy, "in \\u hexadecimal character escape");
+      }
+    }
+    this.#expect('"', "in string literal");
+  }
+
+  #skipNumber(): void {
+    const context = this.#take("-") ? "in numeric literal" : "looking for beginning of value";
+    if (!this.#take("0")) this.#expect(DIGITS, context);
+    if (this.#take(".")) this.#expect(DIGITS, "after decimal point in numeric literal");
+    if (this.#take(/e[+-]?/iy)) this.#expect(DIGITS, "in exponent of numeric literal");
+  }
+
+  #expect(wanted: string | RegExp, context: string): void {
+    if (!this.#take(wanted)) throw this.unexpected(context);
+  }
+
+  #takeAfterSpace(character: string): boolean {
+    return this.#take(SPACE) && this.#take(character);
+  }
+
+  /** Moves past a character, or past the match of a sticky expression. @returns whether it is next. */
+  #take(wanted: string | RegExp): boolean {
+    if (typeof wanted === "string") {
+      if (this.#text[this.#at] !== wanted) return false;
+      this.#at += 1;
+    } else {
+      wanted.lastIndex = this.#at;
+      if (!wanted.test(this.#text)) return false;
+      this.#at = wanted.lastIndex;
+    }
+    return true;
   }
 
   #fault(what: string): JsonError {

@@ -34,7 +34,15 @@ describe("readFirstJson (agent specification §2)", () => {
       "invalid character '\\'' looking for beginning of object key string (line 2, column 3)",
     ],
     ["[1 2]", "invalid character '2' after array element (line 1, column 4)"],
-    ["nul1", "invalid character '1' in literal null (line 1, column 4)"],
+    ["nul1", "invalid character '1' in literal null (expecting 'l') (line 1, column 4)"],
+    ['{"a": 1 "b": 2}', `invalid character '"' after object key:value pair (line 1, column 9)`],
+    ['["C:\\dir"]', "invalid character 'd' in string escape code (line 1, column 6)"],
+    ['["\\u12x4"]', "invalid character 'x' in \\u hexadecimal character escape (line 1, column 7)"],
+    ['["a\nb"]', "invalid character '\\n' in string literal (line 1, column 4)"],
+    ["[-x]", "invalid character 'x' in numeric literal (line 1, column 3)"],
+    ["[1.]", "invalid character ']' after decimal point in numeric literal (line 1, column 4)"],
+    ["[1e]", "invalid character ']' in exponent of numeric literal (line 1, column 4)"],
+    ["[-", "unexpected EOF"],
   ])("says where %j is wrong", (text, message) => {
     expect(() => readFirstJson(text)).toThrow(new JsonError(message));
   });
@@ -49,6 +57,24 @@ describe("readFirstJson (agent specification §2)", () => {
 });
 
 describe("readJson", () => {
+  it("law: refuses exactly the texts that JSON.parse refuses", () => {
+    const piece = fc.constantFrom(...'{ } [ ] " "a" : , 0 1 - + . e true \\ \\u12ab \n'.split(" "));
+    fc.assert(
+      fc.property(fc.array(piece, { maxLength: 6 }), (pieces) => {
+        const text = pieces.join("");
+        let value: unknown;
+        try {
+          value = JSON.parse(text);
+        } catch {
+          expect(() => readJson(text)).toThrow(JsonError);
+          return;
+        }
+        expect(readJson(text)).toEqual(value);
+      }),
+      { numRuns: 1000 },
+    );
+  });
+
   it("reads one value and white space", () => {
     expect(readJson('\ufeff["a"]\r\n\n')).toEqual(["a"]);
   });
