@@ -13,6 +13,7 @@ import {
   defaultWireLimits,
   encodeName,
   type Aead,
+  type Crc32,
   type PacketSettings,
   type SourceFields,
 } from "./wire/index.ts";
@@ -25,6 +26,8 @@ export interface SwimEnvironment {
   fillRandom(bytes: Uint8Array): void;
   /** Needed only with a keyring. */
   readonly aead?: Aead;
+  /** `crc32` of `node:zlib`. Default: a slower version in JavaScript. */
+  readonly crc32?: Crc32 | undefined;
   /** Receives numbers for metrics; see `core/measure.ts`. It must not throw, nor call the core. */
   measure?(quantity: SwimQuantity, value: number): void;
   /** Cores in one process can share it: then each description of a member is stored only once. */
@@ -59,7 +62,7 @@ export function createContext(
   environment: SwimEnvironment,
   delegate: SwimDelegate,
 ): CoreContext {
-  const { aead, records = new MemberRecordPool() } = environment;
+  const { aead, crc32, records = new MemberRecordPool() } = environment;
   if (options.keyring !== undefined && aead === undefined) {
     throw new TypeError("a keyring is given but no aead: give the environment one, as in ./node");
   }
@@ -71,6 +74,7 @@ export function createContext(
     verifyOutgoing: options.verifyOutgoing,
     protocolVersion: options.protocolVersion,
     ...(aead && { aead }),
+    crc32,
     fillRandom: (bytes) => environment.fillRandom(bytes),
     limits: { ...defaultWireLimits, ...options.wireLimits },
   };

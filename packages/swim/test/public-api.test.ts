@@ -91,6 +91,7 @@ describe("@x/swim", () => {
       "openPacket",
       "optional",
       "packetOverheadBytes",
+      "record",
       "sameAddress",
       "sealPacket",
       "signed",
@@ -98,6 +99,7 @@ describe("@x/swim", () => {
       "text",
       "unsigned",
       "unsigned64",
+      "zeroValue",
     ]);
   });
 });

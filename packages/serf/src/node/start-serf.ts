@@ -4,6 +4,7 @@
  * Read next: `running-serf.ts` (what it returns), `live-serf.ts` (how it works).
  */
 import { hostname } from "node:os";
+import zlib from "node:zlib";
 import { Keyring, type SwimReport } from "@x/swim";
 import { joinResolver } from "@x/swim/internal";
 import {
@@ -175,6 +176,7 @@ function environmentOf(opened: Opened, enter: Enter): SerfEnvironment {
     random: transport.simulation?.random ?? Math.random,
     fillRandom,
     aead: nodeAead,
+    crc32: zlib.crc32,
     enter,
     ...(options.onMeasure && { measure: options.onMeasure }),
     ...(snapshot === undefined

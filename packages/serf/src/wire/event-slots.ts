@@ -8,7 +8,7 @@ import {
   checkedCount,
   list,
   optional,
-  RecordFormat,
+  record,
   text,
   unsigned64,
   type Format,
@@ -22,11 +22,11 @@ export const EVENT_LIMIT = 262_144;
 
 type Slots = readonly (RecentUserEvents | undefined)[];
 
-const event = new RecordFormat<RecentUserEvent>(() => ({ name: "", payload: undefined }), {
+const event = record<RecentUserEvent>({
   name: ["Name", text],
   payload: ["Payload", optional(bytes)],
 });
-const slot = new RecordFormat<RecentUserEvents>(() => ({ lamportTime: 0n, events: undefined }), {
+const slot = record<RecentUserEvents>({
   lamportTime: ["LTime", unsigned64],
   events: ["Events", optional(list(event, EVENT_LIMIT, "user events"))],
 });

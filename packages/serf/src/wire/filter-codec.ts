@@ -6,7 +6,7 @@
  *
  * Source: Serf specification §3.6.
  */
-import { list, MsgpackReader, MsgpackWriter, RecordFormat, text, WireError } from "@x/swim/wire";
+import { list, MsgpackReader, MsgpackWriter, record, text, WireError } from "@x/swim/wire";
 import type { Tags } from "../member.ts";
 
 /** Which members should answer a query. */
@@ -25,10 +25,11 @@ export interface QueryFilterOptions {
 
 /** Both formats have type bytes: 0 and 1. The bytes of the filter limit the number of names. */
 const names = list(text, Infinity, "names");
-const tagFilter = new RecordFormat<Extract<QueryFilter, { kind: "tag" }>>(
-  () => ({ kind: "tag", tag: "", expression: "" }),
-  { tag: ["Tag", text], expression: ["Expr", text] },
-);
+const tagFilter = record<Extract<QueryFilter, { kind: "tag" }>>({
+  kind: "tag",
+  tag: ["Tag", text],
+  expression: ["Expr", text],
+});
 
 const writer = new MsgpackWriter();
 

@@ -19,7 +19,7 @@ import {
   MsgpackReader,
   MsgpackWriter,
   optional,
-  RecordFormat,
+  record,
   signed,
   signed64,
   text,
@@ -39,9 +39,9 @@ import type {
   QueryResponseMessage,
   RelayMessage,
   SerfMessage,
+  UserEventMessage,
 } from "./message.ts";
 import { pushPullState } from "./push-pull-codec.ts";
-import { userEventFormat } from "./user-event-codec.ts";
 
 /**
  * How many filters a query may contain. The reference has no limit. Its largest query (9216 bytes)
@@ -61,48 +61,27 @@ const uint32 = unsigned(0xffff_ffff);
 const optionalBytes = optional(bytes);
 
 const member = optional(
-  new RecordFormat<MemberRecord>(
-    () => ({
-      name: "",
-      address: undefined,
-      port: 0,
-      tags: undefined,
-      status: 0,
-      protocolMin: 0,
-      protocolMax: 0,
-      protocolCurrent: 0,
-      delegateMin: 0,
-      delegateMax: 0,
-      delegateCurrent: 0,
-    }),
-    {
-      name: ["Name", text],
-      address: ["Addr", optionalBytes],
-      port: ["Port", uint16],
-      tags: ["Tags", optional(mapOf(text, TAG_COUNT_LIMIT, "tags"))],
-      status: ["Status", signed(-0x8000_0000, 0x7fff_ffff)],
-      protocolMin: ["ProtocolMin", uint8],
-      protocolMax: ["ProtocolMax", uint8],
-      protocolCurrent: ["ProtocolCur", uint8],
-      delegateMin: ["DelegateMin", uint8],
-      delegateMax: ["DelegateMax", uint8],
-      delegateCurrent: ["DelegateCur", uint8],
-    },
-  ),
+  record<MemberRecord>({
+    name: ["Name", text],
+    address: ["Addr", optionalBytes],
+    port: ["Port", uint16],
+    tags: ["Tags", optional(mapOf(text, TAG_COUNT_LIMIT, "tags"))],
+    status: ["Status", signed(-0x8000_0000, 0x7fff_ffff)],
+    protocolMin: ["ProtocolMin", uint8],
+    protocolMax: ["ProtocolMax", uint8],
+    protocolCurrent: ["ProtocolCur", uint8],
+    delegateMin: ["DelegateMin", uint8],
+    delegateMax: ["DelegateMax", uint8],
+    delegateCurrent: ["DelegateCur", uint8],
+  }),
 );
 
-const noTarget = (): Pick<RelayMessage, "address" | "port" | "zone"> => ({
-  address: undefined,
-  port: 0,
-  zone: "",
-});
-const relayHeader = new RecordFormat<{
-  readonly target: Pick<RelayMessage, "address" | "port" | "zone">;
-  readonly node: string;
-}>(() => ({ target: noTarget(), node: "" }), {
+type RelayTarget = Pick<RelayMessage, "address" | "port" | "zone">;
+
+const relayHeader = record<{ readonly target: RelayTarget; readonly node: string }>({
   target: [
     "DestAddr",
-    new RecordFormat(noTarget, {
+    record<RelayTarget>({
       address: ["IP", optionalBytes],
       port: ["Port", signed(0, 0xffff)],
       zone: ["Zone", text],
@@ -111,68 +90,56 @@ const relayHeader = new RecordFormat<{
   node: ["DestName", text],
 });
 
+/** Source: Serf specification §3.4. */
+export const userEventFormat: Format<UserEventMessage> = record({
+  kind: "user-event",
+  lamportTime: ["LTime", unsigned64],
+  name: ["Name", text],
+  payload: ["Payload", optionalBytes],
+  coalesce: ["CC", flag],
+});
+
 type MessageOf<Kind> = Extract<SerfMessage, { readonly kind: Kind }>;
 
 /** In the order of the type bytes, from 0. Source: Serf specification §3. */
 const FORMATS: {
   readonly [Kind in SerfMessage["kind"]]: Pick<Format<MessageOf<Kind>>, "read" | "write">;
 } = {
-  leave: new RecordFormat<LeaveIntentMessage>(
-    () => ({ kind: "leave", lamportTime: 0n, node: "", prune: false }),
-    { lamportTime: ["LTime", unsigned64], node: ["Node", text], prune: ["Prune", flag] },
-  ),
-  join: new RecordFormat<JoinIntentMessage>(() => ({ kind: "join", lamportTime: 0n, node: "" }), {
+  leave: record<LeaveIntentMessage>({
+    kind: "leave",
+    lamportTime: ["LTime", unsigned64],
+    node: ["Node", text],
+    prune: ["Prune", flag],
+  }),
+  join: record<JoinIntentMessage>({
+    kind: "join",
     lamportTime: ["LTime", unsigned64],
     node: ["Node", text],
   }),
   "push-pull": pushPullState,
   "user-event": userEventFormat,
-  query: new RecordFormat<QueryMessage>(
-    () => ({
-      kind: "query",
-      lamportTime: 0n,
-      id: 0,
-      address: undefined,
-      port: 0,
-      sourceNode: "",
-      filters: undefined,
-      flags: 0,
-      relayFactor: 0,
-      timeoutNs: 0n,
-      name: "",
-      payload: undefined,
-    }),
-    {
-      lamportTime: ["LTime", unsigned64],
-      id: ["ID", uint32],
-      address: ["Addr", optionalBytes],
-      port: ["Port", uint16],
-      sourceNode: ["SourceNode", text],
-      filters: ["Filters", optional(list(bytes, QUERY_FILTER_COUNT_LIMIT, "filters"))],
-      flags: ["Flags", uint32],
-      relayFactor: ["RelayFactor", uint8],
-      timeoutNs: ["Timeout", signed64],
-      name: ["Name", text],
-      payload: ["Payload", optionalBytes],
-    },
-  ),
-  "query-response": new RecordFormat<QueryResponseMessage>(
-    () => ({
-      kind: "query-response",
-      lamportTime: 0n,
-      id: 0,
-      from: "",
-      flags: 0,
-      payload: undefined,
-    }),
-    {
-      lamportTime: ["LTime", unsigned64],
-      id: ["ID", uint32],
-      from: ["From", text],
-      flags: ["Flags", uint32],
-      payload: ["Payload", optionalBytes],
-    },
-  ),
+  query: record<QueryMessage>({
+    kind: "query",
+    lamportTime: ["LTime", unsigned64],
+    id: ["ID", uint32],
+    address: ["Addr", optionalBytes],
+    port: ["Port", uint16],
+    sourceNode: ["SourceNode", text],
+    filters: ["Filters", optional(list(bytes, QUERY_FILTER_COUNT_LIMIT, "filters"))],
+    flags: ["Flags", uint32],
+    relayFactor: ["RelayFactor", uint8],
+    timeoutNs: ["Timeout", signed64],
+    name: ["Name", text],
+    payload: ["Payload", optionalBytes],
+  }),
+  "query-response": record<QueryResponseMessage>({
+    kind: "query-response",
+    lamportTime: ["LTime", unsigned64],
+    id: ["ID", uint32],
+    from: ["From", text],
+    flags: ["Flags", uint32],
+    payload: ["Payload", optionalBytes],
+  }),
   "conflict-response": {
     write: (writer, message) => member.write(writer, message.member),
     read: (reader): ConflictResponseMessage => ({
@@ -180,19 +147,14 @@ const FORMATS: {
       member: member.read(reader),
     }),
   },
-  "key-request": new RecordFormat<KeyRequestMessage>(
-    () => ({ kind: "key-request", key: undefined }),
-    { key: ["Key", optionalBytes] },
-  ),
-  "key-response": new RecordFormat<KeyResponseMessage>(
-    () => ({ kind: "key-response", result: false, message: "", keys: undefined, primaryKey: "" }),
-    {
-      result: ["Result", flag],
-      message: ["Message", text],
-      keys: ["Keys", optional(list(text, KEY_COUNT_LIMIT, "keys"))],
-      primaryKey: ["PrimaryKey", text],
-    },
-  ),
+  "key-request": record<KeyRequestMessage>({ kind: "key-request", key: ["Key", optionalBytes] }),
+  "key-response": record<KeyResponseMessage>({
+    kind: "key-response",
+    result: ["Result", flag],
+    message: ["Message", text],
+    keys: ["Keys", optional(list(text, KEY_COUNT_LIMIT, "keys"))],
+    primaryKey: ["PrimaryKey", text],
+  }),
   relay: {
     write(writer, message) {
       relayHeader.write(writer, { target: message, node: message.node });

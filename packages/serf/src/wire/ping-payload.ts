@@ -5,7 +5,7 @@
  *
  * Source: Serf specification §16 rule 4.
  */
-import { float, list, MsgpackReader, MsgpackWriter, RecordFormat, WireError } from "@x/swim/wire";
+import { float, list, MsgpackReader, MsgpackWriter, record, WireError } from "@x/swim/wire";
 import type { Coordinate } from "@x/vivaldi";
 
 /** The only version so far. Source: Serf specification §16 rule 4. */
@@ -17,15 +17,12 @@ const PING_VERSION = 1;
  */
 export const COORDINATE_DIMENSION_LIMIT = 64;
 
-const record = new RecordFormat<Coordinate>(
-  () => ({ vector: [], error: 0, adjustment: 0, height: 0 }),
-  {
-    vector: ["Vec", list(float, COORDINATE_DIMENSION_LIMIT, "dimensions")],
-    error: ["Error", float],
-    adjustment: ["Adjustment", float],
-    height: ["Height", float],
-  },
-);
+const coordinateFormat = record<Coordinate>({
+  vector: ["Vec", list(float, COORDINATE_DIMENSION_LIMIT, "dimensions")],
+  error: ["Error", float],
+  adjustment: ["Adjustment", float],
+  height: ["Height", float],
+});
 
 const writer = new MsgpackWriter();
 
@@ -33,7 +30,7 @@ const writer = new MsgpackWriter();
 export function encodePingPayload(coordinate: Coordinate): Uint8Array {
   writer.reset();
   writer.writeByte(PING_VERSION);
-  record.write(writer, coordinate);
+  coordinateFormat.write(writer, coordinate);
   return writer.finish();
 }
 
@@ -44,5 +41,5 @@ export function decodePingPayload(bytes: Uint8Array): Coordinate {
   if (version !== PING_VERSION) {
     throw new WireError("unknown-type", `ping version ${version} is unknown`);
   }
-  return record.read(new MsgpackReader(bytes, 1));
+  return coordinateFormat.read(new MsgpackReader(bytes, 1));
 }

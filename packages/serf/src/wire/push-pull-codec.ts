@@ -11,7 +11,7 @@ import {
   mapOf,
   MsgpackReader,
   optional,
-  RecordFormat,
+  record,
   text,
   unsigned64,
   type Entries,
@@ -66,22 +66,12 @@ const statusTimes: Format<Entries<LamportTime>> = {
 };
 
 /** The record of a state. */
-export const pushPullState: Format<PushPullStateMessage> = new RecordFormat<PushPullStateMessage>(
-  () => ({
-    kind: "push-pull",
-    lamportTime: 0n,
-    statusTimes: undefined,
-    leftMembers: undefined,
-    eventLamportTime: 0n,
-    events: undefined,
-    queryLamportTime: 0n,
-  }),
-  {
-    lamportTime: ["LTime", unsigned64],
-    statusTimes: ["StatusLTimes", optional(statusTimes)],
-    leftMembers: ["LeftMembers", optional(list(text, memberCount, "left members"))],
-    eventLamportTime: ["EventLTime", unsigned64],
-    events: ["Events", optional(eventSlots)],
-    queryLamportTime: ["QueryLTime", unsigned64],
-  },
-);
+export const pushPullState: Format<PushPullStateMessage> = record({
+  kind: "push-pull",
+  lamportTime: ["LTime", unsigned64],
+  statusTimes: ["StatusLTimes", optional(statusTimes)],
+  leftMembers: ["LeftMembers", optional(list(text, memberCount, "left members"))],
+  eventLamportTime: ["EventLTime", unsigned64],
+  events: ["Events", optional(eventSlots)],
+  queryLamportTime: ["QueryLTime", unsigned64],
+});

@@ -11,7 +11,7 @@ import {
   list,
   MsgpackReader,
   MsgpackWriter,
-  RecordFormat,
+  record,
   text,
   unsigned64,
   WireError,
@@ -19,7 +19,7 @@ import {
 } from "@x/swim/wire";
 import type { LamportTime } from "../serf-event.ts";
 import type { UserEventMessage } from "./message.ts";
-import { userEventFormat } from "./user-event-codec.ts";
+import { userEventFormat } from "./message-codec.ts";
 
 /** The most ranges, fingerprints and events in one message. */
 export const RANGE_LIMIT = 64;
@@ -116,23 +116,23 @@ const FIRST_TYPE = 0xe0;
 
 /** In the order of their type bytes. */
 const FORMATS = {
-  summary: new RecordFormat<SummaryMessage>(
-    () => ({ kind: "summary", from: "", ranges: [], sums: [] }),
-    { from: ["From", text], ranges: ["Ranges", ranges], sums: ["Sums", fingerprints] },
-  ),
-  inventory: new RecordFormat<InventoryMessage>(
-    () => ({ kind: "inventory", from: "", ranges: [], fingerprints: [], isReply: false }),
-    {
-      from: ["From", text],
-      ranges: ["Ranges", ranges],
-      fingerprints: ["Have", fingerprints],
-      isReply: ["Reply", flag],
-    },
-  ),
-  "missing-events": new RecordFormat<MissingEventsMessage>(
-    () => ({ kind: "missing-events", events: [] }),
-    { events: ["Events", list(userEventFormat, REPAIR_EVENT_LIMIT, "user events")] },
-  ),
+  summary: record<SummaryMessage>({
+    kind: "summary",
+    from: ["From", text],
+    ranges: ["Ranges", ranges],
+    sums: ["Sums", fingerprints],
+  }),
+  inventory: record<InventoryMessage>({
+    kind: "inventory",
+    from: ["From", text],
+    ranges: ["Ranges", ranges],
+    fingerprints: ["Have", fingerprints],
+    isReply: ["Reply", flag],
+  }),
+  "missing-events": record<MissingEventsMessage>({
+    kind: "missing-events",
+    events: ["Events", list(userEventFormat, REPAIR_EVENT_LIMIT, "user events")],
+  }),
 };
 
 const KINDS = Object.keys(FORMATS) as RepairMessage["kind"][];

@@ -4,6 +4,7 @@
  * Read next: `running-swim.ts` (what it returns), `node-driver.ts` (what runs the core).
  */
 import { hostname } from "node:os";
+import zlib from "node:zlib";
 import {
   argumentKinds,
   checkArgument,
@@ -83,7 +84,7 @@ export async function startSwim(options: StartSwimOptions = {}): Promise<Running
   try {
     options.signal?.throwIfAborted();
     const random = transport.simulation?.random ?? Math.random;
-    const environment = { random, fillRandom, aead: nodeAead };
+    const environment = { random, fillRandom, aead: nodeAead, crc32: zlib.crc32 };
     core = new Swim(completeOptions(options, transport), environment, options.delegate);
     driver = new NodeDriver(core, transport, listener(options, events));
     driver.call((nowMs) => core.start(nowMs));

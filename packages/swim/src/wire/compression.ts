@@ -8,25 +8,22 @@ import { compressLzw, decompressLzw, LzwExpansion } from "./lzw.ts";
 import { MessageType } from "./message.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
-import { RecordFormat, unsigned } from "./record-format.ts";
+import { record, unsigned } from "./record-format.ts";
 
 /** The number of LZW, the only algorithm of the reference. */
 const LZW_ALGORITHM = 0;
 
-const envelope = new RecordFormat<{ algorithm: number; compressed: Uint8Array }>(
-  () => ({ algorithm: LZW_ALGORITHM, compressed: new Uint8Array(0) }),
-  {
-    algorithm: ["Algo", unsigned(255)],
-    // Read without copying.
-    compressed: [
-      "Buf",
-      {
-        write: (target, bytes) => target.writeRaw(bytes),
-        read: (reader) => reader.readRaw(),
-      },
-    ],
-  },
-);
+const envelope = record<{ algorithm: number; compressed: Uint8Array }>({
+  algorithm: ["Algo", unsigned(255)],
+  // Read without copying.
+  compressed: [
+    "Buf",
+    {
+      write: (target, bytes) => target.writeRaw(bytes),
+      read: (reader) => reader.readRaw(),
+    },
+  ],
+});
 const writer = new MsgpackWriter();
 
 /** @returns the envelope of `bytes`, even if it is longer. */

@@ -7,11 +7,13 @@
  *
  * Reading order: `message.ts` (the messages), `message-codec.ts` (their bytes), `packet.ts` (datagrams),
  * `stream-frame.ts` (streams); then the parts of these:
- * `msgpack-dialect.ts`, `compound.ts`, `compression.ts` and `lzw.ts`, `sealing.ts`, `label.ts`.
+ * `record-format.ts` and `msgpack-dialect.ts`, `compound.ts`, `compression.ts` and `lzw.ts`,
+ * `sealing.ts`, `label.ts`.
  *
  * @packageDocumentation
  */
 export type { Aead } from "./aead.ts";
+export type { Crc32 } from "./crc32.ts";
 export { WireError, type WireErrorCode } from "./errors.ts";
 export { addressBytes, addressText, canonicalAddress, isMemberAddress, sameAddress } from "./ip.ts";
 export {
@@ -55,12 +57,14 @@ export {
   list,
   mapOf,
   optional,
+  record,
   RecordFormat,
   signed,
   signed64,
   text,
   unsigned,
   unsigned64,
+  zeroValue,
   type Entries,
   type Format,
 } from "./record-format.ts";

@@ -22,11 +22,8 @@ import {
 import { checkMessage } from "./message-rules.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackWriter } from "./msgpack-writer.ts";
-import { flag, RecordFormat, text, unsigned, type Format } from "./record-format.ts";
+import { flag, record, text, unsigned, type Format } from "./record-format.ts";
 import { defaultWireLimits, type WireLimits } from "./wire-limits.ts";
-
-/** Used for every missing byte string. */
-export const NO_BYTES: Uint8Array = new Uint8Array(0);
 
 export const uint16: Format<number> = unsigned(0xffff);
 export const uint32: Format<number> = unsigned(0xffff_ffff);
@@ -37,7 +34,7 @@ export const rawBytes: Format<Uint8Array> = {
   read: (reader) => reader.readRawCopy(),
 };
 
-let recentVersions: Uint8Array = NO_BYTES;
+let recentVersions: Uint8Array = new Uint8Array(0);
 
 /** Nearly all members of a cluster have the same versions, so these bytes are shared. */
 export const versions: Format<Uint8Array> = {
@@ -67,34 +64,28 @@ const source = {
   sourceNode: ["SourceNode", ifPresent(text, (name) => name === "")],
 } as const;
 
-export const ping: Format<PingMessage> = new RecordFormat<PingMessage>(
-  () => ({ kind: "ping", sequenceNumber: 0, node: "" }),
-  { sequenceNumber: ["SeqNo", uint32], node: ["Node", text], ...source },
-);
+export const ping: Format<PingMessage> = record({
+  kind: "ping",
+  sequenceNumber: ["SeqNo", uint32],
+  node: ["Node", text],
+  ...source,
+});
 
-const indirectPing = new RecordFormat<IndirectPingMessage>(
-  () => ({
-    kind: "indirect-ping",
-    sequenceNumber: 0,
-    target: NO_BYTES,
-    port: 0,
-    node: "",
-    wantsNack: false,
-  }),
-  {
-    sequenceNumber: ["SeqNo", uint32],
-    target: ["Target", rawBytes],
-    port: ["Port", uint16],
-    node: ["Node", text],
-    wantsNack: ["Nack", flag],
-    ...source,
-  },
-);
+const indirectPing = record<IndirectPingMessage>({
+  kind: "indirect-ping",
+  sequenceNumber: ["SeqNo", uint32],
+  target: ["Target", rawBytes],
+  port: ["Port", uint16],
+  node: ["Node", text],
+  wantsNack: ["Nack", flag],
+  ...source,
+});
 
-export const ack: Format<AckMessage> = new RecordFormat<AckMessage>(
-  () => ({ kind: "ack", sequenceNumber: 0, payload: NO_BYTES }),
-  { sequenceNumber: ["SeqNo", uint32], payload: ["Payload", rawBytes] },
-);
+export const ack: Format<AckMessage> = record({
+  kind: "ack",
+  sequenceNumber: ["SeqNo", uint32],
+  payload: ["Payload", rawBytes],
+});
 
 const claim = {
   incarnation: ["Incarnation", uint32],
@@ -102,25 +93,15 @@ const claim = {
   from: ["From", text],
 } as const;
 
-const alive = new RecordFormat<AliveMessage>(
-  () => ({
-    kind: "alive",
-    incarnation: 0,
-    node: "",
-    address: NO_BYTES,
-    port: 0,
-    meta: NO_BYTES,
-    versions: NO_BYTES,
-  }),
-  {
-    incarnation: ["Incarnation", uint32],
-    node: ["Node", text],
-    address: ["Addr", rawBytes],
-    port: ["Port", uint16],
-    meta: ["Meta", rawBytes],
-    versions: ["Vsn", versions],
-  },
-);
+const alive = record<AliveMessage>({
+  kind: "alive",
+  incarnation: ["Incarnation", uint32],
+  node: ["Node", text],
+  address: ["Addr", rawBytes],
+  port: ["Port", uint16],
+  meta: ["Meta", rawBytes],
+  versions: ["Vsn", versions],
+});
 
 /** The type byte and body of each message. The fields are as the reference declares them. */
 const FORMATS: {
@@ -134,24 +115,10 @@ const FORMATS: {
   ack: [MessageType.ack, ack],
   nack: [
     MessageType.nack,
-    new RecordFormat<NackMessage>(() => ({ kind: "nack", sequenceNumber: 0 }), {
-      sequenceNumber: ["SeqNo", uint32],
-    }),
+    record<NackMessage>({ kind: "nack", sequenceNumber: ["SeqNo", uint32] }),
   ],
-  suspect: [
-    MessageType.suspect,
-    new RecordFormat<SuspectMessage>(
-      () => ({ kind: "suspect", incarnation: 0, node: "", from: "" }),
-      claim,
-    ),
-  ],
-  dead: [
-    MessageType.dead,
-    new RecordFormat<DeadMessage>(
-      () => ({ kind: "dead", incarnation: 0, node: "", from: "" }),
-      claim,
-    ),
-  ],
+  suspect: [MessageType.suspect, record<SuspectMessage>({ kind: "suspect", ...claim })],
+  dead: [MessageType.dead, record<DeadMessage>({ kind: "dead", ...claim })],
   alive: [MessageType.alive, alive],
   user: [
     MessageType.user,

@@ -20,7 +20,7 @@ import {
   writeCompound,
 } from "./compound.ts";
 import { compressIfShorter, openCompressEnvelope } from "./compression.ts";
-import { crc32 } from "./crc32.ts";
+import { plainCrc32, type Crc32 } from "./crc32.ts";
 import { WireError } from "./errors.ts";
 import { checkLabel, labelHeaderBytes, readLabel, writeLabelHeader } from "./label.ts";
 import { MessageType, type DatagramMessage } from "./message.ts";
@@ -45,6 +45,8 @@ export interface PacketSettings {
   readonly protocolVersion: number;
   /** Needed only if the keyring has, or will have, a key. */
   readonly aead?: Aead;
+  /** Default: a slower version in JavaScript. */
+  readonly crc32?: Crc32 | undefined;
   /** Fills an array with unpredictable bytes, for nonces. */
   fillRandom(bytes: Uint8Array): void;
   readonly limits: WireLimits;
@@ -110,7 +112,7 @@ export function sealPacket(
 ): Uint8Array {
   const first = parts[0];
   if (first === undefined) throw new RangeError("a packet has at least one part, not 0");
-  let body = joined(parts, first, options);
+  let body = joined(parts, first, settings, options);
   const key = sealingKey(settings);
   if (key !== undefined) body = sealBytes(body, key, settings.label, settings);
   if (settings.label.length === 0) return body;
@@ -154,13 +156,14 @@ export function requiredAead(settings: PacketSettings): Aead {
 function joined(
   parts: readonly Uint8Array[],
   first: Uint8Array,
+  { crc32 = plainCrc32 }: PacketSettings,
   { checksum, compress }: SealPacketOptions,
 ): Uint8Array {
   if (parts.length > 1 && checksum && !compress) {
     // In a large cluster most packets are of this kind, so write them without copying twice.
     const bytes = packetMemory(CHECKSUM_HEADER_BYTES + compoundBytes(parts));
     writeCompound(parts, bytes, CHECKSUM_HEADER_BYTES);
-    writeChecksum(bytes);
+    writeChecksum(bytes, crc32);
     return bytes;
   }
   let body = first;
@@ -169,19 +172,19 @@ function joined(
     writeCompound(parts, body, 0);
   }
   if (compress) body = compressIfShorter(body);
-  return checksum ? withChecksum(body) : body;
+  return checksum ? withChecksum(body, crc32) : body;
 }
 
-function withChecksum(body: Uint8Array): Uint8Array {
+function withChecksum(body: Uint8Array, crc32: Crc32): Uint8Array {
   const bytes = packetMemory(CHECKSUM_HEADER_BYTES + body.length);
   bytes.set(body, CHECKSUM_HEADER_BYTES);
-  writeChecksum(bytes);
+  writeChecksum(bytes, crc32);
   return bytes;
 }
 
 /** Writes the checksum header for the bytes after it. */
-function writeChecksum(bytes: Uint8Array): void {
-  const checksum = crc32(bytes, CHECKSUM_HEADER_BYTES);
+function writeChecksum(bytes: Uint8Array, crc32: Crc32): void {
+  const checksum = crc32(bytes.subarray(CHECKSUM_HEADER_BYTES));
   bytes[0] = MessageType.hasChecksum;
   bytes[1] = checksum >>> 24;
   bytes[2] = checksum >>> 16;
@@ -210,12 +213,13 @@ function unwrap(bytes: Uint8Array, settings: PacketSettings): Uint8Array {
   const expected =
     (((body[1] ?? 0) << 24) | ((body[2] ?? 0) << 16) | ((body[3] ?? 0) << 8) | (body[4] ?? 0)) >>>
     0;
-  const checksum = crc32(body, CHECKSUM_HEADER_BYTES);
+  const content = body.subarray(CHECKSUM_HEADER_BYTES);
+  const checksum = (settings.crc32 ?? plainCrc32)(content);
   if (checksum !== expected) {
     const sums = `${checksum.toString(16)}, ${expected.toString(16)}`;
     throw new WireError("checksum-mismatch", `Got invalid checksum for UDP packet: ${sums}`);
   }
-  return body.subarray(CHECKSUM_HEADER_BYTES);
+  return content;
 }
 
 function decrypt(bytes: Uint8Array, settings: PacketSettings): Uint8Array {

@@ -6,44 +6,30 @@
  */
 import { WireError } from "./errors.ts";
 import { MessageType, type PushPullMessage, type PushPullNode } from "./message.ts";
-import { NO_BYTES, rawBytes, uint16, uint32, versions } from "./message-codec.ts";
+import { rawBytes, uint16, uint32, versions } from "./message-codec.ts";
 import { checkPushPullNode } from "./message-rules.ts";
 import type { MsgpackReader } from "./msgpack-reader.ts";
 import type { MsgpackWriter } from "./msgpack-writer.ts";
-import { flag, RecordFormat, signed, text, unsigned } from "./record-format.ts";
+import { flag, record, signed, text, unsigned } from "./record-format.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
 const count = unsigned(Number.MAX_SAFE_INTEGER);
 
-const header = new RecordFormat<{ nodeCount: number; userStateBytes: number; isJoin: boolean }>(
-  () => ({ nodeCount: 0, userStateBytes: 0, isJoin: false }),
-  {
-    nodeCount: ["Nodes", count],
-    userStateBytes: ["UserStateLen", count],
-    isJoin: ["Join", flag],
-  },
-);
+const header = record<{ nodeCount: number; userStateBytes: number; isJoin: boolean }>({
+  nodeCount: ["Nodes", count],
+  userStateBytes: ["UserStateLen", count],
+  isJoin: ["Join", flag],
+});
 
-const member = new RecordFormat<PushPullNode>(
-  () => ({
-    name: "",
-    address: NO_BYTES,
-    port: 0,
-    meta: NO_BYTES,
-    incarnation: 0,
-    state: 0,
-    versions: NO_BYTES,
-  }),
-  {
-    name: ["Name", text],
-    address: ["Addr", rawBytes],
-    port: ["Port", uint16],
-    meta: ["Meta", rawBytes],
-    incarnation: ["Incarnation", uint32],
-    state: ["State", signed(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)],
-    versions: ["Vsn", versions],
-  },
-);
+const member = record<PushPullNode>({
+  name: ["Name", text],
+  address: ["Addr", rawBytes],
+  port: ["Port", uint16],
+  meta: ["Meta", rawBytes],
+  incarnation: ["Incarnation", uint32],
+  state: ["State", signed(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER)],
+  versions: ["Vsn", versions],
+});
 
 /**
  * Encodes a push/pull message.

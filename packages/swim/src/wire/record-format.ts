@@ -1,5 +1,6 @@
 /**
- * Describes the records of messages, so that one description serves for writing and reading.
+ * Describes the records of all messages, between members and on the RPC port, so that one description
+ * serves for writing and reading. Start at `record`.
  *
  * On the wire nil and empty are different, and a message that is encoded again must keep the
  * difference. So an `optional` value that is nil becomes `undefined`.
@@ -7,8 +8,8 @@
  * Source: wire specification §9.
  */
 import { WireError } from "./errors.ts";
-import { MsgpackFields } from "./msgpack-dialect.ts";
-import type { MsgpackReader } from "./msgpack-reader.ts";
+import { MsgpackFields, NIL } from "./msgpack-dialect.ts";
+import { MsgpackReader } from "./msgpack-reader.ts";
 import type { MsgpackWriter } from "./msgpack-writer.ts";
 
 /** How one kind of value is written and read. `read` throws only `WireError`. */
@@ -17,6 +18,13 @@ export interface Format<Value> {
   read(reader: MsgpackReader): Value;
   /** Whether a field with this value is left out of its record. Default: never. */
   omits?(value: Value): boolean;
+}
+
+const ONLY_NIL = Uint8Array.of(NIL);
+
+/** What nil means in this format, and so the value of a missing field. Objects are new each time. */
+export function zeroValue<Value>(format: Format<Value>): Value {
+  return format.read(new MsgpackReader(ONLY_NIL));
 }
 
 /** Text without loss (`decodeName`). */
@@ -136,18 +144,38 @@ type Fields<Value> = {
   readonly [Name in Exclude<keyof Value, "kind">]-?: readonly [string, Format<Value[Name]>];
 };
 
-/** A record: a map from field names to values. */
+/**
+ * The format of a record. It is written as a map with sorted keys. A received one may have any order,
+ * unknown and missing fields, or be a list in the order of the description.
+ *
+ * @param description - the fields, and the `kind` of the value if it has one; that is not on the wire.
+ *
+ * @example
+ * const nack = record<NackMessage>({ kind: "nack", sequenceNumber: ["SeqNo", unsigned(0xffff_ffff)] });
+ */
+export function record<Value extends object>(
+  description: NoInfer<Fields<Value> & Pick<Value, "kind" & keyof Value>>,
+): Format<Value> {
+  const { kind, ...fields } = description as { readonly kind?: string };
+  const start = kind === undefined ? () => ({}) : () => ({ kind });
+  // The fields complete the value.
+  return new RecordFormat(start as () => Value, fields as Fields<Value>);
+}
+
+const MISSING = Symbol("missing");
+
+/** What `record` returns. */
 export class RecordFormat<Value extends object> implements Format<Value> {
-  readonly #empty: () => Value;
+  readonly #start: () => Value;
   readonly #fields: MsgpackFields;
   readonly #names: readonly string[];
   readonly #formats: readonly Format<unknown>[];
   readonly #hasOmissions: boolean;
 
-  /** @param empty - creates the value of a record without fields. A literal is the fastest way. */
-  constructor(empty: () => Value, fields: Fields<Value>) {
+  /** @param start - creates the value to fill. Its properties are the defaults of missing fields. */
+  constructor(start: () => Value, fields: Fields<Value>) {
     const parts = Object.entries<readonly [string, Format<unknown>]>(fields);
-    this.#empty = empty;
+    this.#start = start;
     this.#fields = new MsgpackFields(parts.map(([, [field]]) => field));
     this.#names = parts.map(([name]) => name);
     this.#formats = parts.map(([, [, format]]) => format);
@@ -168,15 +196,20 @@ export class RecordFormat<Value extends object> implements Format<Value> {
   }
 
   read(reader: MsgpackReader): Value {
-    const value = this.#empty();
-    const names = this.#names as readonly (keyof Value)[];
-    const formats = this.#formats as readonly Format<Value[keyof Value]>[];
+    const formats = this.#formats;
+    const items = Array<unknown>(formats.length).fill(MISSING);
     reader.readRecord(this.#fields, (index) => {
-      value[names[index] as keyof Value] = (formats[index] as Format<Value[keyof Value]>).read(
-        reader,
-      );
+      items[index] = formats[index]?.read(reader);
     });
-    return value;
+    // Filled afterwards, so that all values have their properties in one order, whatever was sent.
+    const value = this.#start() as Record<string, unknown>;
+    for (let index = 0; index < formats.length; index += 1) {
+      const name = this.#names[index] as string;
+      const format = formats[index] as Format<unknown>;
+      if (items[index] !== MISSING) value[name] = items[index];
+      else if (format.omits === undefined && !(name in value)) value[name] = zeroValue(format);
+    }
+    return value as Value;
   }
 
   #omittedCount(value: Value): number {

@@ -14,7 +14,7 @@ import { checkMessage } from "./message-rules.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import { MsgpackScanner } from "./msgpack-scanner.ts";
 import { PushPullDraft } from "./push-pull-codec.ts";
-import { bytes, RecordFormat, unsigned } from "./record-format.ts";
+import { bytes, record, unsigned, type Format } from "./record-format.ts";
 import type { StreamBuffer } from "./stream-buffer.ts";
 import { decodeName } from "./utf8.ts";
 import type { WireLimits } from "./wire-limits.ts";
@@ -23,13 +23,10 @@ import type { WireLimits } from "./wire-limits.ts";
 export type StreamRole = "dialler" | "acceptor";
 
 /** A user message on a stream: the size of the payload, which follows. */
-export const userHeader: RecordFormat<{ payloadBytes: number }> = new RecordFormat(
-  () => ({ payloadBytes: 0 }),
-  { payloadBytes: ["UserMsgLen", unsigned(Number.MAX_SAFE_INTEGER)] },
-);
-export const errorRecord: RecordFormat<{ text: Uint8Array }> = new RecordFormat<{
-  text: Uint8Array;
-}>(() => ({ text: new Uint8Array(0) }), { text: ["Error", bytes] });
+export const userHeader: Format<{ payloadBytes: number }> = record({
+  payloadBytes: ["UserMsgLen", unsigned(Number.MAX_SAFE_INTEGER)],
+});
+export const errorRecord: Format<{ text: Uint8Array }> = record({ text: ["Error", bytes] });
 
 /** The next part of the message. */
 type Phase = "type" | "ping" | "ack" | "error" | "user" | "user-payload" | "push-pull" | "complete";

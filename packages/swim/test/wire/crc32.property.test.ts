@@ -1,31 +1,47 @@
-import * as zlib from "node:zlib";
+import { crc32 } from "node:zlib";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { crc32 } from "../../src/wire/crc32.ts";
+import { plainCrc32 } from "../../src/wire/crc32.ts";
+import { encodeMessage, openPacket, sealPacket, type PacketSettings } from "@x/swim/wire";
+import { packetSettings } from "../support/packet-settings.ts";
+
+const NACK = encodeMessage({ kind: "nack", sequenceNumber: 5 });
+const CHECKED = { checksum: true, compress: false };
+
+/** The kinds of the messages in a packet, and the codes of its faults. */
+function opened(packet: Uint8Array, settings: PacketSettings): string[] {
+  const results: string[] = [];
+  openPacket(packet, settings, {
+    handleMessage: ({ kind }) => results.push(kind),
+    handleRejected: ({ code }) => results.push(code),
+  });
+  return results;
+}
 
 describe("CRC-32", () => {
-  it("agrees with bit by bit division by the polynomial", () => {
-    const naive = (bytes: Uint8Array): number => {
-      let crc = 0xffff_ffff;
-      for (const byte of bytes) {
-        crc ^= byte;
-        for (let bit = 0; bit < 8; bit += 1) crc = (crc >>> 1) ^ (crc & 1 ? 0xedb8_8320 : 0);
-      }
-      return ~crc >>> 0;
-    };
+  it("is the same in JavaScript as in zlib", () => {
     fc.assert(
-      fc.property(fc.uint8Array({ maxLength: 100 }), fc.nat(20), (bytes, start) => {
-        expect(crc32(bytes)).toBe(naive(bytes));
-        expect(crc32(bytes, start)).toBe(naive(bytes.subarray(start)));
+      fc.property(fc.uint8Array({ maxLength: 100 }), (bytes) => {
+        expect(plainCrc32(bytes)).toBe(crc32(bytes));
       }),
-      { numRuns: 1000 },
     );
   });
 
-  it("of the check string is cbf43926, as for zlib", () => {
-    const check = Buffer.from("123456789");
+  it.each([[[NACK]], [[NACK, NACK]]])("lets cores with and without zlib talk", (parts) => {
+    const [plain, native] = [packetSettings(), { ...packetSettings(), crc32 }];
+    const kinds = parts.map(() => "nack");
 
-    expect(crc32(check)).toBe(0xcbf4_3926);
-    expect("crc32" in zlib ? zlib.crc32(check) : 0xcbf4_3926).toBe(0xcbf4_3926);
+    expect(opened(sealPacket(parts, plain, CHECKED), native)).toEqual(kinds);
+    expect(opened(sealPacket(parts, native, CHECKED), plain)).toEqual(kinds);
+  });
+
+  it("is calculated by the function in the settings", () => {
+    const settings = { ...packetSettings(), crc32: () => 0x01020304 };
+
+    const packet = sealPacket([NACK], settings, CHECKED);
+
+    expect([...packet.subarray(1, 5)]).toEqual([1, 2, 3, 4]);
+    expect(opened(packet, settings)).toEqual(["nack"]);
+    expect(opened(packet, packetSettings())).toEqual(["checksum-mismatch"]);
   });
 });

@@ -2,7 +2,7 @@
 import { CallTable } from "../../../../packages/agent/src/rpc/client/call-table.ts";
 import { RpcError } from "../../../../packages/agent/src/rpc/client/rpc-error.ts";
 import { commandCodecs } from "../../../../packages/agent/src/rpc/codec/command.ts";
-import { decodeValue, type Codec } from "../../../../packages/agent/src/rpc/codec/record-codec.ts";
+import { decodeValue } from "../../../../packages/agent/src/rpc/codec/rpc-values.ts";
 import { AuthGate } from "../../../../packages/agent/src/rpc/server/session/auth-gate.ts";
 import { defaultConnectionLimits } from "../../../../packages/agent/src/rpc/server/streams/connection-limits.ts";
 import { MembersBody } from "../../../../packages/agent/src/rpc/server/requests/members-body.ts";
@@ -17,7 +17,7 @@ import {
   member,
   ScriptedBackend,
 } from "../../../../packages/agent/test/support/scripted-backend.ts";
-import { WireError } from "@x/swim/wire";
+import { WireError, type Format } from "@x/swim/wire";
 import { allowing, pieces, type Door } from "./door.ts";
 
 /** The most commands in one input. The limits of the agent stop clients that send more. */
@@ -93,7 +93,7 @@ const HANDSHAKE = Uint8Array.from(
 
 /** A client that waits for answers to all commands, and reads them. */
 export function rpcAnswerDoor(): Door {
-  const codecs = Object.values(commandCodecs).map(({ response }) => response as Codec<unknown>);
+  const codecs = Object.values(commandCodecs).map(({ response }) => response as Format<unknown>);
   return (bytes, random) => {
     const table = new CallTable();
     for (let turn = 0; turn < 40; turn += 1) {

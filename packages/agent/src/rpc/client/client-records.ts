@@ -12,7 +12,7 @@ import type {
   ResponseBody,
   WireMember,
 } from "../codec/command.ts";
-import { decodeValue } from "../codec/record-codec.ts";
+import { decodeValue } from "../codec/rpc-values.ts";
 
 /** A member as the agent describes it. */
 export interface RpcMember {

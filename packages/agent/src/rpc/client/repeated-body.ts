@@ -4,18 +4,18 @@
  * Programs that ask for the members regularly get the same bytes again and again. Comparing them
  * takes a hundredth of the time for decoding them.
  */
-import type { Codec } from "../codec/record-codec.ts";
-import { decodeValue } from "../codec/record-codec.ts";
+import type { Format } from "@x/swim/wire";
+import { decodeValue } from "../codec/rpc-values.ts";
 
 /** Longer bodies are not stored, and are decoded each time. */
 export const REPEATED_BODY_LIMIT: number = 256 * 1024;
 
 /** Stores one body with its decoded value. */
 export class RepeatedBody<T> {
-  readonly #codec: Codec<T>;
+  readonly #codec: Format<T>;
   #last: { readonly bytes: Uint8Array; readonly value: T } | undefined;
 
-  constructor(codec: Codec<T>) {
+  constructor(codec: Format<T>) {
     this.#codec = codec;
   }
 

@@ -17,7 +17,7 @@ import type {
   ResponseBody,
 } from "../codec/command.ts";
 import { toReadiness } from "../codec/readiness-record.ts";
-import { decodeValue } from "../codec/record-codec.ts";
+import { decodeValue } from "../codec/rpc-values.ts";
 import {
   checkNames,
   checkOptions,

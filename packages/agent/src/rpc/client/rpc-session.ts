@@ -4,11 +4,10 @@
  * Source: RPC specification §12.
  */
 import type { Socket } from "node:net";
-import { WireError } from "@x/swim/wire";
+import { WireError, type Format } from "@x/swim/wire";
 import { IPC_VERSION, commandCodecs, recordCodecs } from "../codec/command.ts";
 import type { CommandName, RequestBody, ResponseBody } from "../codec/command.ts";
-import { decodeValue, encodeValue } from "../codec/record-codec.ts";
-import type { Codec } from "../codec/record-codec.ts";
+import { decodeValue, encodeValue } from "../codec/rpc-values.ts";
 import { CallTable } from "./call-table.ts";
 import type { PendingCall } from "./call-table.ts";
 import { RpcError } from "./rpc-error.ts";
@@ -86,10 +85,10 @@ export class RpcSession {
     command: C,
     body: RequestBody<C>,
     { signal }: Cancellable,
-    read: (codec: Codec<ResponseBody<C>>, bytes: Uint8Array) => ResponseBody<C> = decodeValue,
+    read: (codec: Format<ResponseBody<C>>, bytes: Uint8Array) => ResponseBody<C> = decodeValue,
   ): Promise<CallOutcome<C>> {
     signal?.throwIfAborted();
-    const codec = commandCodecs[command].response as Codec<ResponseBody<C>> | null;
+    const codec = commandCodecs[command].response as Format<ResponseBody<C>> | null;
     let onAbort = (): void => {};
     try {
       return await new Promise((resolve, reject) => {
@@ -184,7 +183,7 @@ export class RpcSession {
       return;
     }
     const header = encodeValue(recordCodecs.requestHeader, { Command: command, Seq: seq });
-    const codec = commandCodecs[command].request as Codec<RequestBody<C>> | null;
+    const codec = commandCodecs[command].request as Format<RequestBody<C>> | null;
     this.#table.expectReply(seq, call);
     this.#write(codec === null ? header : Buffer.concat([header, encodeValue(codec, body)]));
   }

@@ -6,9 +6,19 @@
  *
  * Source: RPC specification §5 to §8.
  */
-import { encodeKey, MsgpackFields, MsgpackReader } from "@x/swim/wire";
-import * as codec from "./record-codec.ts";
-import type { Codec } from "./record-codec.ts";
+import {
+  flag,
+  float,
+  list,
+  MsgpackFields,
+  MsgpackReader,
+  record,
+  signed,
+  signed64,
+  unsigned64,
+  type Format,
+} from "@x/swim/wire";
+import { bin, nullable, str, textMap } from "./rpc-values.ts";
 
 /** The only version of the protocol. Source: RPC specification §1. */
 export const IPC_VERSION = 1;
@@ -178,43 +188,49 @@ export const commandBodies = {
 } as const;
 
 const plainCodecs = {
-  text: codec.text,
-  texts: codec.list(codec.text),
-  textMap: codec.textMap(codec.text),
-  groups: codec.textMap(codec.textMap(codec.text)),
-  bytes: codec.bytes,
-  payload: codec.nullable(codec.bytes),
-  boolean: codec.boolean,
-  uint8: codec.integer(0, 0xff),
-  uint16: codec.integer(0, 0xffff),
-  int32: codec.integer(-0x8000_0000, 0x7fff_ffff),
-  int53: codec.integer(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
-  uint64: codec.uint64,
-  int64: codec.int64,
-  float64: codec.float64,
-  vector: codec.nullable(codec.list(codec.float64)),
-  counts: codec.nullable(codec.textMap(codec.integer(0, Number.MAX_SAFE_INTEGER))),
+  text: str,
+  texts: listOf(str),
+  textMap: textMap(str),
+  groups: textMap(textMap(str)),
+  bytes: bin,
+  payload: nullable(bin),
+  boolean: flag,
+  uint8: signed(0, 0xff),
+  uint16: signed(0, 0xffff),
+  int32: signed(-0x8000_0000, 0x7fff_ffff),
+  int53: signed(Number.MIN_SAFE_INTEGER, Number.MAX_SAFE_INTEGER),
+  uint64: unsigned64,
+  int64: signed64,
+  float64: float,
+  vector: nullable(listOf(float)),
+  counts: nullable(textMap(signed(0, Number.MAX_SAFE_INTEGER))),
 };
 
 /** Contains records, so it is created after the codecs of their fields. */
-const codecs: { readonly [Type in keyof Types]: Codec<Types[Type]> } = {
+const codecs: { readonly [Type in keyof Types]: Format<Types[Type]> } = {
   ...plainCodecs,
-  members: codec.list(recordOf(memberFields, plainCodecs)),
+  members: listOf(recordOf(memberFields, plainCodecs)),
   coordinate: recordOf(coordinateFields, plainCodecs),
   keys: recordOf(keysFields, plainCodecs),
-  joinAddresses: codec.list(recordOf(joinAddressFields, plainCodecs)),
-  missingMembers: codec.list(recordOf(missingMemberFields, plainCodecs)),
+  joinAddresses: listOf(recordOf(joinAddressFields, plainCodecs)),
+  missingMembers: listOf(recordOf(missingMemberFields, plainCodecs)),
 };
 
+/** Only the limit for the bytes of a value bounds a list (`frame-codec.ts`). */
+function listOf<Item>(item: Format<Item>): Format<readonly Item[]> {
+  return list(item, Infinity, "items");
+}
+
+/** A record whose properties have the names of its fields. */
 function recordOf<Named extends Fields>(
   fields: Named,
   types: Partial<typeof codecs>,
-): Codec<ValueOf<Named>> {
-  const entries = Object.entries(fields).map(([name, type]) => [name, types[type]]);
-  return codec.record(Object.fromEntries(entries));
+): Format<ValueOf<Named>> {
+  const entries = Object.entries(fields).map(([name, type]) => [name, [name, types[type]]]);
+  return record<ValueOf<Named>>(Object.fromEntries(entries));
 }
 
-function codecOf(body: keyof Types | Fields | null): Codec<unknown> | null {
+function codecOf(body: keyof Types | Fields | null): Format<unknown> | null {
   if (typeof body === "string") return codecs[body];
   return body === null ? null : recordOf(body, codecs);
 }
@@ -224,7 +240,7 @@ type Records = typeof recordFields;
 // The compiler cannot see that each codec fits its description, so the two tables below are cast.
 
 /** The codecs of headers and of the records of streams. */
-export const recordCodecs: { readonly [Name in keyof Records]: Codec<ValueOf<Records[Name]>> } =
+export const recordCodecs: { readonly [Name in keyof Records]: Format<ValueOf<Records[Name]>> } =
   Object.fromEntries(
     Object.entries(recordFields).map(([name, fields]) => [name, codecOf(fields)]),
   ) as never;
@@ -248,8 +264,8 @@ export type Request = {
 }[CommandName];
 
 interface CommandCodecs<C extends CommandName> {
-  readonly request: RequestBody<C> extends null ? null : Codec<RequestBody<C>>;
-  readonly response: ResponseBody<C> extends null ? null : Codec<ResponseBody<C>>;
+  readonly request: RequestBody<C> extends null ? null : Format<RequestBody<C>>;
+  readonly response: ResponseBody<C> extends null ? null : Format<ResponseBody<C>>;
 }
 
 /** The codecs for the bodies of each command. */
@@ -266,20 +282,6 @@ export function isCommandName(name: string): name is CommandName {
 
 const requestHeaderFields = new MsgpackFields(Object.keys(recordFields.requestHeader));
 const responseHeaderFields = new MsgpackFields(Object.keys(recordFields.responseHeader));
-
-const ERROR_KEY = encodeKey("Error");
-const SEQ_KEY = encodeKey("Seq");
-
-/** Writes the same bytes as `recordCodecs.responseHeader`, but faster: every call needs one. */
-export const responseHeaderWriter: Pick<Codec<ResponseHeader>, "write"> = {
-  write(header, writer) {
-    writer.writeMapHeader(2);
-    writer.writeKey(ERROR_KEY);
-    codec.text.write(header.Error, writer);
-    writer.writeKey(SEQ_KEY);
-    writer.writeUnsigned64(header.Seq);
-  },
-};
 
 /**
  * Decodes a request header. Fields that have not changed may be missing: as in the reference, they

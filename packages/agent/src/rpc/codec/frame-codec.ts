@@ -3,7 +3,7 @@
  *
  * The protocol has no length field: a message ends where its value ends. This class finds the end,
  * no matter how the bytes are split into segments. It reads every byte once, and stores at most one
- * value and one segment. It does not decode the values; `record-codec.ts` does.
+ * value and one segment. It does not decode the values; `rpc-values.ts` does.
  *
  * Source: RPC specification §1 (framing) and §15 (limits).
  */

@@ -7,11 +7,11 @@
  * it, with the decoded form in the recording. Requests that the agent did not answer, because it
  * closed the connection, hear nothing.
  */
+import type { Format } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
 import { commandCodecs, isCommandName, recordCodecs } from "../../../src/rpc/codec/command.ts";
 import { CallTable } from "../../../src/rpc/client/call-table.ts";
-import { decodeValue } from "../../../src/rpc/codec/record-codec.ts";
-import type { Codec } from "../../../src/rpc/codec/record-codec.ts";
+import { decodeValue } from "../../../src/rpc/codec/rpc-values.ts";
 import type { WireRecord } from "../../support/raw-rpc-client.ts";
 import { conversations, requestsOf } from "../../support/recorded-conversations.ts";
 import type { Conversation } from "../../support/recorded-conversations.ts";
@@ -43,7 +43,7 @@ function understand(conversation: Conversation, segmentBytes: number): Map<strin
       hasBody: codec !== null,
       onReply(error, body) {
         items.push(error);
-        if (body !== undefined) items.push(decodeValue(codec as Codec<unknown>, body));
+        if (body !== undefined) items.push(decodeValue(codec as Format<unknown>, body));
         makeNext(seq);
         if (error !== "" || codec !== null) return;
         table.subscribe(BigInt(seq), {

@@ -1,8 +1,9 @@
+import { list } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
-import { encodeValue, list, text } from "../../../src/rpc/codec/record-codec.ts";
+import { encodeValue, str } from "../../../src/rpc/codec/rpc-values.ts";
 import { REPEATED_BODY_LIMIT, RepeatedBody } from "../../../src/rpc/client/repeated-body.ts";
 
-const names = list(text);
+const names = list(str, Infinity, "names");
 
 describe("RepeatedBody", () => {
   it("gives the same value for the same bytes, and another for others", () => {

@@ -4,7 +4,7 @@
  * With 40 members, creating and encoding it takes most of the time of a call.
  */
 import { commandCodecs } from "../../codec/command.ts";
-import { encodeValue } from "../../codec/record-codec.ts";
+import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RpcBackend } from "../backend/rpc-backend.ts";
 import { toWireMember } from "./wire-records.ts";
 

@@ -3,12 +3,12 @@
  *
  * Source: RPC specification §5.
  */
+import { zeroValue, type Format } from "@x/swim/wire";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
 import { commandCodecs, UNSUPPORTED_COMMAND } from "../../codec/command.ts";
 import type { CommandName, QueryRequest, Request } from "../../codec/command.ts";
 import { toWireReadiness } from "../../codec/readiness-record.ts";
-import { encodeValue, zeroValue } from "../../codec/record-codec.ts";
-import type { Codec } from "../../codec/record-codec.ts";
+import { encodeValue } from "../../codec/rpc-values.ts";
 import { compileMembersFilter } from "./members-filter.ts";
 import type { MembersBody } from "./members-body.ts";
 import type { StatsBody } from "./stats-body.ts";
@@ -148,13 +148,13 @@ function toOutcome(command: CommandName, answer: Answer): RequestOutcome {
   const error = answer.error ?? "";
   if (answer.encoded !== undefined) return { error, body: answer.encoded };
   // The table assigns each command its codec, but the compiler cannot infer the type here.
-  const codec = commandCodecs[command].response as Codec<unknown> | null;
+  const codec = commandCodecs[command].response as Format<unknown> | null;
   return codec === null ? { error } : { error, body: encodeValue(codec, answer.body) };
 }
 
 /** If a command has a body, it is sent with an error too, since clients always read it. */
 function toFailure(command: CommandName, error: unknown): RequestOutcome {
-  const codec = commandCodecs[command].response as Codec<unknown> | null;
+  const codec = commandCodecs[command].response as Format<unknown> | null;
   const text = toErrorText(error);
   return codec === null || text === UNSUPPORTED_COMMAND
     ? { error: text }

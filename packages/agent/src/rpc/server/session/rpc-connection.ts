@@ -9,7 +9,7 @@
  *
  * Source: RPC specification §3 to §11. Read next: `client-link.ts`, which connects it to a socket.
  */
-import { WireError } from "@x/swim/wire";
+import { WireError, type Format } from "@x/swim/wire";
 import type { LogLevel } from "../../../log/log-level.ts";
 import {
   AUTHENTICATION_REQUIRED,
@@ -19,8 +19,7 @@ import {
 } from "../../codec/command.ts";
 import type { CommandName, QueryRequest, Request, RequestHeader } from "../../codec/command.ts";
 import { FrameSplitter, requestLimits } from "../../codec/frame-codec.ts";
-import { decodeValue } from "../../codec/record-codec.ts";
-import type { Codec } from "../../codec/record-codec.ts";
+import { decodeValue } from "../../codec/rpc-values.ts";
 import type { AuthGate } from "./auth-gate.ts";
 import type { ConnectionDirective } from "./connection-directive.ts";
 import type { ConnectionLimits } from "../streams/connection-limits.ts";
@@ -387,7 +386,7 @@ export class RpcConnection {
 
 function decodeRequest(command: CommandName, value: Uint8Array): Request {
   // The table assigns each command its codec, but the compiler cannot infer the type here.
-  const codec = commandCodecs[command].request as Codec<unknown>;
+  const codec = commandCodecs[command].request as Format<unknown>;
   return { command, body: decodeValue(codec, value) } as Request;
 }
 

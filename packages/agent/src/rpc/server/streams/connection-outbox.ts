@@ -5,9 +5,9 @@
  * Records are encoded only when they are taken. So a slow reader needs memory only for references
  * to events.
  */
-import { responseHeaderWriter } from "../../codec/command.ts";
+import { recordCodecs } from "../../codec/command.ts";
 import { joinFrames } from "../../codec/frame-codec.ts";
-import { encodeValue } from "../../codec/record-codec.ts";
+import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
 
 interface OpenStream {
@@ -32,13 +32,13 @@ export class ConnectionOutbox {
   }
 
   addReply(seq: bigint, error: string, body?: Uint8Array): void {
-    const frame = encodeValue(responseHeaderWriter, { Seq: seq, Error: error }, body);
+    const frame = encodeValue(recordCodecs.responseHeader, { Seq: seq, Error: error }, body);
     this.#replies.push(frame);
     this.#replyBytes += frame.length;
   }
 
   addSource(source: RecordSource): void {
-    const header = encodeValue(responseHeaderWriter, { Seq: source.seq, Error: "" });
+    const header = encodeValue(recordCodecs.responseHeader, { Seq: source.seq, Error: "" });
     this.#streams.push({ source, header });
   }
 

@@ -8,7 +8,7 @@
  */
 import { eventBytes } from "@x/serf";
 import { recordCodecs } from "../../codec/command.ts";
-import { encodeValue } from "../../codec/record-codec.ts";
+import { encodeValue } from "../../codec/rpc-values.ts";
 import { RecordQueue } from "./record-queue.ts";
 import type { OfferOutcome } from "./record-queue.ts";
 import type { RecordSource } from "./record-source.ts";

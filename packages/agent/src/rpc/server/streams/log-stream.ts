@@ -6,7 +6,7 @@
 import type { LogLevel } from "../../../log/log-level.ts";
 import { isLogLevel, isShown } from "../../../log/log-level.ts";
 import { recordCodecs } from "../../codec/command.ts";
-import { encodeValue } from "../../codec/record-codec.ts";
+import { encodeValue } from "../../codec/rpc-values.ts";
 import { RecordQueue } from "./record-queue.ts";
 import type { OfferOutcome } from "./record-queue.ts";
 import type { RecordSource } from "./record-source.ts";

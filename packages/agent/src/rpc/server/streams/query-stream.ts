@@ -7,7 +7,7 @@
  */
 import type { QueryAnswer } from "@x/serf/node";
 import { recordCodecs } from "../../codec/command.ts";
-import { encodeValue } from "../../codec/record-codec.ts";
+import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
 import { RecordQueue } from "./record-queue.ts";
 

@@ -1,5 +1,5 @@
 import { decode, encode } from "@msgpack/msgpack";
-import { WireError } from "@x/swim/wire";
+import { flag, float, list, signed, signed64, unsigned64, WireError } from "@x/swim/wire";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import {
@@ -8,8 +8,7 @@ import {
   decodeResponseHeader,
   recordCodecs,
 } from "../../../src/rpc/codec/command.ts";
-import * as codec from "../../../src/rpc/codec/record-codec.ts";
-import { decodeValue, encodeValue } from "../../../src/rpc/codec/record-codec.ts";
+import { bin, decodeValue, encodeValue, str, textMap } from "../../../src/rpc/codec/rpc-values.ts";
 
 function hex(text: string): Uint8Array {
   return new Uint8Array(Buffer.from(text.replaceAll(" ", ""), "hex"));
@@ -22,7 +21,7 @@ function toHex(bytes: Uint8Array): string {
 const queryCodec = commandCodecs.query.request;
 const eventCodec = commandCodecs.event.request;
 
-describe("record codec (RPC specification §2 and §13)", () => {
+describe("values (RPC specification §2 and §13)", () => {
   it("writes the recorded query to the byte", () => {
     const bytes = encodeValue(queryCodec, {
       FilterNodes: ["n1"],
@@ -60,8 +59,8 @@ describe("record codec (RPC specification §2 and §13)", () => {
     ["cf0020000000000001", 9_007_199_254_740_993n],
     ["cfffffffffffffffff", 18_446_744_073_709_551_615n],
   ])("writes and reads the number %s", (bytes, value) => {
-    expect(toHex(encodeValue(codec.uint64, value))).toBe(bytes);
-    expect(decodeValue(codec.uint64, hex(bytes))).toBe(value);
+    expect(toHex(encodeValue(unsigned64, value))).toBe(bytes);
+    expect(decodeValue(unsigned64, hex(bytes))).toBe(value);
   });
 
   it.each([
@@ -71,13 +70,13 @@ describe("record codec (RPC specification §2 and §13)", () => {
     ["d2ffff7fff", -32_769n],
     ["d3ffffffff7fffffff", -2_147_483_649n],
   ])("writes and reads the negative number %s", (bytes, value) => {
-    expect(toHex(encodeValue(codec.int64, value))).toBe(bytes);
-    expect(decodeValue(codec.int64, hex(bytes))).toBe(value);
+    expect(toHex(encodeValue(signed64, value))).toBe(bytes);
+    expect(decodeValue(signed64, hex(bytes))).toBe(value);
   });
 
   it("takes signed forms of a positive number, as newer agents send them", () => {
-    expect(decodeValue(codec.integer(-100, 200), hex("d10080"))).toBe(128);
-    expect(decodeValue(codec.uint64, hex("d30000000000000007"))).toBe(7n);
+    expect(decodeValue(signed(-100, 200), hex("d10080"))).toBe(128);
+    expect(decodeValue(unsigned64, hex("d30000000000000007"))).toBe(7n);
   });
 
   it("takes bin for a text and str for bytes", () => {
@@ -91,7 +90,7 @@ describe("record codec (RPC specification §2 and §13)", () => {
   });
 
   it("takes a list of small numbers for bytes, and nil for everything", () => {
-    expect(decodeValue(codec.bytes, hex("9301ccff00"))).toEqual(Uint8Array.of(1, 255, 0));
+    expect(decodeValue(bin, hex("9301ccff00"))).toEqual(Uint8Array.of(1, 255, 0));
     expect(decodeValue(eventCodec, hex("c0"))).toEqual({
       Name: "",
       Payload: null,
@@ -101,9 +100,9 @@ describe("record codec (RPC specification §2 and §13)", () => {
   });
 
   it("takes 0 and 1 for a boolean, and integers for a float", () => {
-    expect(decodeValue(codec.boolean, hex("01"))).toBe(true);
-    expect(decodeValue(codec.float64, hex("05"))).toBe(5);
-    expect(decodeValue(codec.float64, hex("ca3f800000"))).toBe(1);
+    expect(decodeValue(flag, hex("01"))).toBe(true);
+    expect(decodeValue(float, hex("05"))).toBe(5);
+    expect(decodeValue(float, hex("ca3f800000"))).toBe(1);
   });
 
   it("takes a record as a list in declaration order, longer or shorter", () => {
@@ -124,20 +123,20 @@ describe("record codec (RPC specification §2 and §13)", () => {
   });
 
   it.each([
-    ["a float for an integer", codec.uint64, "cb3ff0000000000000", "malformed"],
-    ["a negative number for an unsigned one", codec.uint64, "ff", "out-of-range"],
-    ["256 for a byte", codec.integer(0, 255), "cd0100", "out-of-range"],
-    ["2 for a boolean", codec.boolean, "02", "out-of-range"],
-    ["a number for a text", codec.text, "01", "malformed"],
-    ["a map for a list", codec.list(codec.text), "80", "malformed"],
-    ["a value that ends early", codec.text, "a361", "truncated"],
-    ["a list longer than its bytes", codec.list(codec.text), "ddffffffff", "truncated"],
+    ["a float for an integer", unsigned64, "cb3ff0000000000000", "malformed"],
+    ["a negative number for an unsigned one", unsigned64, "ff", "out-of-range"],
+    ["256 for a byte", signed(0, 255), "cd0100", "out-of-range"],
+    ["2 for a boolean", flag, "02", "out-of-range"],
+    ["a number for a text", str, "01", "malformed"],
+    ["a map for a list", list(str, Infinity, "texts"), "80", "malformed"],
+    ["a value that ends early", str, "a361", "truncated"],
+    ["a list longer than its bytes", list(str, Infinity, "texts"), "ddffffffff", "truncated"],
   ])("refuses %s", (_, each, bytes, code) => {
     expect(() => decodeValue<unknown>(each, hex(bytes))).toThrow(expect.objectContaining({ code }));
   });
 
   it("sorts the keys of maps by their bytes", () => {
-    const bytes = encodeValue(codec.textMap(codec.text), {
+    const bytes = encodeValue(textMap(str), {
       é: "1",
       b: "3",
       ab: "4",
@@ -149,14 +148,14 @@ describe("record codec (RPC specification §2 and §13)", () => {
   });
 
   it("keeps a key named __proto__ a key", () => {
-    const map = decodeValue(codec.textMap(codec.text), hex("81a95f5f70726f746f5f5fa178"));
+    const map = decodeValue(textMap(str), hex("81a95f5f70726f746f5f5fa178"));
 
     expect(Object.entries(map)).toEqual([["__proto__", "x"]]);
   });
 
   it("refuses to write a number that has lost its digits", () => {
-    expect(() => encodeValue(codec.integer(0, 2 ** 53), 2 ** 60)).toThrow(RangeError);
-    expect(() => encodeValue(codec.uint64, 1n << 64n)).toThrow(RangeError);
+    expect(() => encodeValue(signed(0, 2 ** 53), 2 ** 60)).toThrow(RangeError);
+    expect(() => encodeValue(unsigned64, 1n << 64n)).toThrow(RangeError);
   });
 
   it("agrees with another codec about every event request", () => {

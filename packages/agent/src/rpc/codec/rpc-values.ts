@@ -1,0 +1,92 @@
+/**
+ * Encodes and decodes the values of the RPC port.
+ *
+ * Records, lists and numbers have the same formats as between members (`@x/swim/wire`). This file has
+ * the formats that differ: the RPC port uses the newer types of MessagePack, `str` with a length of
+ * one byte and `bin`, and its values are plain data, with `null` for nil and objects for maps.
+ *
+ * Source: RPC specification §2.
+ */
+import {
+  encodeName,
+  MsgpackReader,
+  MsgpackWriter,
+  nameByteLength,
+  type Format,
+} from "@x/swim/wire";
+import { joinFrames } from "./frame-codec.ts";
+
+/** Up to this size the writer needs no new memory. It would copy longer values twice. */
+const APPENDED_BYTES_LIMIT = 1_024;
+const sharedWriter = new MsgpackWriter();
+
+/** @throws {WireError} if the bytes are not a valid value. */
+export function decodeValue<T>(format: Format<T>, encoded: Uint8Array): T {
+  return format.read(new MsgpackReader(encoded));
+}
+
+/** @param next - an encoded value to append. */
+export function encodeValue<T>(format: Format<T>, value: T, next?: Uint8Array): Uint8Array {
+  // After an error, a part of the last value may be left.
+  sharedWriter.reset();
+  format.write(sharedWriter, value);
+  if (next === undefined) return sharedWriter.finish();
+  if (next.length > APPENDED_BYTES_LIMIT) return joinFrames([sharedWriter.finish(), next]);
+  sharedWriter.writeBytes(next);
+  return sharedWriter.finish();
+}
+
+/** A text, written as `str`. */
+export const str: Format<string> = {
+  read: (reader) => reader.readString(),
+  write(writer, value) {
+    const length = nameByteLength(value);
+    if (length < 32 || length > 0xff) return writer.writeString(value);
+    writer.writeByte(0xd9);
+    writer.writeByte(length);
+    writer.writeBytes(encodeName(value));
+  },
+};
+
+/** Bytes, written as `bin`. */
+export const bin: Format<Uint8Array> = {
+  read: (reader) => reader.readRawCopy(),
+  write(writer, value) {
+    const { length } = value;
+    const sizeBytes = length < 0x100 ? 1 : length < 0x1_0000 ? 2 : 4;
+    writer.writeByte({ 1: 0xc4, 2: 0xc5, 4: 0xc6 }[sizeBytes]);
+    for (let index = sizeBytes - 1; index >= 0; index -= 1)
+      writer.writeByte(length >>> (8 * index));
+    writer.writeBytes(value);
+  },
+};
+
+/** A value that may be nil, which differs from an empty one. */
+export function nullable<T>(format: Format<T>): Format<T | null> {
+  return {
+    read: (reader) => (reader.takeNil() ? null : format.read(reader)),
+    write: (writer, value) => (value === null ? writer.writeNil() : format.write(writer, value)),
+  };
+}
+
+/** A map with texts as keys. They are written in order, so that equal maps have equal bytes. */
+export function textMap<T>(item: Format<T>): Format<Readonly<Record<string, T>>> {
+  return {
+    read(reader) {
+      const entries: [string, T][] = [];
+      for (let left = reader.readMapHeader(); left > 0; left -= 1) {
+        entries.push([reader.readString(), item.read(reader)]);
+      }
+      // `fromEntries` also handles a key named `__proto__` correctly.
+      return Object.fromEntries(entries);
+    },
+    write(writer, map) {
+      const keys = Object.keys(map).sort();
+      writer.writeMapHeader(keys.length);
+      for (const key of keys) {
+        str.write(writer, key);
+        item.write(writer, map[key] as T);
+      }
+    },
+  };
+}
