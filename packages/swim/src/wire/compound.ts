@@ -7,13 +7,13 @@
 import { WireError } from "./errors.ts";
 import { MessageType } from "./message.ts";
 
-/** The most parts of one compound message. Source: wire specification §8. */
+/** The most parts of one compound message. Source: wire specification §8. @internal */
 export const maxCompoundParts = 255;
 
 /** The size of the type byte and the count. */
 export const COMPOUND_HEAD_BYTES = 2;
 
-/** How many bytes each part needs besides its own, for its length. */
+/** How many bytes each part needs besides its own, for its length. @internal */
 export const compoundPartOverheadBytes = 2;
 
 /** The most bytes of one part. */

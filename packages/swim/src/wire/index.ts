@@ -15,7 +15,6 @@
 export type { Aead } from "./aead.ts";
 export type { Crc32 } from "./crc32.ts";
 export { WireError, type WireErrorCode } from "./errors.ts";
-export { addressBytes, addressText, canonicalAddress, isMemberAddress, sameAddress } from "./ip.ts";
 export {
   MessageType,
   WireState,
@@ -36,11 +35,6 @@ export {
   type UserMessage,
 } from "./message.ts";
 export { decodeMessage, encodeMessage } from "./message-codec.ts";
-export { encodeKey, MsgpackFields } from "./msgpack-dialect.ts";
-export { MsgpackReader } from "./msgpack-reader.ts";
-export { MsgpackScanner } from "./msgpack-scanner.ts";
-export { MsgpackWriter } from "./msgpack-writer.ts";
-export { compoundPartOverheadBytes, maxCompoundParts } from "./compound.ts";
 export {
   openPacket,
   packetOverheadBytes,
@@ -49,6 +43,22 @@ export {
   type PacketSink,
   type SealPacketOptions,
 } from "./packet.ts";
+export type { StreamRole } from "./stream-body.ts";
+export {
+  encodeStream,
+  errorReply,
+  StreamReader,
+  type EncodeStreamOptions,
+} from "./stream-frame.ts";
+export { defaultWireLimits, type WireLimits } from "./wire-limits.ts";
+
+// For our own packages; marked `@internal`.
+export { addressBytes, addressText, canonicalAddress, isMemberAddress, sameAddress } from "./ip.ts";
+export { encodeKey, MsgpackFields } from "./msgpack-dialect.ts";
+export { MsgpackReader } from "./msgpack-reader.ts";
+export { MsgpackScanner } from "./msgpack-scanner.ts";
+export { MsgpackWriter } from "./msgpack-writer.ts";
+export { compoundPartOverheadBytes, maxCompoundParts } from "./compound.ts";
 export {
   bytes,
   checkedCount,
@@ -68,13 +78,5 @@ export {
   type Entries,
   type Format,
 } from "./record-format.ts";
-export type { StreamRole } from "./stream-body.ts";
 export { StreamBuffer } from "./stream-buffer.ts";
-export {
-  encodeStream,
-  errorReply,
-  StreamReader,
-  type EncodeStreamOptions,
-} from "./stream-frame.ts";
 export { decodeName, encodeName, nameByteLength } from "./utf8.ts";
-export { defaultWireLimits, type WireLimits } from "./wire-limits.ts";

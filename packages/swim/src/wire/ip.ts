@@ -13,6 +13,7 @@ const MAPPED_PREFIX_BYTES = 12;
 /**
  * The address as text.
  *
+ * @internal
  * @param bytes - 4 bytes, or 16; an IPv4-mapped one is shown as IPv4.
  * @returns dotted IPv4, or IPv6 in the canonical form of RFC 5952.
  * @throws {RangeError} for any other length.
@@ -37,6 +38,7 @@ export function addressText(bytes: Uint8Array): string {
 /**
  * The raw bytes of an address.
  *
+ * @internal
  * @param text - dotted IPv4, or IPv6 without brackets. A zone (`%eth0`) is ignored, because it has no
  *   meaning for other members.
  * @returns 4 bytes for IPv4, 16 for IPv6.
@@ -54,6 +56,7 @@ export function addressBytes(text: string): Uint8Array {
 /**
  * The shortest bytes of the same address.
  *
+ * @internal
  * @returns 4 bytes for IPv4 and its mapped form (a view), else the bytes themselves.
  * @throws {RangeError} unless there are 4 or 16 bytes.
  */
@@ -64,7 +67,7 @@ export function canonicalAddress(bytes: Uint8Array): Uint8Array {
   return isMapped(bytes) ? bytes.subarray(MAPPED_PREFIX_BYTES) : bytes;
 }
 
-/** Whether two addresses are the same, also if one is the mapped form of the other. */
+/** Whether two addresses are the same, also if one is the mapped form of the other. @internal */
 export function sameAddress(first: Uint8Array, second: Uint8Array): boolean {
   const firstStart = isMapped(first) ? MAPPED_PREFIX_BYTES : 0;
   const secondStart = isMapped(second) ? MAPPED_PREFIX_BYTES : 0;
@@ -81,6 +84,8 @@ export function sameAddress(first: Uint8Array, second: Uint8Array): boolean {
  * the limited broadcast address. With such an address, one packet of ours could reach many machines.
  *
  * Source: wire specification §13.
+ *
+ * @internal
  */
 export function isMemberAddress(bytes: Uint8Array): boolean {
   if (bytes.length !== 4 && bytes.length !== 16) return false;

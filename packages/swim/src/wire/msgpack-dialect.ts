@@ -58,7 +58,11 @@ export const MAX_DEPTH = 32;
 /** The most keys of a record, known and unknown. Source: wire specification §13. */
 export const MAX_RECORD_KEYS = 64;
 
-/** A field name of at most 31 bytes with its header, for `MsgpackWriter.writeKey`. @throws {RangeError} */
+/**
+ * A field name of at most 31 bytes with its header, for `MsgpackWriter.writeKey`. @throws {RangeError}
+ *
+ * @internal
+ */
 export function encodeKey(name: string): Uint8Array {
   const length = nameByteLength(name);
   if (length > 31) throw new RangeError(`a field name has at most 31 bytes, not ${length}`);
@@ -85,6 +89,7 @@ function sortFields(names: readonly string[]): SortedFields {
 /**
  * The field names of one kind of record.
  *
+ * @internal
  * @example
  * const fields = new MsgpackFields(["SeqNo", "Payload"]);
  * fields.names[1]; // => "Payload"

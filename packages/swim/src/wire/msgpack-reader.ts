@@ -18,7 +18,7 @@ const NO_BYTES = new Uint8Array(0);
 /** Skipping keeps no state between calls, so one scanner serves all readers. */
 const skipper = new MsgpackScanner();
 
-/** Reads one value after the other. */
+/** Reads one value after the other. @internal */
 export class MsgpackReader {
   readonly #bytes: Uint8Array;
   readonly #end: number;

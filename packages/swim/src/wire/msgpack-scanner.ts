@@ -8,7 +8,7 @@
 import { WireError } from "./errors.ts";
 import { MAX_DEPTH, prefix } from "./msgpack-dialect.ts";
 
-/** Scans one value, in several steps. */
+/** Scans one value, in several steps. @internal */
 export class MsgpackScanner {
   /** For each array or map that has begun, how many values it still needs. In maps, keys count too. */
   readonly #missing: number[] = [1];

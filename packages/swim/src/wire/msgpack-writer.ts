@@ -18,6 +18,7 @@ const float = new DataView(new ArrayBuffer(8));
 /**
  * Builds one message after the other.
  *
+ * @internal
  * @example
  * const writer = new MsgpackWriter();
  * writer.writeMapHeader(1);

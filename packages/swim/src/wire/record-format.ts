@@ -12,7 +12,7 @@ import { MsgpackFields, NIL } from "./msgpack-dialect.ts";
 import { MsgpackReader } from "./msgpack-reader.ts";
 import type { MsgpackWriter } from "./msgpack-writer.ts";
 
-/** How one kind of value is written and read. `read` throws only `WireError`. */
+/** How one kind of value is written and read. `read` throws only `WireError`. @internal */
 export interface Format<Value> {
   write(writer: MsgpackWriter, value: Value): void;
   read(reader: MsgpackReader): Value;
@@ -22,46 +22,52 @@ export interface Format<Value> {
 
 const ONLY_NIL = Uint8Array.of(NIL);
 
-/** What nil means in this format, and so the value of a missing field. Objects are new each time. */
+/**
+ * What nil means in this format, and so the value of a missing field. Objects are new each time.
+ *
+ * @internal
+ */
 export function zeroValue<Value>(format: Format<Value>): Value {
   return format.read(new MsgpackReader(ONLY_NIL));
 }
 
-/** Text without loss (`decodeName`). */
+/** Text without loss (`decodeName`). @internal */
 export const text: Format<string> = {
   write: (writer, value) => writer.writeString(value),
   read: (reader) => reader.readString(),
 };
 
-/** A copy, so that a few kept bytes do not keep the whole packet in memory. */
+/** A copy, so that a few kept bytes do not keep the whole packet in memory. @internal */
 export const bytes: Format<Uint8Array> = {
   write: (writer, value) => writer.writeRaw(value),
   read: (reader) => reader.readRawCopy(),
 };
 
+/** @internal */
 export const flag: Format<boolean> = {
   write: (writer, value) => writer.writeBoolean(value),
   read: (reader) => reader.readBoolean(),
 };
 
-/** Eight bytes each. */
+/** Eight bytes each. @internal */
 export const float: Format<number> = {
   write: (writer, value) => writer.writeFloat64(value),
   read: (reader) => reader.readFloat64(),
 };
 
-/** A Lamport time. */
+/** A Lamport time. @internal */
 export const unsigned64: Format<bigint> = {
   write: (writer, value) => writer.writeUnsigned64(value),
   read: (reader) => reader.readUnsigned64(),
 };
 
+/** @internal */
 export const signed64: Format<bigint> = {
   write: writeSigned,
   read: (reader) => reader.readSigned64(),
 };
 
-/** A whole number from 0 to `greatest`. */
+/** A whole number from 0 to `greatest`. @internal */
 export function unsigned(greatest: number): Format<number> {
   return {
     write(writer, value) {
@@ -74,11 +80,12 @@ export function unsigned(greatest: number): Format<number> {
   };
 }
 
-/** A whole number in a field that is signed in the reference. */
+/** A whole number in a field that is signed in the reference. @internal */
 export function signed(least: number, greatest: number): Format<number> {
   return { write: writeSigned, read: (reader) => reader.readSigned(least, greatest) };
 }
 
+/** @internal */
 export function optional<Value>(format: Format<Value>): Format<Value | undefined> {
   return {
     write: (writer, value) =>
@@ -87,7 +94,7 @@ export function optional<Value>(format: Format<Value>): Format<Value | undefined
   };
 }
 
-/** @param limit - the most items that are read; `items` is their name in an error. */
+/** @param limit - the most items that are read; `items` is their name in an error. @internal */
 export function list<Item>(
   item: Format<Item>,
   limit: number,
@@ -107,12 +114,12 @@ export function list<Item>(
   };
 }
 
-/** Entries of a map, perhaps decoded only while they are read. */
+/** Entries of a map, perhaps decoded only while they are read. @internal */
 export interface Entries<Value> extends Iterable<readonly [key: string, value: Value]> {
   readonly size: number;
 }
 
-/** A map from texts. @param limit - the most entries that are read, `entries` their name. */
+/** A map from texts. @param limit - the most entries that are read, `entries` their name. @internal */
 export function mapOf<Value>(
   value: Format<Value>,
   limit: number,
@@ -133,7 +140,7 @@ export function mapOf<Value>(
   };
 }
 
-/** @throws {WireError} `too-many` above the limit. It is checked before anything is read. */
+/** @throws {WireError} `too-many` above the limit. It is checked before anything is read. @internal */
 export function checkedCount(count: number, limit: number, items: string): number {
   if (count > limit) throw new WireError("too-many", `${count} ${items}, at most ${limit}`);
   return count;
@@ -148,6 +155,7 @@ type Fields<Value> = {
  * The format of a record. It is written as a map with sorted keys. A received one may have any order,
  * unknown and missing fields, or be a list in the order of the description.
  *
+ * @internal
  * @param description - the fields, and the `kind` of the value if it has one; that is not on the wire.
  *
  * @example
@@ -164,7 +172,7 @@ export function record<Value extends object>(
 
 const MISSING = Symbol("missing");
 
-/** What `record` returns. */
+/** What `record` returns. @internal */
 export class RecordFormat<Value extends object> implements Format<Value> {
   readonly #start: () => Value;
   readonly #fields: MsgpackFields;

@@ -23,6 +23,8 @@ export function spareBytes(): number {
  *
  * It grows only when bytes arrive, never because a length is announced. Each byte is copied only a few
  * times, even if the pieces are very small.
+ *
+ * @internal
  */
 export class StreamBuffer {
   #bytes: Uint8Array = NO_BYTES;
