@@ -87,12 +87,13 @@ const OTHERS = {
 
 const OPTIONAL = ["profile", "name", "advertiseEndpoint", "keyring", "disableStreamPingsFor"];
 
-const KINDS = Object.fromEntries(
-  [...Object.keys({ ...NUMBERS, ...OTHERS }), ...OPTIONAL].map((name) => [
-    name,
-    argumentKinds.unchecked,
-  ]),
-);
+/** The names of all options of the protocol. @internal */
+export const swimOptionNames: readonly string[] = [
+  ...Object.keys({ ...NUMBERS, ...OTHERS }),
+  ...OPTIONAL,
+];
+
+const KINDS = Object.fromEntries(swimOptionNames.map((name) => [name, argumentKinds.unchecked]));
 
 /**
  * Completes, checks and freezes the settings of one member.

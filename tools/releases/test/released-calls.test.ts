@@ -15,7 +15,7 @@ beforeEach(() => {
 afterEach(() => void vi.restoreAllMocks());
 
 describe("an object with more keys than a call knows", () => {
-  const settings = { name: "web-1", bind: "127.0.0.1:0", httpPort: 8080, label: "" };
+  const settings = { name: "web-1", bind: "127.0.0.1:0", httpPort: 8080 };
   const patience = { signal: new AbortController().signal, timeoutMs: 1_000 };
 
   it("is accepted by a member of Serf, without a warning", async () => {
@@ -46,6 +46,8 @@ describe("an object with more keys than a call knows", () => {
     ["snapshot", "snapshotPath"],
     ["encrypt_key", "encryptKey"],
     ["encryptionKey", "encryptKey"],
+    ["label", "swim.label"],
+    ["probeIntervalMs", "swim.probeIntervalMs"],
   ])("gets one warning if it has %s and no %s", async (name, meant) => {
     const misspelt = { ...settings, [name]: "x" };
 
@@ -54,6 +56,21 @@ describe("an object with more keys than a call knows", () => {
 
     expect(warnings).toEqual([
       `${name} is no option of startSerf and is ignored: did you mean ${meant}?`,
+    ]);
+  });
+
+  it("gets a warning for an option that the call has under another name", async () => {
+    const ofSerf = { ...settings, join: "web-2", keyringPath: "keys.json" };
+    await (await startSwim(ofSerf)).close();
+    await using serf = await startSerf(settings);
+    const filtered = { ...patience, tags: { role: "db" } };
+
+    serf.query("load", "", filtered).close();
+
+    expect(warnings).toEqual([
+      "join is no option of startSwim and is ignored: did you mean retryJoin?",
+      "keyringPath is no option of startSwim and is ignored: did you mean keyring?",
+      "tags is no option of query and is ignored: did you mean filterTags?",
     ]);
   });
 

@@ -1,4 +1,5 @@
 /** Finds the word that somebody probably meant: a command, a flag or a configuration key. */
+import { editDistance } from "@x/swim/options";
 import type { FlagError, FlagSpec } from "./flag-syntax.ts";
 
 /**
@@ -29,32 +30,4 @@ export function didYouMean(word: string, known: readonly string[], prefix = ""):
     .filter(({ distance }) => distance <= limit)
     .sort((left, right) => left.distance - right.distance);
   return nearest === undefined ? "" : ` Did you mean "${prefix}${nearest.each}"?`;
-}
-
-/**
- * How many letters must be added, removed, replaced or swapped with the next one.
- *
- * Source: optimal string alignment distance (Damerau 1964; Wagner and Fischer 1974).
- */
-function editDistance(from: string, to: string): number {
-  let beforeLast: number[] = [];
-  let last = Array.from({ length: to.length + 1 }, (_, column) => column);
-  for (let row = 1; row <= from.length; row += 1) {
-    const current = [row];
-    for (let column = 1; column <= to.length; column += 1) {
-      const isSame = from[row - 1] === to[column - 1];
-      const isSwap = from[row - 1] === to[column - 2] && from[row - 2] === to[column - 1];
-      current.push(
-        Math.min(
-          (last[column] ?? 0) + 1,
-          (current[column - 1] ?? 0) + 1,
-          (last[column - 1] ?? 0) + (isSame ? 0 : 1),
-          isSwap ? (beforeLast[column - 2] ?? 0) + 1 : Infinity,
-        ),
-      );
-    }
-    beforeLast = last;
-    last = current;
-  }
-  return last[to.length] ?? 0;
 }

@@ -29,13 +29,13 @@ import {
 } from "../core/arguments.ts";
 import { SerfError } from "../errors.ts";
 import type { KeyOutcome } from "../keys/key-manager.ts";
-import type { Member } from "../member.ts";
+import type { Member, Tags } from "../member.ts";
 import type { MissingMember } from "../members/missing-members.ts";
 import type { InstanceState } from "../serf-context.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
 import type { Serf } from "../serf.ts";
-import type { TagChange } from "../services/service-tags.ts";
+import { isDrainTag, type TagChange } from "../services/service-tags.ts";
 import type { DeliveryGate } from "./delivery-gate.ts";
 import { QueryAnswers } from "./query-answers.ts";
 import type {
@@ -164,11 +164,18 @@ export class LiveSerf implements StartedSerf {
     }
   }
 
-  async setTags(tags: TagsInput, options: Cancellable = {}): Promise<void> {
-    checkOptions("setTags", options, { signal });
+  async setTags(
+    tags: TagsInput,
+    options: { mayEndDrain?: boolean } & Cancellable = {},
+  ): Promise<void> {
+    checkOptions("setTags", options, { signal, mayEndDrain: flag });
     const { timedOut } = await this.#wait<{ readonly timedOut: boolean }>(
       options.signal,
-      (nowMs, settled) => this.#core.setTags(tags, nowMs, settled),
+      (nowMs, settled) => {
+        const before = this.localMember.tags;
+        this.#core.setTags(tags, nowMs, settled);
+        if (options.mayEndDrain !== true) warnOfEndedDrain(before, plainTags("tags", tags));
+      },
     );
     if (timedOut) throw new SerfError("broadcast-timeout", "timeout waiting for update broadcast");
   }
@@ -180,7 +187,9 @@ export class LiveSerf implements StartedSerf {
     }
     const { deleted = [], set = {} } = change;
     const kept = Object.entries(this.localMember.tags).filter(([tag]) => !deleted.includes(tag));
-    await this.setTags({ ...Object.fromEntries(kept), ...plainTags("set", set) }, options);
+    const tags = { ...Object.fromEntries(kept), ...plainTags("set", set) };
+    checkOptions("updateTags", options, { signal });
+    await this.setTags(tags, { ...options, mayEndDrain: true });
   }
 
   userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {
@@ -330,4 +339,15 @@ export class LiveSerf implements StartedSerf {
 
 function closedError(): SerfError {
   return new SerfError("not-alive", "this member is shut down: start another one");
+}
+
+/** A program that sets its usual tags again may not think of a drain. Traffic then returns too early. */
+function warnOfEndedDrain(before: Tags, after: Tags): void {
+  const ended = Object.keys(before).find((tag) => isDrainTag(tag) && !Object.hasOwn(after, tag));
+  if (ended === undefined) return;
+  process.emitWarning(
+    `setTags has ended a drain, because it has removed the tag ${JSON.stringify(ended)}: ` +
+      "change single tags with updateTags, or give the option mayEndDrain",
+    { code: "DRAIN_ENDED" },
+  );
 }

@@ -91,7 +91,7 @@ export type CloseReason = "requested" | "name-conflict" | "thread-failed";
  * A running member. The objects it returns never change; a newer state is a new object.
  *
  * Every call throws or rejects with a `TypeError` if an argument has the wrong type. The error
- * names it. Unknown options are ignored, with one process warning if they look misspelt.
+ * names it. Unknown options are ignored, with one process warning if they look misspelt or misplaced.
  */
 export interface RunningSerf extends AsyncDisposable {
   readonly localMember: Member;
@@ -124,8 +124,13 @@ export interface RunningSerf extends AsyncDisposable {
    * well.
    */
   forceLeave(name: string, options?: { prune?: boolean } & Cancellable): Promise<void>;
-  /** Replaces all tags. @throws {SerfError} `tags-too-large`, `broadcast-timeout` (the tags stay changed). */
-  setTags(tags: TagsInput, options?: Cancellable): Promise<void>;
+  /**
+   * Replaces all tags. A drain is a tag too. If the call ends one, the process gets a warning, unless `mayEndDrain`
+   * is set.
+   *
+   * @throws {SerfError} `tags-too-large`, `broadcast-timeout` (the tags stay changed).
+   */
+  setTags(tags: TagsInput, options?: { mayEndDrain?: boolean } & Cancellable): Promise<void>;
   /**
    * Sends an event to all members. Above the rate that the cluster can carry, it waits for its turn.
    *

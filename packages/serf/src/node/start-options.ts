@@ -4,10 +4,16 @@
  * Read next: `start-serf.ts`.
  */
 import type { Keyring, SwimOptionsInput, SwimProfile, SwimReport } from "@x/swim";
-import { retryJoinKinds } from "@x/swim/internal";
+import { checkRetryJoin, retryJoinKinds, swimOptionNames } from "@x/swim/internal";
 import { EventBuffer } from "@x/swim/node";
 import type { Overflow, RetryJoinOptions, Transport, TransportReport } from "@x/swim/node";
-import { argumentKinds, checkOptions, type ArgumentKind } from "../core/arguments.ts";
+import { warnOfMisplacing } from "@x/swim/options";
+import {
+  argumentKinds,
+  checkArgument,
+  checkOptions,
+  type ArgumentKind,
+} from "../core/arguments.ts";
 import { eventBytes } from "../core/event-bytes.ts";
 import type { MeasureListener } from "../core/measure.ts";
 import type { SerfEvent } from "../serf-event.ts";
@@ -66,7 +72,7 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   readonly onEvent?: (event: SerfEvent) => void;
   /**
    * Reports for the log. `serfReportLevel` and `swimReportLevel` return their level. Default:
-   * dropped, except that a lost name conflict causes a process warning.
+   * dropped, except that another member with the same name causes a process warning.
    */
   readonly onReport?: (report: SerfReport | SwimReport) => void;
   /** Reports about the snapshot file. Default: dropped. */
@@ -117,9 +123,19 @@ const START_KINDS: Readonly<
   signal,
 };
 
-/** @throws {TypeError} naming an option of another type. */
+const KINDS = { ...serfOptionKinds, ...START_KINDS };
+
+/** The options that `startSwim` takes directly, and `startSerf` in `swim`. */
+const PLACES = new Map(
+  swimOptionNames.filter((name) => !(name in KINDS)).map((name) => [name, `swim.${name}`]),
+).set("meta", "tags");
+
+/** @throws {TypeError} naming an option of another type, or an entry of `retryJoin` that is no address. */
 export function checkStartOptions(options: StartSerfOptions): void {
-  checkOptions("startSerf", options, { ...serfOptionKinds, ...START_KINDS });
+  checkArgument('argument "options" of startSerf', options, record);
+  warnOfMisplacing("startSerf", options, PLACES);
+  checkOptions("startSerf", options, KINDS);
+  checkRetryJoin(options);
 }
 
 /** The remaining options belong to the protocol, which checks them itself. */

@@ -27,6 +27,7 @@ import { Serf } from "../serf.ts";
 import { readKeyringFile, writeKeyringFile } from "./keyring-file.ts";
 import { LiveSerf } from "./live-serf.ts";
 import type { StartedSerf } from "./running-serf.ts";
+import { conflictWarner } from "./conflict-warner.ts";
 import { DeliveryGate } from "./delivery-gate.ts";
 import { openSnapshot } from "./open-snapshot.ts";
 import { startSerfRetryJoin } from "./searching-serf.ts";
@@ -123,14 +124,14 @@ function launch(opened: Opened): LiveSerf {
               message: `${options.snapshotPath} is slow: ${reason}`,
             }),
         });
+  const { onReport = conflictWarner(core.options.name) } = options;
   driver = new NodeDriver(core, transport, {
     onEvent: gate === undefined ? deliver : (event) => gate.push(event),
     onReport(report) {
-      options.onReport?.(report);
+      onReport(report);
       // After a lost name conflict the core stops by itself. Then the sockets and files are closed
       // too.
       if (report.kind !== "shut-down" || report.reason !== "name-conflict") return;
-      if (options.onReport === undefined) warnOfLostName(core.options.name);
       // The files have reported their own errors. `closed` resolves nevertheless.
       live?.closeBecause(report.reason).catch(() => undefined);
     },
@@ -148,14 +149,6 @@ function launch(opened: Opened): LiveSerf {
   reportRecovery(opened);
   driver.call((nowMs) => core.start(nowMs));
   return live;
-}
-
-function warnOfLostName(name: string): void {
-  process.emitWarning(
-    `this member has shut down, because another one is called ${JSON.stringify(name)} too: ` +
-      "give each process a name of its own",
-    { code: "NAME_CONFLICT" },
-  );
 }
 
 function environmentOf(opened: Opened, enter: Enter): SerfEnvironment {

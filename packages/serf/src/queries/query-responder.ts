@@ -27,7 +27,7 @@ import { encodeSerfMessage } from "../wire/message-codec.ts";
 export const REPEAT_LIMIT = 3;
 
 /** The reference's words for a refused answer. Source: RPC specification §5.1, respond. */
-const REFUSAL = "failed to respond to key query:";
+export const REFUSAL = "failed to respond to key query:";
 
 /** How many queries get another try after the budget for filters did not allow a decision. */
 const UNDECIDED_LIMIT = 256;

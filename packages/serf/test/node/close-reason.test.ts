@@ -29,3 +29,24 @@ it.each([
   expect([twin.closeReason, first.closeReason]).toEqual(["name-conflict", undefined]);
   expect(warned).toHaveBeenCalledTimes(warningCount);
 });
+
+it.each([true, false])(
+  "warns two members with one name that nobody can decide between (vote: %s)",
+  async (resolveNameConflicts) => {
+    const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+    await using network = createTestNetwork();
+    const options = { name: "web-1", resolveNameConflicts };
+    const first = await network.start(options);
+    const twin = await startSerf({ ...options, transport: network.transport("twin") });
+
+    for (let round = 0; round < 2; round += 1) {
+      await network.until(twin.join("web-1"));
+      await network.advance(20_000);
+    }
+
+    expect([first.state, twin.state]).toEqual(["alive", "alive"]);
+    const warning = [expect.stringContaining('is called "web-1" too'), { code: "NAME_CONFLICT" }];
+    expect(warned.mock.calls).toEqual([warning, warning]);
+    await twin.close();
+  },
+);

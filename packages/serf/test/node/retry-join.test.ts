@@ -132,6 +132,29 @@ describe("retryJoin of startSerf", () => {
     expect(readCount).toBeLessThan(150);
   });
 
+  it.each([
+    "",
+    "10.0.0.1:port",
+    "10.0.0.1:99999",
+    "10.0.0.1:7946:1",
+    "10.0.0.1,10.0.0.2",
+    "10.0.0.1\r",
+    "[fd00::1:7946",
+    "http://10.0.0.1:7946",
+    "file:/etc/serf/seeds",
+  ])("refuses the entry %j at the start, and names it", async (entry) => {
+    await expect(startSerf({ retryJoin: ["10.0.0.1", entry] })).rejects.toThrow(
+      `retryJoin has an invalid address ${JSON.stringify(entry)}`,
+    );
+  });
+
+  it("takes every form of address", async () => {
+    await using network = createTestNetwork();
+    const retryJoin = ["fd00::1", "[fe80::1%eth0]:7946", "web 1/ip-10-0-1-185.eu-west-1.internal"];
+
+    expect((await network.start({ name: "a", retryJoin })).state).toBe("alive");
+  });
+
   it("refuses an interval of 0 and a list of numbers", async () => {
     await expect(startSerf({ retryJoinIntervalMs: 0 })).rejects.toThrow("retryJoinIntervalMs is 0");
     await expect(startSerf({ retryJoin: [7946] as never })).rejects.toThrow("retryJoin is [7946]");

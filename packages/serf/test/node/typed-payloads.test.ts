@@ -129,6 +129,21 @@ describe("a typed query", () => {
     ]);
   });
 
+  it("says in plain words that an answer is too large", async () => {
+    const dump = defineQuery<null, string>("dump");
+    await using network = createTestNetwork();
+    const [serf] = await network.startCluster(["web-1"]);
+    const messages: string[] = [];
+    void dump.answer(serf, () => "x".repeat(2_000), {
+      onProblem: ({ message }) => messages.push(message),
+    });
+
+    dump.ask(serf, null).close();
+    await network.advance(0);
+
+    expect(messages).toEqual(["response exceeds limit of 1024 bytes"]);
+  });
+
   it("runs at most 1,024 answers at a time", async () => {
     const slow = defineQuery<number, number>("slow");
     await using network = createTestNetwork();

@@ -1,7 +1,7 @@
 /**
  * What happens to an option that a call does not know. It is ignored, since programs pass one object
  * to several calls. But a typing error would go unnoticed that way, so a name that looks like one gets
- * a warning.
+ * a warning. So does an option that this call has under another name.
  *
  * This is the only output of a core that is no report: the mistake is the programmer's, and the
  * misspelt option may be `onReport` itself.
@@ -15,8 +15,8 @@ interface Platform {
 
 /** After warnings about this many names there are no more. */
 const WARNED_NAME_LIMIT = 64;
-/** A shorter name is not taken for the beginning of another, as `timeout` is for `timeoutMs`. */
-const SHORTEST_BEGINNING = 4;
+/** A shorter name is not taken for a part of another, as `timeout` is for `timeoutMs`. */
+const SHORTEST_PART = 4;
 /** A misspelt name has about one error in this many letters. */
 const LETTERS_PER_ERROR = 4;
 
@@ -32,26 +32,65 @@ const warnedNames = new Set<string>();
 export function warnOfMisspelling(call: string, options: object, known: readonly string[]): void {
   for (const name of Object.keys(options)) {
     if (known.includes(name) || warnedNames.has(name)) continue;
-    const meant = known.find((option) => !(option in options) && looksLike(name, option));
-    if (meant === undefined || warnedNames.size >= WARNED_NAME_LIMIT) continue;
-    warnedNames.add(name);
-    const message = `${name} is no option of ${call} and is ignored: did you mean ${meant}?`;
-    const { process, console } = globalThis as Platform;
-    if (process?.emitWarning) process.emitWarning(message, { code: "UNKNOWN_OPTION" });
-    else console?.warn(message);
+    const absent = known.filter((option) => !(option in options));
+    const meant =
+      absent.find((option) => looksLike(name, option)) ??
+      absent.find((option) => isEndOf(name, option));
+    if (meant !== undefined) warn(call, name, meant);
   }
 }
 
-function looksLike(name: string, option: string): boolean {
-  const given = name.toLowerCase().replaceAll(/[-_]/g, "");
-  const meant = option.toLowerCase();
-  if (given.length >= SHORTEST_BEGINNING && meant.startsWith(given)) return true;
-  const errorLimit = Math.round(meant.length / LETTERS_PER_ERROR);
-  return Math.abs(given.length - meant.length) <= errorLimit && errors(given, meant) <= errorLimit;
+/**
+ * Warns, once for each name, about options of a related call that this one has elsewhere.
+ *
+ * @param places - for each such option, what this call names it.
+ * @internal
+ */
+export function warnOfMisplacing(
+  call: string,
+  options: object,
+  places: ReadonlyMap<string, string>,
+): void {
+  for (const [name, value] of Object.entries(options)) {
+    const meant = places.get(name);
+    if (meant !== undefined && value !== undefined) warn(call, name, meant);
+  }
 }
 
-/** How many letters must be added, removed, replaced or swapped with their neighbour. */
-function errors(given: string, meant: string): number {
+function warn(call: string, name: string, meant: string): void {
+  if (warnedNames.has(name) || warnedNames.size >= WARNED_NAME_LIMIT) return;
+  warnedNames.add(name);
+  const message = `${name} is no option of ${call} and is ignored: did you mean ${meant}?`;
+  const { process, console } = globalThis as Platform;
+  if (process?.emitWarning) process.emitWarning(message, { code: "UNKNOWN_OPTION" });
+  else console?.warn(message);
+}
+
+function looksLike(name: string, option: string): boolean {
+  const [given, meant] = [letters(name), letters(option)];
+  if (given.length >= SHORTEST_PART && meant.startsWith(given)) return true;
+  const errorLimit = Math.round(meant.length / LETTERS_PER_ERROR);
+  if (Math.abs(given.length - meant.length) > errorLimit) return false;
+  return editDistance(given, meant) <= errorLimit;
+}
+
+/** As `tags` is of `filterTags`. */
+function isEndOf(name: string, option: string): boolean {
+  return letters(name).length >= SHORTEST_PART && letters(option).endsWith(letters(name));
+}
+
+function letters(name: string): string {
+  return name.toLowerCase().replaceAll(/[-_]/g, "");
+}
+
+/**
+ * How many letters must be added, removed, replaced or swapped with their neighbour.
+ *
+ * Source: optimal string alignment distance (Damerau 1964; Wagner and Fischer 1974).
+ *
+ * @internal
+ */
+export function editDistance(given: string, meant: string): number {
   let older: number[] = [];
   let old = Array.from({ length: meant.length + 1 }, (_, index) => index);
   for (let i = 0; i < given.length; i += 1) {

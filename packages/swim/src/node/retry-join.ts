@@ -3,6 +3,8 @@
  *
  * Read next: `join-attempts.ts` and `join-search.ts`, which the agent uses in the same way.
  */
+import { isIPv6 } from "node:net";
+import { parseJoinAddress } from "../calls/address-syntax.ts";
 import { argumentKinds, checkArgument, type ArgumentKind } from "../core/arguments.ts";
 import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
 import { type Clock, systemClock } from "./clock.ts";
@@ -22,7 +24,8 @@ export interface RetryJoinOptions {
    * Where to look for other members: `[name/]host[:port]`, a name with SRV records (`_serf._tcp.example.com`),
    * several of these, or a function that returns them. The start does not wait, and does not fail if nobody
    * answers. The member tries until it has met another one, and from then on looks there for members that it
-   * does not know, until it leaves or closes. The list may include the member itself.
+   * does not know, until it leaves or closes. The list may include the member itself. An entry that is no
+   * address fails the start.
    */
   readonly retryJoin?: string | readonly string[] | FindAddresses;
   /** The time between two attempts, at least 1. It grows while the member stays alone. Default 5,000. */
@@ -32,6 +35,8 @@ export interface RetryJoinOptions {
 }
 
 const DEFAULT_INTERVAL_MS = 5_000;
+/** Signs of a list, a URL, a path, or half a pair of brackets. */
+const NOT_IN_HOST = /[\s,;/[\]]/;
 
 /** The kinds of these options, for `checkOptions`. */
 export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKind>> = {
@@ -45,6 +50,29 @@ export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKin
   },
   onRetryJoin: argumentKinds.callback,
 };
+
+/**
+ * A wrong entry would only fail in the background, again and again. The result of a function can change, so its
+ * faults go to `onRetryJoin`.
+ *
+ * @throws {TypeError} naming an entry that can never be an address.
+ * @internal
+ */
+export function checkRetryJoin({ retryJoin = [] }: RetryJoinOptions): void {
+  if (typeof retryJoin === "function") return;
+  for (const entry of [retryJoin].flat()) {
+    const advice = "give one [name/]host[:port] in each entry";
+    let host: string;
+    try {
+      host = parseJoinAddress(entry, 0).host;
+    } catch (cause) {
+      throw new TypeError(`retryJoin has an ${(cause as Error).message}: ${advice}`, { cause });
+    }
+    if (NOT_IN_HOST.test(host) || (host.includes(":") && !isIPv6(host))) {
+      throw new TypeError(`retryJoin has an invalid address ${JSON.stringify(entry)}: ${advice}`);
+    }
+  }
+}
 
 /** A member, and how it makes its first join. */
 export interface RetryingMember extends Omit<SearchingMember, "resolve"> {

@@ -11,6 +11,7 @@ import {
   checkOptions,
   type ArgumentKind,
 } from "../core/arguments.ts";
+import { warnOfMisplacing } from "../core/unknown-option.ts";
 import { Swim } from "../swim.ts";
 import type { SwimDelegate } from "../swim-delegate.ts";
 import type { SwimEvent } from "../swim-event.ts";
@@ -25,7 +26,7 @@ import { joinResolver } from "./join-resolver.ts";
 import { NodeDriver, type DriverListener } from "./node-driver.ts";
 import { fillRandom } from "./random-pool.ts";
 import { RunningSwim } from "./running-swim.ts";
-import { retryJoinKinds, type RetryJoinOptions } from "./retry-join.ts";
+import { checkRetryJoin, retryJoinKinds, type RetryJoinOptions } from "./retry-join.ts";
 import { startSwimRetryJoin } from "./searching-swim.ts";
 import { SocketTransport } from "./socket-transport.ts";
 import { endpointText } from "./stream-failure.ts";
@@ -147,10 +148,19 @@ const START_KINDS: Readonly<
   signal,
 };
 
+/** Options of `startSerf`. A member that ignores its key would send everything unencrypted. */
+const PLACES = new Map([
+  ["encryptKey", "keyring"],
+  ["keyringPath", "keyring"],
+  ["tags", "meta"],
+]);
+
 /** @throws {TypeError} naming an option of another type. Those of the protocol are checked there. */
 function checkStartOptions(options: StartSwimOptions): void {
   checkArgument("options of startSwim", options, record);
   checkOptions("startSwim", options, START_KINDS);
+  warnOfMisplacing("startSwim", options, PLACES);
+  checkRetryJoin(options);
 }
 
 /** All other options are options of the protocol, which are checked there. */

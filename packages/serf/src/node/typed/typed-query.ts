@@ -1,5 +1,6 @@
 /** A query whose question and answers are values. */
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
+import { REFUSAL } from "../../queries/query-responder.ts";
 import type { QueryEvent } from "../../serf-event.ts";
 import type { QueryAnswer, QueryOptions, RunningQuery, RunningSerf } from "../running-serf.ts";
 import { decodeValue, encodeValue, type Parse } from "./payload-value.ts";
@@ -101,7 +102,9 @@ export function defineQuery<Question, Answer>(
           }
           event.respond(encodeValue(await respond(question, event)));
         } catch (error) {
-          onProblem(problemOf("unanswered", { name, from: event.sourceNode }, error));
+          const problem = problemOf("unanswered", { name, from: event.sourceNode }, error);
+          // The reference's words call every query a key query. Only its clients need them.
+          onProblem({ ...problem, message: problem.message.replace(`${REFUSAL} `, "") });
         } finally {
           runningCount -= 1;
         }

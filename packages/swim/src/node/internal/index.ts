@@ -20,7 +20,8 @@ export {
   type SearchingMember,
   type SearchRound,
 } from "../join-search.ts";
-export { retryJoinKinds, runRetryJoin } from "../retry-join.ts";
+export { checkRetryJoin, retryJoinKinds, runRetryJoin } from "../retry-join.ts";
+export { swimOptionNames } from "../../option-defaults.ts";
 export { lookupSrv } from "../srv-lookup.ts";
 
 // Running another kind of member in a thread.

@@ -236,8 +236,9 @@ export class AgentBackend implements RpcBackend {
     const { told } = await this.#inOrder(async () => {
       const tags = next(serf.localMember.tags);
       await this.#persistTags(tags);
+      const complete = this.#parts.completeTags?.(tags) ?? tags;
       // Not awaited here, so that the next change need not wait until the cluster knows this one.
-      return { told: serf.setTags(this.#parts.completeTags?.(tags) ?? tags) };
+      return { told: serf.setTags(complete, { mayEndDrain: true }) };
     });
     try {
       await told;
