@@ -126,8 +126,17 @@ export function errorReply(error: WireError): ErrorMessage {
 
 /** An argument of `StreamReader` that programs may still pass. It is never called. */
 interface KnownNodes {
-  // oxlint-disable-next-line no-explicit-any -- such programs read fields of `layout`
-  isKnown(layout: any, isJoin: boolean): boolean;
+  isKnown(
+    layout: { readonly bytes: Uint8Array } & Record<
+      | `${"address" | "meta" | "name" | "versions"}${"Start" | "End"}`
+      | "incarnation"
+      | "port"
+      | "state"
+      | "end",
+      number
+    >,
+    isJoin: boolean,
+  ): boolean;
 }
 
 /** The next layer to decode. */
