@@ -23,6 +23,7 @@ import { useModel, useNow } from "./view/live-model.ts";
 import { LogDrawer } from "./view/log-drawer.tsx";
 import { MapPanel } from "./view/map-panel.tsx";
 import { MemberDrawer } from "./view/member-drawer.tsx";
+import { ShortNames } from "./view/member-name.tsx";
 import { MembersPanel } from "./view/members-panel.tsx";
 import { QueryDrawer } from "./view/query-drawer.tsx";
 import { ServicesPanel } from "./view/services-panel.tsx";
@@ -98,7 +99,7 @@ function Page({ model, source, extras }: PageProps): ComponentChild {
     searchBox.current?.scrollIntoView({ block: "nearest" });
   };
   return (
-    <>
+    <ShortNames.Provider value={model.shortNames}>
       {extras !== undefined && <extras.Bar />}
       <TopBar model={model} panels={panels} show={(kind) => setSide({ kind })} />
       <main class={connection.kind === "lost" ? "is-stale" : undefined}>
@@ -133,7 +134,7 @@ function Page({ model, source, extras }: PageProps): ComponentChild {
         <ChartsPanel model={model} />
       </main>
       {isUsable && <SidePanel {...{ side, model, source, nowMs, open, close, extras }} />}
-    </>
+    </ShortNames.Provider>
   );
 }
 

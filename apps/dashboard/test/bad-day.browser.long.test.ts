@@ -17,7 +17,8 @@ import { chromiumPath, closePanel, headline, TestBrowser } from "./support/brows
 import { takePicture } from "./support/pictures.ts";
 
 const SERVICES = ["web", "web", "web", "db", "db", "cache", "cache"];
-const hostName = (index: number): string => `ip-10-0-1-${185 + index}.eu-west-1.compute.internal`;
+const host = (index: number): string => `ip-10-0-1-${185 + index}`;
+const hostName = (index: number): string => `${host(index)}.eu-west-1.compute.internal`;
 
 describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => {
   const folder = mkdtempSync(join(tmpdir(), "serf-dashboard-"));
@@ -102,8 +103,9 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
   it("drains its own member, and ends the drain", async () => {
     await page
       .getByRole("row")
-      .getByRole("button", { name: hostName(0) })
+      .getByRole("button", { name: host(0) })
       .click();
+    await page.getByRole("dialog", { name: hostName(0) }).waitFor();
     await page.getByRole("button", { name: "Drain this member" }).click();
     await page.getByLabel("Reason").fill("new disk");
     expect(await seriousFindings(page, PANEL)).toEqual([]);
@@ -122,7 +124,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await reader.getByRole("region", { name: "Services" }).getByText("500").waitFor();
     await reader
       .getByRole("row")
-      .getByRole("button", { name: hostName(0) })
+      .getByRole("button", { name: host(0) })
       .click();
     await reader.getByRole("dialog").getByRole("heading", { name: "Services" }).waitFor();
 
@@ -150,7 +152,9 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await members[1]?.sees(`EventMemberFailed: ${hostName(0)}`);
     await startOwn();
 
-    await headline(page, `1 of 7 members is missing: ${hostName(4)}`);
+    await headline(page, `1 of 7 members is missing: ${host(4)}`);
+    await page.getByText("Its services are not counted below.").waitFor();
+    await page.getByRole("region", { name: "Timeline" }).getByText("may be missing").waitFor();
     await page.getByRole("heading", { level: 1 }).getByRole("button").click();
     await page.getByRole("button", { name: /mark as left/ }).click();
     await page.getByRole("button", { name: "Mark it as left" }).click();

@@ -135,7 +135,10 @@ export function drawNames(
   { context, colours, view, size }: Picture,
   named: readonly MemberDot[],
   all: readonly MemberDot[],
-  radius: number,
+  {
+    radius,
+    shortNames,
+  }: { readonly radius: number; readonly shortNames: ReadonlyMap<string, string> },
 ): void {
   context.font = FONT;
   context.textAlign = "left";
@@ -148,7 +151,7 @@ export function drawNames(
   let count = 0;
   for (const dot of named) {
     if (count >= LABEL_LIMIT) return;
-    const text = short(dot.name);
+    const text = short(shortNames.get(dot.name) ?? dot.name);
     const place = freePlace(context.measureText(text).width, dot, { view, size, radius }, taken);
     if (place === undefined) continue;
     taken.push(place);

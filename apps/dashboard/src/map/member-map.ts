@@ -35,6 +35,8 @@ const GROUP_REACH_PX = 8;
 export class MemberMap {
   /** Whether members are shown in a circle, because no distances are known yet. */
   isCircle = true;
+  /** The labels of members that are not labelled with their whole name. */
+  shortNames: ReadonlyMap<string, string> = new Map();
   readonly view = new MapView();
   readonly field = new DotField();
   readonly #canvas: HTMLCanvasElement;
@@ -303,7 +305,7 @@ export class MemberMap {
     if (own !== undefined) named.unshift(own);
     if (chosen !== undefined) named.unshift(chosen);
     if (all.length <= NAMED_MEMBERS_LIMIT) named.push(...all);
-    drawNames(picture, [...new Set(named)], all, radius);
+    drawNames(picture, [...new Set(named)], all, { radius, shortNames: this.shortNames });
   }
 }
 

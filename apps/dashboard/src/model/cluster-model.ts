@@ -19,6 +19,7 @@ import { FigureHistory } from "./figure-history.ts";
 import { LogLines } from "./log-lines.ts";
 import { byName, isGone, type Condition, type MemberView } from "./member-view.ts";
 import { serviceViews, type ServiceView } from "./services.ts";
+import { shortNamesOf } from "./short-names.ts";
 import { TagChanges } from "./tag-changes.ts";
 import { Timeline } from "./timeline.ts";
 
@@ -69,6 +70,7 @@ export class ClusterModel implements SourceObserver {
   };
   /** The sorted names, stored because sorting thousands takes longer than drawing them. */
   #names: readonly string[] | undefined;
+  #shortNames: ReadonlyMap<string, string> | undefined;
   #sorted: readonly MemberView[] | undefined;
   #services: readonly ServiceView[] | undefined;
   #coordinates: ReadonlyMap<string, Coordinate> = new Map();
@@ -83,6 +85,12 @@ export class ClusterModel implements SourceObserver {
     this.#names ??= [...this.#members.keys()].toSorted(byName);
     this.#sorted ??= this.#names.flatMap((name) => this.#members.get(name) ?? []);
     return this.#sorted;
+  }
+
+  /** The members that are shown without their domain. The same map until one comes or goes. */
+  get shortNames(): ReadonlyMap<string, string> {
+    this.#shortNames ??= shortNamesOf([...this.#members.keys()]);
+    return this.#shortNames;
   }
 
   /** All services, those in trouble first. The same array until a member changes. */
@@ -273,7 +281,7 @@ export class ClusterModel implements SourceObserver {
   #put(member: MemberView): void {
     const before = this.#members.get(member.name);
     if (before === member) return;
-    if (before === undefined) this.#names = undefined;
+    if (before === undefined) this.#namesChanged();
     else this.#counts[before.condition] -= 1;
     this.#counts[member.condition] += 1;
     this.#members.set(member.name, member);
@@ -287,8 +295,13 @@ export class ClusterModel implements SourceObserver {
     this.#members.delete(name);
     this.#lastChanges.delete(name);
     this.#tagChanges.forget(name);
-    this.#names = undefined;
+    this.#namesChanged();
     this.#membersChanged();
+  }
+
+  #namesChanged(): void {
+    this.#names = undefined;
+    this.#shortNames = undefined;
   }
 
   #membersChanged(): void {

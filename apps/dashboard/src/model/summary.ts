@@ -97,12 +97,34 @@ export function summaryOf(model: ClusterModel): Summary {
   return { tone: "calm", sentence, ...NOBODY, quiet: quietOf(model) };
 }
 
-/** The state of the services, in a sentence; `undefined` if there are none. */
-export function serviceSummaryOf(
-  services: readonly ServiceView[],
-): Pick<Summary, "tone" | "sentence"> | undefined {
+/** Why the page may not show everything, in sentences. */
+export function caveatsOf({
+  counts: { missing },
+  status: { doubt },
+}: ClusterModel): readonly string[] {
+  const caveats: string[] = [];
+  if (doubt !== "") {
+    caveats.push(`This list may be incomplete: ${doubt}.`);
+  }
+  if (missing > 0) {
+    const whose = missing === 1 ? "Its" : "Their";
+    caveats.push(
+      `This agent has not heard of ${countText(missing, "member")} since its own restart. ` +
+        `${whose} services are not counted below.`,
+    );
+  }
+  return caveats;
+}
+
+/** The state of the services, in a sentence; `undefined` if there are none, or it is not known. */
+export function serviceSummaryOf({
+  counts,
+  services,
+  status,
+}: ClusterModel): Pick<Summary, "tone" | "sentence"> | undefined {
   const [worst] = services;
-  if (worst === undefined) return undefined;
+  // An agent that has not found its cluster knows only its own services.
+  if (worst === undefined || status.doubt !== "") return undefined;
   const down = services.filter(({ health }) => health === "down");
   if (down.length > 0) {
     return { tone: "failure", sentence: `${subjectOf(down)} no usable instance.` };
@@ -116,18 +138,21 @@ export function serviceSummaryOf(
     const share = `${numberText(usableCount)} of ${countText(instances.length, "instance")}`;
     return { tone: "warning", sentence: `${name} runs on ${share}.` };
   }
+  // A missing member may have had the only instance of another service.
+  if (counts.missing > 0) return undefined;
   const { length } = services;
   const all = length === 2 ? "Both services are" : `All ${numberText(length)} services are`;
   return { tone: "calm", sentence: `${length === 1 ? `${worst.name} is` : all} up.` };
 }
 
 /** The title of the browser's tab, which shows trouble while the page is hidden. */
-export function titleOf({ connection, counts, services }: ClusterModel): string {
+export function titleOf({ connection, counts, services, status }: ClusterModel): string {
   if (connection.kind === "lost") return "Disconnected – Serf";
+  if (status.doubt !== "") return "No cluster found – Serf";
   const [worst] = services;
-  const lostCount = counts.failed + counts.missing;
   if (worst?.health === "down") return `${worst.name} is down – Serf`;
-  if (lostCount > 0) return `${lostCount} failed – Serf`;
+  if (counts.failed > 0) return `${counts.failed} failed – Serf`;
+  if (counts.missing > 0) return `${counts.missing} missing – Serf`;
   if (worst?.health === "degraded") {
     return `${worst.name} ${worst.usableCount}/${worst.instances.length} – Serf`;
   }

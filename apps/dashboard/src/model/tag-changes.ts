@@ -1,4 +1,4 @@
-/** Says what a change of tags means for the services of a member. Its event has only the new tags. */
+/** Says what a change of tags means, above all for services. Its event has only the new tags. */
 import { instancesOf } from "@x/serf/services";
 import type { MemberHappening, MemberRecord } from "../source/cluster-source.ts";
 
@@ -32,7 +32,7 @@ export class TagChanges {
       const before = this.#told.get(name) ?? (isPast ? undefined : this.#listed.get(name));
       this.#told.set(name, tags);
       if (kind !== "member-update") continue;
-      const detail = before && serviceChange(before, tags);
+      const detail = before && (serviceChange(before, tags) ?? changedTags(before, tags));
       const names = byDetail.get(detail) ?? [];
       names.push(name);
       byDetail.set(detail, names);
@@ -40,6 +40,18 @@ export class TagChanges {
     if (byDetail.size === 0) return [happening];
     return Array.from(byDetail, ([detail, names]) => ({ kind, atMs, names, detail }));
   }
+}
+
+/** Whether the detail of an update says that a service has become critical. */
+export function tellsOfCritical(detail: string | undefined): boolean {
+  return detail?.includes(" is critical") === true;
+}
+
+/** Without the values, so that one change of many members stays one entry. */
+function changedTags(before: Tags, after: Tags): string | undefined {
+  const keys = Object.keys({ ...before, ...after }).filter((key) => before[key] !== after[key]);
+  if (keys.length === 0) return undefined;
+  return `a change of the tag${keys.length === 1 ? "" : "s"} ${keys.join(", ")}`;
 }
 
 /** Such as "web is critical"; `undefined` if no service has changed its state. */
@@ -53,5 +65,10 @@ function serviceChange(before: Tags, after: Tags): string | undefined {
 
 function statesOf(tags: Tags): ReadonlyMap<string, string> {
   const instances = instancesOf({ name: "", status: "alive", tags });
-  return new Map(instances.map(({ service, state }) => [service, state]));
+  return new Map(
+    instances.map(({ check, service, state }) => [
+      service,
+      state === check || check === "passing" ? state : `${check} and ${state}`,
+    ]),
+  );
 }

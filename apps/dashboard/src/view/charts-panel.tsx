@@ -33,8 +33,8 @@ const CHARTS: readonly Chart[] = [
   },
   {
     title: "Events and queries",
-    hint: "in the last minute",
-    lines: [{ figure: "messagesPerMinute", label: "a minute", colour: "accent" }],
+    hint: "received",
+    lines: [{ figure: "messagesPerMinute", label: "in the last minute", colour: "accent" }],
   },
   {
     title: "Waiting to be sent",
@@ -164,7 +164,8 @@ function drawChart(element: HTMLElement, { lines }: Chart, data: uPlot.AlignedDa
         {
           ...axis,
           grid: { show: false },
-          size: 24,
+          size: 28,
+          gap: 8,
           space: 70,
           incrs: TIME_STEPS_S,
           values: (_, seconds) => seconds.map((second) => clockText(second * 1_000).slice(11)),
@@ -178,6 +179,8 @@ function drawChart(element: HTMLElement, { lines }: Chart, data: uPlot.AlignedDa
           stroke: colour(name),
           width: 1.75,
           points: { show: false },
+          // The figures are counts, which jump.
+          ...(uPlot.paths.stepped && { paths: uPlot.paths.stepped({ align: 1 }) }),
           ...(isDashed === true && { dash: [5, 4] }),
         })),
       ],

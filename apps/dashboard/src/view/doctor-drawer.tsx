@@ -34,16 +34,14 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
       </p>
       <ActionNote state={state} />
       {findings.map(({ problem, evidence, fix }, index) => (
-        <section key={index}>
+        <section key={index} class="finding">
           <h3>
             <bdi>{problem}</bdi>
           </h3>
-          <p>
-            Known from: <bdi>{evidence}</bdi>
+          <p class="soft">
+            <bdi>{evidence}</bdi>
           </p>
-          <p>
-            What helps: <code>{fix}</code>
-          </p>
+          <Remedy fix={fix} />
         </section>
       ))}
       {unchecked.map((check) => (
@@ -52,8 +50,19 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
         </p>
       ))}
       <button type="button" disabled={state.kind === "running"} onClick={examine}>
-        Look again
+        Check again
       </button>
     </Drawer>
+  );
+}
+
+/** A command, and below it the comment that says where and when to run it. */
+function Remedy({ fix }: { readonly fix: string }): ComponentChild {
+  const [command, ...comment] = fix.split(" # ");
+  return (
+    <pre>
+      <bdi>{command}</bdi>
+      {comment.length > 0 && <bdi class="soft">{`\n# ${comment.join(" # ")}`}</bdi>}
+    </pre>
   );
 }

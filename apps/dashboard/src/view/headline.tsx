@@ -6,8 +6,16 @@ import type { ComponentChild } from "preact";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import type { MemberView } from "../model/member-view.ts";
 import { entryText } from "../model/entry-text.ts";
-import { serviceSummaryOf, summaryOf, type Quiet, type Summary } from "../model/summary.ts";
+import {
+  caveatsOf,
+  serviceSummaryOf,
+  summaryOf,
+  type Quiet,
+  type Summary,
+} from "../model/summary.ts";
+import type { TimelineEntry } from "../model/timeline.ts";
 import { countText, durationText, numberText, shortClockText } from "../model/time-text.ts";
+import { MemberLink, MemberName } from "./member-name.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 
 export interface HeadlineProps {
@@ -19,8 +27,7 @@ export interface HeadlineProps {
 
 export function Headline({ model, nowMs, open, filter }: HeadlineProps): ComponentChild {
   const summary = summaryOf(model);
-  // An agent that has not found its cluster knows only its own services.
-  const services = model.status.doubt === "" ? serviceSummaryOf(model.services) : undefined;
+  const services = serviceSummaryOf(model);
   const { connection } = model;
   if (connection.kind === "lost") {
     return (
@@ -37,7 +44,9 @@ export function Headline({ model, nowMs, open, filter }: HeadlineProps): Compone
         </h1>
         <p role="status">{connection.reason}</p>
         {model.isLoaded && (
-          <p class="soft">What you see below is the last that was heard: {plain(summary)}</p>
+          <p class="soft">
+            Last known state: {services?.sentence} {plain(summary)}
+          </p>
         )}
       </header>
     );
@@ -64,9 +73,9 @@ export function Headline({ model, nowMs, open, filter }: HeadlineProps): Compone
           ))}
           {summary.unnamedCount > 0 && (
             <>
-              {" "}
+              {" and "}
               <button type="button" class="link" onClick={() => filter(summary.condition ?? "")}>
-                and {numberText(summary.unnamedCount)} more
+                {numberText(summary.unnamedCount)} more
               </button>
             </>
           )}
@@ -81,14 +90,11 @@ export function Headline({ model, nowMs, open, filter }: HeadlineProps): Compone
       <p class="visually-hidden" role="status">
         {services?.sentence} {plain(summary)}
       </p>
-      {model.status.doubt !== "" && (
-        <p class="context">
-          <bdi>{model.status.doubt}</bdi>
+      {caveatsOf(model).map((text) => (
+        <p class="context" key={text}>
+          {text}
         </p>
-      )}
-      {summary.condition === "missing" && (
-        <p class="context">Known before this agent restarted, and not heard of since.</p>
-      )}
+      ))}
       <Context summary={summary} />
       {summary.quiet !== undefined && <QuietLine quiet={summary.quiet} nowMs={nowMs} />}
     </header>
@@ -108,9 +114,7 @@ function Named({ member, nowMs, open, hasTime, isLast }: NamedProps): ComponentC
     <>
       {" "}
       <span class="named">
-        <button type="button" class="link" onClick={() => open(member.name)}>
-          <bdi>{member.name}</bdi>
-        </button>
+        <MemberLink name={member.name} open={open} />
         {hasTime && (
           <>
             {" "}
@@ -157,7 +161,7 @@ function QuietLine({
   }
   return (
     <p class="context">
-      Last failure: <bdi>{entryText(quiet.entry).subject}</bdi>,{" "}
+      Last failure: <Subject entry={quiet.entry} />,{" "}
       <TimeAgo atMs={quiet.entry.atMs} nowMs={nowMs} />.
     </p>
   );
@@ -168,7 +172,6 @@ function Context({ summary }: { readonly summary: Summary }): ComponentChild {
   const { before, named, sharedTag } = summary;
   const [first] = named;
   if (sharedTag === undefined && before === undefined) return null;
-  const text = before === undefined ? undefined : entryText(before);
   return (
     <p class="context">
       {sharedTag !== undefined && (
@@ -180,9 +183,9 @@ function Context({ summary }: { readonly summary: Summary }): ComponentChild {
           .{" "}
         </>
       )}
-      {before !== undefined && text !== undefined && first !== undefined && (
+      {before !== undefined && first !== undefined && (
         <>
-          Last change before: <bdi>{text.subject}</bdi> {text.verb}
+          Last change before: <Subject entry={before} /> {entryText(before).verb}
           {"payload" in before && before.payload !== "" && (
             <>
               {" "}
@@ -194,6 +197,11 @@ function Context({ summary }: { readonly summary: Summary }): ComponentChild {
       )}
     </p>
   );
+}
+
+function Subject({ entry }: { readonly entry: TimelineEntry }): ComponentChild {
+  const { subject } = entryText(entry);
+  return "names" in entry ? <MemberName name={subject} /> : <bdi>{subject}</bdi>;
 }
 
 /** The same as plain text, for screen readers and while there is no live data. */

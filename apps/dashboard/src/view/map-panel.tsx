@@ -114,6 +114,7 @@ function follow(
     if (revision !== model.memberRevision || own !== model.ownName) {
       revision = model.memberRevision;
       own = model.ownName;
+      map.shortNames = model.shortNames;
       map.show(model.members, own, source.nowMs());
       shown();
     }

@@ -8,6 +8,7 @@ import type { ClusterSource } from "../source/cluster-source.ts";
 import { ActionNote } from "./action-note.tsx";
 import { useAction } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
+import { MemberLink } from "./member-name.tsx";
 import { MemberServices } from "./member-services.tsx";
 import { ConditionText } from "./member-sign.tsx";
 import { TimeAgo } from "./time-ago.tsx";
@@ -147,9 +148,7 @@ function Nearest({
       <ul class="near">
         {near.map(({ name, rttMs }) => (
           <li key={name}>
-            <button type="button" class="link" onClick={() => open(name)}>
-              <bdi>{name}</bdi>
-            </button>
+            <MemberLink name={name} open={open} />
             <span>{rttText(rttMs)}</span>
           </li>
         ))}

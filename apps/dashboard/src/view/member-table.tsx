@@ -5,12 +5,13 @@
  * move while the pointer or the focus is on them.
  */
 import type { ComponentChild } from "preact";
-import { useEffect, useRef, useState } from "preact/hooks";
+import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import type { MemberView } from "../model/member-view.ts";
 import { inOldOrder, inOrder, type Order, type SortKey } from "../model/member-order.ts";
 import { instancesOn, plainTags } from "../model/services.ts";
 import { rttText } from "../model/time-text.ts";
 import { InstanceState } from "./instance-state.tsx";
+import { MemberName, ShortNames } from "./member-name.tsx";
 import { ConditionText } from "./member-sign.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 
@@ -40,6 +41,7 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
   const [isRead, setRead] = useState(false);
   const [range, setRange] = useState({ first: 0, count: 40 });
   const [active, setActive] = useState(0);
+  const shortNames = useContext(ShortNames);
   const box = useRef<HTMLDivElement>(null);
   const last = useRef<{ names: readonly string[]; order: Order }>({ names: [], order });
 
@@ -113,7 +115,11 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
       onFocusIn={() => setRead(true)}
       onFocusOut={() => setRead(false)}
     >
-      <table aria-rowcount={sorted.length + 1} aria-label="Members" style={columnLengths(members)}>
+      <table
+        aria-rowcount={sorted.length + 1}
+        aria-label="Members"
+        style={columnLengths(members, shortNames)}
+      >
         <thead>
           <tr>
             {COLUMNS.map(({ key, title }) => (
@@ -144,10 +150,16 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
 }
 
 /** The length of the longest name and address, from which the style sheet makes their columns. */
-function columnLengths(members: readonly MemberView[]): Readonly<Record<string, number>> {
-  const longest = (field: "name" | "address"): number =>
-    members.reduce((most, member) => Math.max(most, member[field].length), 0);
-  return { "--name-length": longest("name"), "--address-length": longest("address") };
+function columnLengths(
+  members: readonly MemberView[],
+  shortNames: ReadonlyMap<string, string>,
+): Readonly<Record<string, number>> {
+  const longest = (textOf: (member: MemberView) => string): number =>
+    members.reduce((most, member) => Math.max(most, textOf(member).length), 0);
+  return {
+    "--name-length": longest(({ name }) => shortNames.get(name) ?? name),
+    "--address-length": longest(({ address }) => address),
+  };
 }
 
 /** Stands for rows out of sight. It spans one column: more would bring back those that a phone hides. */
@@ -225,7 +237,7 @@ function Row(props: RowProps): ComponentChild {
             open(name);
           }}
         >
-          <bdi>{name}</bdi>
+          <MemberName name={name} />
         </button>
       </td>
       <td class="column-status">

@@ -121,7 +121,7 @@ function CopyButton({ label, isDisabled, text }: CopyButtonProps): ComponentChil
     setTimeout(() => setOutcome(undefined), 2_000);
   };
   return (
-    <button type="button" disabled={isDisabled} onClick={() => void copy()}>
+    <button type="button" class="copy" disabled={isDisabled} onClick={() => void copy()}>
       {outcome ?? label}
     </button>
   );

@@ -7,6 +7,7 @@ import { countText, numberText } from "../model/time-text.ts";
 import type { ClusterSource, Question } from "../source/cluster-source.ts";
 import { messageOf } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
+import { MemberName } from "./member-name.tsx";
 
 const NAMES_SHOWN = 8;
 const GROUPS_SHOWN = 40;
@@ -170,7 +171,7 @@ function Names({ names }: { readonly names: readonly string[] }): ComponentChild
       {names.slice(0, NAMES_SHOWN).map((name, index) => (
         <span key={name}>
           {index > 0 && ", "}
-          <bdi>{name}</bdi>
+          <MemberName name={name} />
         </span>
       ))}
       {more > 0 && ` and ${numberText(more)} more`}

@@ -6,6 +6,7 @@ import { countText, numberText } from "../model/time-text.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { useCheckOutputs } from "./check-outputs.ts";
 import { InstanceReason, InstanceState, stateSigns } from "./instance-state.tsx";
+import { MemberLink, MemberLinks } from "./member-name.tsx";
 
 const CARDS_SHOWN = 8;
 /** Up to this number each instance has its own piece of the bar. */
@@ -64,12 +65,13 @@ function Card({ service, outputOf, open, filter }: CardProps): ComponentChild {
         </span>
       </h2>
       <Bar service={service} />
+      {named.length === 0 && (
+        <MemberLinks names={instances.map(({ member }) => member.name)} open={open} />
+      )}
       {named.map((instance) => (
         <div class="instance" key={instance.member.name}>
           <p>
-            <button type="button" class="link" onClick={() => open(instance.member.name)}>
-              <bdi>{instance.member.name}</bdi>
-            </button>{" "}
+            <MemberLink name={instance.member.name} open={open} />{" "}
             <InstanceState instance={instance} />
           </p>
           <InstanceReason instance={instance} output={outputOf(instance)} />

@@ -3,12 +3,13 @@ import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import { entryText } from "../model/entry-text.ts";
-import { clockText, countText } from "../model/time-text.ts";
+import { tellsOfCritical } from "../model/tag-changes.ts";
+import { clockText } from "../model/time-text.ts";
 import type { TimelineEntry } from "../model/timeline.ts";
+import { MemberLink, MemberLinks } from "./member-name.tsx";
 import { TimeAgo } from "./time-ago.tsx";
 
 const PAGE_LENGTH = 50;
-const NAMES_SHOWN = 3;
 
 export interface TimelinePanelProps {
   readonly model: ClusterModel;
@@ -82,28 +83,18 @@ export function Entry({ entry, nowMs, open }: EntryProps): ComponentChild {
   const { subject, verb } = entryText(entry);
   const names = "names" in entry ? entry.names : [];
   const [only] = names;
+  const look = "names" in entry && tellsOfCritical(entry.detail) ? "critical" : entry.kind;
   return (
-    <li class={`entry entry-${entry.kind}`} title={clockText(entry.atMs)}>
+    <li class={`entry entry-${look}`} title={clockText(entry.atMs)}>
       <span class="entry-mark" aria-hidden="true" />
       <div>
         {names.length === 1 && only !== undefined ? (
-          <button type="button" class="link" title={only} onClick={() => open(only)}>
-            <bdi>{subject}</bdi>
-          </button>
+          <MemberLink name={only} open={open} />
         ) : (
           <bdi class="subject">{subject}</bdi>
         )}{" "}
         {verb}
-        {names.length > 1 && (
-          <p class="soft names">
-            {names.slice(0, NAMES_SHOWN).map((name) => (
-              <button type="button" class="link" key={name} onClick={() => open(name)}>
-                <bdi>{name}</bdi>
-              </button>
-            ))}
-            {names.length > NAMES_SHOWN && `and ${countText(names.length - NAMES_SHOWN, "other")}`}
-          </p>
-        )}
+        {names.length > 1 && <MemberLinks names={names} open={open} />}
         {"payload" in entry && entry.payload !== "" && (
           <p class="soft payload">
             <bdi>{entry.payload}</bdi>

@@ -2,6 +2,7 @@
 import type { ComponentChild } from "preact";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
+import { MemberName } from "./member-name.tsx";
 import type { PanelKind } from "./side.ts";
 
 const LABELS: Readonly<Record<PanelKind, string>> = {
@@ -45,7 +46,7 @@ export function TopBar({ model, panels, show }: TopBarProps): ComponentChild {
         {model.ownName !== undefined && (
           <span class="soft">
             {" "}
-            as <bdi>{model.ownName}</bdi> sees it
+            as <MemberName name={model.ownName} /> sees it
             {encrypted === "false" && ", not encrypted"}
             {encrypted === "true" && ", encrypted"}
             {!model.status.may.change && ", read only"}

@@ -3,7 +3,7 @@ import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { entryText } from "../../src/model/entry-text.ts";
 import { memberFilter } from "../../src/model/member-filter.ts";
 import { troublesOf } from "../../src/model/services.ts";
-import { serviceSummaryOf } from "../../src/model/summary.ts";
+import { caveatsOf, serviceSummaryOf } from "../../src/model/summary.ts";
 import type { MemberRecord } from "../../src/source/cluster-source.ts";
 import { record } from "../support/member-records.ts";
 
@@ -31,7 +31,7 @@ describe("the services of the page", () => {
     ["web has no usable instance.", [critical, drained, database]],
     ["db and web have no usable instance.", [critical, { ...database, status: "failed" }]],
   ])("are summed up as %j", (sentence, members) => {
-    expect(serviceSummaryOf(modelOf(...members).services)?.sentence).toBe(sentence);
+    expect(serviceSummaryOf(modelOf(...members))?.sentence).toBe(sentence);
   });
 
   const failed = { ...passing, status: "failed" } as const;
@@ -66,6 +66,27 @@ describe("the services of the page", () => {
     const found = memberList.filter(memberFilter("service:web:draining"));
 
     expect(found.map(({ name }) => name)).toEqual(["m2"]);
+  });
+
+  it("are not called up while a member is missing, whose services nobody knows", () => {
+    const model = modelOf(passing, passing);
+    model.statusRead(
+      { ...model.status, missing: [{ name: "db-1", address: "[fd00::3]:7946" }] },
+      2_000,
+    );
+
+    expect(serviceSummaryOf(model)).toBeUndefined();
+    expect(caveatsOf(model).join()).toContain("Its services are not counted");
+  });
+
+  it("tell of a check that fails during a drain", () => {
+    const model = modelOf(drained);
+    const members = [record("m0", { tags: { ...drained.tags, ...critical.tags } })];
+    model.happened({ kind: "member-update", atMs: 3_000, names: ["m0"], members }, false);
+
+    expect(model.timeline.entries.map(entryText)).toEqual([
+      { subject: "m0", verb: "reports web is critical and draining" },
+    ]);
   });
 
   it("stay usable while their member is only suspected", () => {
@@ -105,7 +126,7 @@ describe("the services of the page", () => {
     expect(model.timeline.entries.map(entryText)).toEqual([
       { subject: "m0", verb: "reports web is critical" },
       { subject: "m1", verb: "reports web is draining" },
-      { subject: "m2", verb: "changed tags or address" },
+      { subject: "m2", verb: "reports a change of the tag dc" },
     ]);
   });
 });

@@ -81,7 +81,7 @@ describe("HttpSource", () => {
 
       expect(lost).toMatchObject({
         sinceMs: expect.any(Number),
-        reason: expect.stringMatching(/^The agent does not answer: gone\. This page goes on/),
+        reason: expect.stringMatching(/^The agent does not answer: gone\. This page reconnects/),
       });
     },
   );

@@ -94,10 +94,10 @@ export function recordId(record: unknown): number | undefined {
 }
 
 /** @returns `undefined` for kinds of records that this page does not know. */
-export function readHappening(record: unknown, nowMs: number): Happening | undefined {
+export function readHappening(record: unknown, defaultMs: number): Happening | undefined {
   const fields = fieldsOf(record);
   const kind = textOf(fields["event"]);
-  const atMs = timeOf(fields["time"]) ?? nowMs;
+  const atMs = timeOf(fields["time"]) ?? defaultMs;
   if (kind === "gap") return { kind, atMs, count: numberOf(fields["lost"]) };
   if (kind === "user" || kind === "query") {
     return { kind, atMs, name: textOf(fields["name"]), payload: payloadOf(fields) };

@@ -37,7 +37,7 @@ const EVENTS_PATH =
   "v1/events?filter=*,member-partition,member-partition-healed,member-suspected,suspicion-refuted";
 /** Finding problems may take this long, because silent members are asked several times. */
 const EXAMINATION_MS = 120_000;
-const GOES_ON = "This page goes on as soon as it is back.";
+const RECONNECTS = "This page reconnects by itself.";
 const KEY_ITEM = "serf-rpc-key";
 const CHARTS_ITEM = "serf-charts";
 const FIGURES_EVERY_MS = 3_000;
@@ -60,7 +60,7 @@ export class HttpSource implements ClusterSource {
   readonly #storage: Storage;
   /** The path of each stream, with the id of its last record. */
   readonly #lastRecordIds = new Map<string, number>();
-  #hasHistory = false;
+  #lastEventMs: number | undefined;
   /** Whether the agent reports suspicions as events. Then they need not be read from its log. */
   #hearsSuspicions = false;
   #wake: (() => void) | undefined;
@@ -206,7 +206,7 @@ export class HttpSource implements ClusterSource {
           observer.connectionChanged({ kind: "locked", wasRefused });
           pauseMs = Infinity;
         } else {
-          const reason = status === 503 || status === 0 ? `${message} ${GOES_ON}` : message;
+          const reason = status === 503 || status === 0 ? `${message} ${RECONNECTS}` : message;
           observer.connectionChanged({ kind: "lost", sinceMs: heardMs, reason });
           // If the agent is away when the page is opened, show the last data that the gateway has.
           if (heardMs === undefined && !hasLastData)
@@ -293,11 +293,13 @@ export class HttpSource implements ClusterSource {
     await this.#followStream(EVENTS_PATH, { signal, caughtUp }, (record) => {
       const timeMs = timeOf(fieldsOf(record)["time"]);
       if (timeMs !== undefined) log.eventsBegin(timeMs);
-      const happening = readHappening(record, this.nowMs());
+      // A gap without a time of its own belongs after the last event.
+      const happening = readHappening(record, this.#lastEventMs ?? startMs);
       if (happening?.kind === "member-suspected") this.#hearsSuspicions = true;
       // When the page is opened, events that are no longer stored are not reported as missing.
-      if (happening === undefined || (happening.kind === "gap" && !this.#hasHistory)) return;
-      this.#hasHistory = true;
+      if (happening === undefined || (happening.kind === "gap" && this.#lastEventMs === undefined))
+        return;
+      this.#lastEventMs = happening.atMs;
       const isPast = happening.atMs < startMs - PAST_MS;
       observer.happened(happening, isPast);
       if (!isPast && happening.kind !== "user" && happening.kind !== "query") this.#relist?.();

@@ -1,0 +1,22 @@
+/** Shortens host names, whose domains would fill the page with the same words. */
+
+/** Shorter names fit everywhere as they are. */
+const LONG_NAME = 24;
+/** A host and its domain. The last label begins with a letter, unlike that of an IP address. */
+const HOST_NAME = /^([\w-]+)\.(?:[\w-]+\.)*[a-z][\w-]*$/i;
+
+/**
+ * The first label of each long host name that no other member begins with.
+ *
+ * @returns short names by full names; other members are not in it.
+ */
+export function shortNamesOf(names: readonly string[]): ReadonlyMap<string, string> {
+  const hosts = new Map(names.map((name) => [name, HOST_NAME.exec(name)?.[1] ?? name]));
+  const counts = new Map<string, number>();
+  for (const host of hosts.values()) counts.set(host, (counts.get(host) ?? 0) + 1);
+  return new Map(
+    [...hosts].filter(
+      ([name, host]) => name.length > LONG_NAME && host !== name && counts.get(host) === 1,
+    ),
+  );
+}
