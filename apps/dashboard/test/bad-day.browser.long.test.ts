@@ -26,7 +26,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
   const members: AgentProcess[] = [];
   let brokenPath = "";
   const service = createServer(({ url }, response) => {
-    if (url === brokenPath) response.writeHead(500).end("<b>no connection to the database</b>");
+    if (url === brokenPath) response.writeHead(500).end("no connection to the database");
     else response.end("ok");
   });
   let browser: TestBrowser;
@@ -95,7 +95,6 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
       .getByRole("region", { name: "Timeline" })
       .getByText("reports web is critical")
       .waitFor();
-    expect(await page.locator("b", { hasText: "database" }).count()).toBe(0);
     expect(await seriousFindings(page)).toEqual([]);
     await takePicture(page, "dashboard.png");
   });
@@ -107,11 +106,11 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
       .click();
     await page.getByRole("dialog", { name: hostName(0) }).waitFor();
     await page.getByRole("button", { name: "Drain this member" }).click();
-    await page.getByLabel("Reason").fill("new disk");
+    await page.getByLabel("Reason").fill("<b>new disk</b>");
     expect(await seriousFindings(page, PANEL)).toEqual([]);
     await page.keyboard.press("Enter");
     await headline(page, "web runs on 1 of 3 instances.");
-    await page.getByRole("region", { name: "Services" }).getByText("new disk").waitFor();
+    await page.getByRole("region", { name: "Services" }).getByText("<b>new disk</b>").waitFor();
 
     await page.getByRole("button", { name: "End the drain" }).click();
     await headline(page, "web runs on 2 of 3 instances.");
@@ -155,6 +154,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await headline(page, `1 of 7 members is missing: ${host(4)}`);
     await page.getByText("Its services are not counted below.").waitFor();
     await page.getByRole("region", { name: "Timeline" }).getByText("may be missing").waitFor();
+    const name = await page.getByRole("heading", { level: 1 }).getByRole("button").boundingBox();
+    expect(name?.height, "the name in the headline takes one line").toBeLessThan(50);
     await page.getByRole("heading", { level: 1 }).getByRole("button").click();
     await page.getByRole("button", { name: /mark as left/ }).click();
     await page.getByRole("button", { name: "Mark it as left" }).click();

@@ -1,6 +1,7 @@
 /** The services of the cluster, read from the tags of its members. */
 import {
   instancesOf,
+  isDrainTag,
   readServiceTag,
   servicesOf,
   type Service,
@@ -27,9 +28,10 @@ export interface ServiceView extends Service<Provider> {
 
 const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "degraded", "healthy"];
 const STATE_ORDER: readonly string[] = ["critical", "failed", "warning", "draining"];
-const NAMED_LIMIT = 4;
+/** Up to this number a card names each instance. */
+export const NAMED_LIMIT = 4;
 
-/** The services of these members, those in trouble first. Members that have left do not count. */
+/** The services of these members, the worst off first. Members that have left do not count. */
 export function serviceViews(members: readonly MemberView[]): readonly ServiceView[] {
   const providers = members.map(asProvider).filter(({ status }) => status !== "left");
   return servicesOf(providers)
@@ -47,6 +49,7 @@ export function serviceViews(members: readonly MemberView[]): readonly ServiceVi
     .toSorted(
       (one, other) =>
         HEALTH_ORDER.indexOf(one.health) - HEALTH_ORDER.indexOf(other.health) ||
+        one.usableCount / one.instances.length - other.usableCount / other.instances.length ||
         Math.sign(other.notPassing.length) - Math.sign(one.notPassing.length),
     );
 }
@@ -82,8 +85,10 @@ export function instancesOn(member: MemberView): readonly InstanceView[] {
 }
 
 /** The tags that say more than {@link instancesOn} does. */
-export function plainTags(tags: MemberView["tags"]): readonly (readonly [string, string])[] {
-  return Object.entries(tags).filter(([key, value]) => {
+export function plainTags(member: MemberView): readonly (readonly [string, string])[] {
+  const hasServices = instancesOn(member).length > 0;
+  return Object.entries(member.tags).filter(([key, value]) => {
+    if (isDrainTag(key)) return !hasServices;
     return key !== "role" && readServiceTag(key, value) === undefined;
   });
 }

@@ -162,16 +162,23 @@ export function titleOf({ connection, counts, services, status }: ClusterModel):
 /** Such as "web has", "db and web have" or "5 services have". */
 function subjectOf(services: readonly ServiceView[]): string {
   if (services.length > 2) return `${countText(services.length, "service")} have`;
-  const names = services.map(({ name }) => name).join(" and ");
+  const names = services
+    .map(({ name }) => name)
+    .toSorted(byName)
+    .join(" and ");
   return `${names} ${services.length === 1 ? "has" : "have"}`;
 }
 
 function quietOf({ timeline }: ClusterModel): Quiet | undefined {
-  const entry = timeline.entries.findLast(
+  // A member may have failed in a gap.
+  const entries = timeline.entries.slice(
+    timeline.entries.findLastIndex(({ kind }) => kind === "gap") + 1,
+  );
+  const entry = entries.findLast(
     ({ kind }) => kind === "member-failed" || kind === "member-partition",
   );
   if (entry !== undefined) return { kind: "last-failure", entry };
-  const [first] = timeline.entries;
+  const [first] = entries;
   return first === undefined ? undefined : { kind: "no-failure", sinceMs: first.atMs };
 }
 

@@ -30,7 +30,8 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
   return (
     <Drawer title="Doctor" close={close}>
       <p class="soft">
-        The agent asks every member, directly and by way of others. That takes some seconds.
+        The agent asks every member, directly and by way of others. That takes some seconds. “Here”
+        means the machine of this agent.
       </p>
       <ActionNote state={state} />
       {findings.map(({ problem, evidence, fix }, index) => (

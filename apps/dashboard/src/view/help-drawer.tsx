@@ -30,7 +30,7 @@ const MEANINGS: readonly (readonly [Condition, string])[] = [
 export function HelpDrawer({ close }: { readonly close: () => void }): ComponentChild {
   return (
     <Drawer title="Help" close={close}>
-      <h3>Keys</h3>
+      <h3>Keyboard</h3>
       <dl class="facts key-list">
         {KEYS.map(([key, text]) => (
           <>

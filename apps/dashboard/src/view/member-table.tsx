@@ -218,7 +218,7 @@ interface RowProps {
 
 function Row(props: RowProps): ComponentChild {
   const { member, nowMs, index, isActive, isChosen, isOwn, open, focused } = props;
-  const { address, condition, isSinceExact, name, rttMs, sinceMs, tags } = member;
+  const { address, condition, isSinceExact, name, rttMs, sinceMs } = member;
   return (
     <tr
       class={isChosen ? "chosen" : undefined}
@@ -257,7 +257,7 @@ function Row(props: RowProps): ComponentChild {
             <InstanceState instance={instance} label={instance.service} />
           </span>
         ))}
-        {plainTags(tags).map(([key, value]) => (
+        {plainTags(member).map(([key, value]) => (
           <span class="tag" key={key}>
             <bdi>
               {key}={value}

@@ -1,7 +1,7 @@
 /** One card for each service: how many instances are usable, and why the others are not. */
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import { troublesOf, type InstanceView, type ServiceView } from "../model/services.ts";
+import { NAMED_LIMIT, troublesOf, type InstanceView, type ServiceView } from "../model/services.ts";
 import { countText, numberText } from "../model/time-text.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { useCheckOutputs } from "./check-outputs.ts";
@@ -65,7 +65,7 @@ function Card({ service, outputOf, open, filter }: CardProps): ComponentChild {
         </span>
       </h2>
       <Bar service={service} />
-      {named.length === 0 && (
+      {named.length === 0 && instances.length <= NAMED_LIMIT && (
         <MemberLinks names={instances.map(({ member }) => member.name)} open={open} />
       )}
       {named.map((instance) => (

@@ -139,6 +139,15 @@ describe("ClusterModel", () => {
     expect(summaryOf(model).sentence).toBe("This agent has not found its cluster.");
   });
 
+  it("does not say that nobody has failed in a time of which it knows nothing", () => {
+    const model = loaded(3);
+    model.happened({ kind: "member-join", atMs: 2_000, names: ["m1"] }, true);
+    model.happened({ kind: "gap", atMs: 2_000, count: 0 }, true);
+    model.happened({ kind: "member-join", atMs: 90_000, names: ["m2"] }, false);
+
+    expect(summaryOf(model).quiet).toEqual({ kind: "no-failure", sinceMs: 90_000 });
+  });
+
   it("forgets members that are listed no more", () => {
     const model = loaded(5);
     model.membersListed(records(2), 2_000);

@@ -55,10 +55,12 @@ describe("the services of the page", () => {
     ).toEqual(lines);
   });
 
-  it("come first if an instance is drained, since the page may not show all", () => {
-    const { services } = modelOf(database, passing, drained);
+  it("begin with the one that has the smallest usable share, since the page may not show all", () => {
+    const lostDatabase = { ...database, status: "failed" } as const;
+    const cache = { tags: { role: "cache" } };
+    const { services } = modelOf(cache, database, database, lostDatabase, passing, critical);
 
-    expect(services.map(({ name }) => name)).toEqual(["web", "db"]);
+    expect(services.map(({ name }) => name)).toEqual(["web", "db", "cache"]);
   });
 
   it("can be searched for by their state", () => {
