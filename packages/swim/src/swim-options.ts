@@ -77,7 +77,10 @@ export interface SwimOptions {
    * each hop, as in the reference.
    */
   readonly eagerGossip: boolean;
-  /** Most datagrams per second that eager gossip may send, 1 to 100,000. */
+  /**
+   * Most datagrams per second that eager gossip may send, 1 to 100,000. Above half of this rate, members of the
+   * reference are left out.
+   */
   readonly eagerGossipPerSecond: number;
   /** Ping suspects at once, so that they can refute sooner, or a refused connection confirms it. */
   readonly checkSuspects: boolean;

@@ -2,16 +2,14 @@
  * Sends news at once, along a ring of all members.
  *
  * News does not wait for the next gossip round. A *fast round* sends it along the ring (`spread-ring.ts`).
- * Every member that receives it for the first time does the same. Pings, acks and regular rounds repair what
- * the ring has missed.
+ * Every member that receives it for the first time forwards it. Pings, acks and regular rounds bring it to the
+ * members that the ring has missed.
  *
  * The first piece of news after a quiet time leaves at once. When there is much of it, the following pieces
- * wait a little and share packets: events at the collector (`collector.ts`), suspicions and failures in
- * regular rounds (`trouble.ts`), joins and leaves in a pause (`many-changes.ts`).
+ * wait a little, so that they share packets. Events wait at the collector (`collector.ts`). Suspicions and
+ * failures wait for regular rounds (`trouble.ts`). Joins and leaves wait for a short pause (`many-changes.ts`).
  *
- * Benefit, in a simulation with 16 members and 10 events per second: all have an event after 4 ms instead of
- * 335, with 685 datagrams per member and minute instead of 1,009. When 300 members join within 0.3 s, all agree
- * after 1 s instead of 7 s.
+ * Benefit: docs/evidence.md compares this policy with the plain one.
  *
  * Deviation: in the reference every hop waits for a round.
  *
@@ -44,6 +42,11 @@ const PAUSE_MS = 5;
 const GAP_MEMBERS = 32;
 /** The most packets for one target in one round, so that its socket has room for all. */
 const PACKETS_PER_TARGET = 12;
+/**
+ * Plain members get only the packets that fit into this share of `eagerGossipPerSecond`. The rest is for floods of
+ * events among our members, which can slow their senders and fetch what they miss.
+ */
+const PLAIN_SHARE = 1 / 2;
 
 /** The parts of the gossip that the policy uses. */
 export interface FastSpreadParts {
@@ -62,14 +65,17 @@ export class FastSpread implements SpreadPolicy {
   readonly #changes: ManyChanges;
   readonly #trouble = new Trouble();
   readonly #collector = new Collector();
+  readonly #prompt: PromptMembers;
   readonly #tokens: TokenBucket;
+  readonly #plainTokens: TokenBucket;
   #timer: Timer | undefined;
   #lastRoundMs = -Infinity;
   /** Whether the last fast round was above the rate limit. Then news is left to regular rounds. */
   #isOverRate = false;
   #mayLeaveGaps = false;
-  /** To whom the next round sends: members of the ring that are fewer places ahead than this, and the collector. */
+  /** The next fast round sends to the targets that are fewer places ahead than this. */
   #reach = 0;
+  /** Whether it also sends to the collector. */
   #tellsCollector = false;
 
   /** @param manyChangesBegin - called when so many members join or leave that some news may get lost. */
@@ -85,7 +91,9 @@ export class FastSpread implements SpreadPolicy {
     this.#manyChangesBegin = manyChangesBegin;
     this.#ring = new SpreadRing(table, options.name, (row) => prompt.isPlain(row));
     this.#changes = new ManyChanges(context.timers, sender);
+    this.#prompt = prompt;
     this.#tokens = new TokenBucket(options.eagerGossipPerSecond);
+    this.#plainTokens = new TokenBucket(options.eagerGossipPerSecond * PLAIN_SHARE);
   }
 
   newsQueued(news: Announcement, nowMs: number): void {
@@ -164,13 +172,35 @@ export class FastSpread implements SpreadPolicy {
     if (sizeOf(parts) > this.#news.packetBytes) return false;
     this.#collector.noteRing(nowMs);
     const rows = this.#ring.targets(limit, nowMs, reach, MOST_EVENT_TARGETS);
-    if (!rows.every(() => this.#tokens.take(nowMs))) return false;
-    const targets = rows.map((row) => this.#context.table.record(row));
-    this.#sender.sendToAll(targets, parts);
+    const receivers = this.#admit(rows, nowMs);
+    if (receivers === undefined) return false;
+    this.#sender.sendToAll(receivers, parts);
     return true;
   }
 
-  /** New metadata needs only our part of the ring, like an event. Other news means that the ring has gaps. */
+  /**
+   * Decides which of these members get the next packet: all, or only those that are not plain (`PLAIN_SHARE`).
+   *
+   * @returns `undefined` above the rate limit.
+   */
+  #admit(rows: readonly number[], nowMs: number): MemberRecord[] | undefined {
+    const prompt = rows.filter((row) => !this.#prompt.isPlain(row));
+    const admitted = prompt.length === rows.length || this.#takePlainTokens(nowMs) ? rows : prompt;
+    if (admitted.length === 0 && rows.length > 0) return undefined;
+    if (!admitted.every(() => this.#tokens.take(nowMs))) return undefined;
+    return admitted.map((row) => this.#context.table.record(row));
+  }
+
+  /**
+   * Takes as many tokens as we would need to send the packet to all our targets. Otherwise a member that serves
+   * only one plain member would give it many more packets than the member where they begin may.
+   */
+  #takePlainTokens(nowMs: number): boolean {
+    const rows = this.#ring.targets(this.#transmissionLimit, nowMs, Infinity, MOST_EVENT_TARGETS);
+    return rows.every(() => this.#plainTokens.take(nowMs));
+  }
+
+  /** New metadata goes only to our part of the ring. Other news goes to all targets: the ring may have changed. */
   #reachOf({ source, topic }: Announcement, nowMs: number): number {
     if (topic !== "update" || source === undefined || this.#changes.rate.isHigh(nowMs)) {
       return Infinity;
@@ -234,13 +264,13 @@ export class FastSpread implements SpreadPolicy {
     this.#reach = 0;
     this.#tellsCollector = false;
     if (rows.length === 0) return;
-    const targets = rows.map((row) => this.#context.table.record(row));
     for (let packet = 0; packet < PACKETS_PER_TARGET; packet += 1) {
-      this.#isOverRate = !rows.every(() => this.#tokens.take(nowMs));
-      if (this.#isOverRate) return;
+      const receivers = this.#admit(rows, nowMs);
+      this.#isOverRate = receivers === undefined;
+      if (receivers === undefined) return;
       const parts = this.#takePacket(rows.length, nowMs);
       if (parts.length === 0) return;
-      this.#sender.sendToAll([...targets, ...this.#chooseDead(rows.length, nowMs)], parts);
+      this.#sender.sendToAll([...receivers, ...this.#chooseDead(rows.length, nowMs)], parts);
       if (!this.#news.hasFresh) return;
     }
     // The rest takes the same way, so that it does not overtake what was sent.
@@ -249,7 +279,7 @@ export class FastSpread implements SpreadPolicy {
     this.#requestRound(nowMs, this.#pauseMs(nowMs));
   }
 
-  /** Older events come along only if pings and acks may not be enough to repeat them. */
+  /** A single event travels alone. If there is more news, older events fill the rest of the packet. */
   #takePacket(copies: number, nowMs: number): Uint8Array[] {
     const { depth, userShare } = this.#news;
     if (depth === 0 && !this.#collector.gathers(nowMs)) {
