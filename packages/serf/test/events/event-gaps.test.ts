@@ -109,7 +109,8 @@ describe("the order of events", () => {
       if (time < 20) parts.receive(eventAt(time, `b${time}`));
     }
 
-    parts.receive(eventAt(21, "b21")).advance(200).receive(eventAt(20, "b20")).advance(1_000);
+    // At this rate the collector gathers for less than 100 ms.
+    parts.receive(eventAt(21, "b21")).advance(100).receive(eventAt(20, "b20")).advance(1_000);
 
     expect(delivered(parts)).toMatch(/a19 b19 a20 b20 b21$/);
   });

@@ -17,13 +17,14 @@ export class StreamingCluster extends Cluster {
     this.form().simulation.runFor(3_000);
   }
 
-  /** Sends one event, unless the sender has stopped. */
-  send(sender: string, payloadBytes: number = 100): void {
-    if (!this.simulation.isRunning(sender)) return;
+  /** Sends one event, unless the sender has stopped. @returns its name. */
+  send(sender: string, payloadBytes: number = 100): string | undefined {
+    if (!this.simulation.isRunning(sender)) return undefined;
     const name = this.promise.nextName(sender);
     this.call(sender, (core, nowMs) =>
       core.userEvent(name, new Uint8Array(payloadBytes).fill(0x61), { coalesce: false }, nowMs),
     );
+    return name;
   }
 
   /** @param nextSender - chooses who sends the next event. */
