@@ -6,7 +6,7 @@
  * each member sends its events only to the first member in the ring. That one gathers them for a moment and
  * sends them along the ring together. The more there are, the longer it gathers, up to a limit.
  *
- * If the collector is in trouble, the ring becomes silent. Then regular rounds bring the events, as in the
+ * If the collector crashes or stalls, no events come along the ring. Then regular rounds bring them, as in the
  * plain protocol, until the collector is suspected and the next member in the ring takes over.
  *
  * Benefit, in a simulation with 16 members that send 100 events per second together: 983 datagrams per member
@@ -24,7 +24,7 @@ const PAUSE_MS = 50;
 const LONGEST_PAUSE_MS = 200;
 /** This many events are sent without a further wait. More would save no packets. */
 const MOST_GATHERED = 64;
-/** Time for the longest pause and the way along the ring. */
+/** An event comes back from the collector within this time: its longest pause, and the way along the ring. */
 const RETURN_MS = 1_000;
 /** Above this rate, about three events per second, the ring takes the place of regular rounds. */
 const SOME_EVENTS = 2;
@@ -59,8 +59,8 @@ export class Collector {
   }
 
   /**
-   * Whether the collector may still send events along the ring that we have already: our own, or those that came
-   * by a quicker way. They are not new to us then, but must be forwarded.
+   * Whether a packet from the collector may still be on its way. We must forward it even if we know all its events
+   * already, because they were our own or came by a quicker way.
    */
   mayReturn(nowMs: number): boolean {
     return nowMs - this.#manyMs <= RETURN_MS;

@@ -1,11 +1,12 @@
 /**
  * *Many changes*: members join, leave or change their metadata several times a second.
  *
- * Fast rounds then pause, so that much news shares a packet. Packets are also not compressed, because a mass
- * join waits for processors, not for the network.
+ * Fast rounds then pause, so that many pieces of news share a packet. Packets are not compressed either, because
+ * in a mass join the processors are the bottleneck, not the network.
  *
- * Benefit: without the pause, 300 members that join within 0.3 s need three times as many datagrams. Of 100 agents
- * that join at once on two cores, 0 to 5 give up after 10 s; with a pause that does not grow, 14 or more.
+ * Benefit: without the pause, 300 members that join within 0.3 s need three times as many datagrams. The pause
+ * also grows with the cluster: when 100 agents join at once on two cores, 0 to 5 of them give up after 10 s. With a
+ * fixed pause, 14 or more do.
  *
  * Deviation: the reference always tries to compress.
  */
@@ -15,11 +16,11 @@ import { NewsRate } from "./news-rate.ts";
 
 /** There are many above this rate (`news-rate.ts`): about eight per second. */
 const MANY_CHANGES = 6;
-/** The pause is this long for each recent piece of news, … */
+/** The pause is this long for each recent piece of news. */
 const PAUSE_PER_CHANGE_MS = 2;
-/** … but at most this long. While many join, it is at least this long, … */
+/** The longest pause while the cluster does not grow, and the shortest while it does. */
 const LONG_PAUSE_MS = 80;
-/** … and grows with the cluster, so that the member that they join gets time to answer them. */
+/** While the cluster grows, so does the pause. The member that the others join then has time to answer them. */
 const PAUSE_PER_MEMBER_MS = 5;
 const LONGEST_PAUSE_MS = 400;
 /** For this time after many changes, packets are not compressed. */

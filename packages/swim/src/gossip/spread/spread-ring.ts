@@ -1,18 +1,20 @@
 /**
- * The ring that decides to which members news is sent first.
+ * Decides to which members news is sent first, so that it reaches everybody in few hops and few packets.
  *
- * All live members form a ring, ordered by a hash of their names. Every member computes the same order. The
- * first member with news sends it to the members 1, 2, 4, 8, … places ahead. A member that receives it from d
- * places back *serves* the d − 1 members after it: it forwards the news to them in the same way. So all have the
- * news after at most log2(n) hops, and nearly everybody receives it only once.
+ * All live members are sorted into a ring by a hash of their names. Every member computes the same order. The
+ * member where news begins sends it to the members 1, 2, 4, 8, … places ahead. These are its *targets*.
  *
- * Members with the plain policy, such as those of the reference, do not forward along the ring. Their sender
- * serves the members after them in their place.
+ * A member that gets news from d places back *serves* the next d − 1 members: it sends the news to those of its
+ * own targets that are among them, and they go on in the same way. So everybody has the news after at most log2(n)
+ * hops, and nearly everybody gets only one copy.
  *
- * Benefit, with 16 members and 10 events per second: if each member sent to all its targets, three times as
- * many datagrams would be needed.
+ * *Plain* members, such as those of the reference, do not forward along the ring. So whoever sends to a plain
+ * member also sends to the members that this one should have served.
  *
- * Members may see different rings for a moment. The regular rounds reach those that miss something.
+ * Members may see different rings for a moment. Regular rounds then reach those that the ring has missed.
+ *
+ * Benefit, with 16 members and 10 events per second: a third of the datagrams that are needed if every member
+ * sends to all its targets.
  *
  * Source: the finger tables of Chord (Stoica et al. 2001 §4.3), used for one-to-all as by El-Ansary et al.
  * (2003), "Efficient Broadcast in Structured P2P Networks".
@@ -20,11 +22,11 @@
 import type { Endpoint } from "../../endpoint.ts";
 import type { MemberTable } from "../../members/member-table.ts";
 
-/** Limits how often the ring is sorted: at most this many members per millisecond. */
+/** After a sort, the next one waits a millisecond for every so many members. This limits the time spent on it. */
 const PLACES_PER_MS = 50;
 /**
- * The order in the ring is that of one number for each member: the 32-bit hash of its name times this, plus the
- * number of the name.
+ * Each member has one sort key: the 32-bit hash of its name times this, plus the number that the table has given
+ * the name. So a sorted key also tells which member it belongs to.
  */
 const NUMBER_SPAN = 2 ** 21;
 
@@ -41,13 +43,9 @@ const NUMBER_SPAN = 2 ** 21;
 export function ringDistances(memberCount: number, transmissionCount: number): number[] {
   const wanted = Math.ceil(Math.log2(memberCount));
   const count = Math.min(wanted, transmissionCount);
-  const distances: number[] = [];
-  for (let step = 0; step < count; step += 1) {
-    const exact = count === wanted ? 2 ** step : Math.round(memberCount ** (step / count));
-    const distance = Math.max(exact, (distances.at(-1) ?? 0) + 1);
-    if (distance < memberCount) distances.push(distance);
-  }
-  return distances;
+  return Array.from({ length: count }, (_, step) =>
+    count === wanted ? 2 ** step : Math.round(memberCount ** (step / count)),
+  );
 }
 
 /** The ring as one member sees it. */
@@ -55,7 +53,7 @@ export class SpreadRing {
   readonly #table: MemberTable;
   readonly #ownName: string;
   readonly #isPlain: (row: number) => boolean;
-  /** These numbers for all members, sorted. The index is the place in the ring. */
+  /** The sort keys of all members, in order. The index of a key is the place of its member in the ring. */
   #places: Float64Array = new Float64Array(0);
   #ownPlace = -1;
   #version = -1;
@@ -71,10 +69,13 @@ export class SpreadRing {
   }
 
   /**
-   * @param transmissionCount - the most targets of our own.
-   * @param reach - only members that are fewer places ahead than this.
-   * @param limit - the most targets, with those of plain targets. It counts only if each member serves a part.
-   * @returns rows of live members: first our own targets, nearest first, then those of plain targets.
+   * The members to which we send news.
+   *
+   * @param transmissionCount - how many targets of our own we may have.
+   * @param reach - members that are this many places ahead, or more, are left out.
+   * @param limit - the most members in the result, including those that we serve in place of plain members. If
+   *   the ring is not divided (`#isDivided`), `transmissionCount` is the limit instead.
+   * @returns rows of live members: our own targets, nearest first, and then the targets of plain members.
    */
   targets(
     transmissionCount: number,
@@ -87,7 +88,7 @@ export class SpreadRing {
     const distances = this.#distances(transmissionCount);
     const mostRows = this.#isDivided(transmissionCount) ? limit : transmissionCount;
     const rows: number[] = [];
-    // Ourselves, and each plain member in whose place we send. The list grows while it is read.
+    // We send for ourselves and for each plain member that we reach. The loop adds those to this list.
     const senders = [{ ahead: 0, reach }];
     for (const sender of senders) {
       for (const distance of distances) {
@@ -104,9 +105,9 @@ export class SpreadRing {
   }
 
   /**
-   * How many places after us we must serve with news that `source` has sent us, ourselves included.
+   * The size of our part of the ring for news from `source`: we, and the members that we must serve.
    *
-   * @returns `Infinity` if we are not one of its targets.
+   * @returns `Infinity` if the news did not come along the ring. Then we send it to all our targets.
    */
   reachAfter(source: Endpoint, transmissionCount: number, nowMs: number): number {
     this.#update(nowMs);
@@ -117,7 +118,7 @@ export class SpreadRing {
 
   /**
    * The member that collects events while there are many (`collector.ts`): the first one in the ring that is
-   * not suspected and forwards along it. O(1) in nearly all clusters.
+   * neither suspect nor plain. O(1) in nearly all clusters.
    */
   collector(nowMs: number): number | undefined {
     this.#update(nowMs);
@@ -129,7 +130,10 @@ export class SpreadRing {
     return undefined;
   }
 
-  /** Whether each member serves only a part. With fewer transmissions, each must send to all its targets. */
+  /**
+   * Whether each member serves only a part of the ring. That needs log2(n) transmissions. With fewer, every member
+   * must send to all its targets.
+   */
   #isDivided(transmissionCount: number): boolean {
     return transmissionCount >= Math.log2(this.#places.length);
   }
@@ -149,11 +153,17 @@ export class SpreadRing {
     return Math.min(distance, this.#places.length - distance);
   }
 
-  /** The last step, longer than `least`, on the way from `source` to the member `behind` places before us. */
+  /**
+   * Follows the ring backwards, through plain members, to find out how news from `source` has reached a member.
+   *
+   * @param behind - how many places before us that member is; 0 for ourselves.
+   * @param least - only longer steps count, because steps get shorter along the way.
+   * @returns the length of the last step; `Infinity` if the ring has no such way.
+   */
   #stepFrom(source: Endpoint, distances: readonly number[], behind: number, least: number): number {
     const { length } = this.#places;
     for (const distance of distances) {
-      // No way goes around the whole ring.
+      // News never goes around the whole ring.
       if (behind + distance >= length) break;
       const row = distance > least ? this.#rowAt(length - behind - distance) : undefined;
       if (row === undefined) continue;
@@ -161,7 +171,7 @@ export class SpreadRing {
       if (port === source.port && address === source.address) {
         return this.#isPlain(row) ? Infinity : distance;
       }
-      // A plain member does not forward, so its own sender serves us.
+      // A plain member does not forward. The member that sent to it may have sent to us in its place.
       const isServed =
         this.#isPlain(row) &&
         this.#stepFrom(source, distances, behind + distance, distance) < Infinity;
@@ -198,7 +208,7 @@ export class SpreadRing {
     return places.subarray(0, count).sort();
   }
 
-  /** All live members, and ourselves: a member that has left still has to send the news of it. */
+  /** The ring has all live members. We stay in it after our leave, because we must still send that news. */
   #belongs(row: number): boolean {
     return this.#table.isLive(row) || this.#table.record(row).name === this.#ownName;
   }
@@ -215,7 +225,7 @@ export class SpreadRing {
   }
 }
 
-/** Gets the number of a name from a place. This is many times faster than `%`. */
+/** The number of the name in a sort key. This is many times faster than `%`. */
 function numberOf(place: number): number {
   return place - Math.floor(place / NUMBER_SPAN) * NUMBER_SPAN;
 }

@@ -1,5 +1,5 @@
 /**
- * *Trouble*: the failure detector finds something every few seconds, because packets are lost or the network
+ * *Trouble*: members are suspected or declared dead every few seconds, because packets are lost or the network
  * is split.
  *
  * News of a single crash goes along the ring at once. During trouble, most suspicions are wrong, and each would

@@ -20,3 +20,24 @@ it.each([
 
   expect(spread.manyChangesMs).toBe(manyChangesMs);
 });
+
+it.each([
+  { memberCount: 100, callCount: 1 },
+  { memberCount: 10, callCount: 0 },
+])("a large cluster is told once that many changes begin: %j", ({ callCount, memberCount }) => {
+  const options = resolveSwimOptions({ name: "self", advertiseEndpoint: endpoint(1) });
+  const context = createContext(options, { random: () => 0, fillRandom() {} }, {});
+  const none = new Uint8Array(0);
+  for (let number = 0; number < memberCount; number += 1) {
+    const address = Uint8Array.of(10, 0, 0, number);
+    context.table.add(`m${number}`, { address, port: 7_946, meta: none, versions: none });
+  }
+  const callsMs: number[] = [];
+  const { spread } = createGossip(context, (nowMs) => callsMs.push(nowMs));
+
+  for (let nowMs = 0; nowMs < 20; nowMs += 1) {
+    spread.newsQueued({ row: 0, payload: Uint8Array.of(1), isOwn: false, topic: "join" }, nowMs);
+  }
+
+  expect(callsMs).toHaveLength(callCount);
+});

@@ -110,6 +110,17 @@ describe("during trouble", () => {
     expect(isSentAtOnce(core, "dead", "m6")).toBe(true);
   });
 
+  it("a suspicion that waits for a round goes with the next ack", () => {
+    const core = calmCore(20, EAGER);
+    suspectFive(core);
+
+    core.receive(ping);
+
+    expect(core.takeMessages()).toContainEqual(
+      expect.objectContaining({ kind: "suspect", node: "m8" }),
+    );
+  });
+
   it("every second regular round is left out, but none while our own refutation waits", () => {
     const roundsIn = (isAccused: boolean): number => {
       const delegate = { takeBroadcasts: () => [Uint8Array.of(1)] };
@@ -153,6 +164,17 @@ describe("while many members come or leave", () => {
     core.advance(100);
 
     expect(toldCounts(core).get("m12")).toBe(4);
+  });
+
+  it("all news of one pause shares one round", () => {
+    const core = busyCore();
+    news(core, 13, 1);
+
+    core.advance(110);
+
+    const receivers = core.takeSent().map(({ target }) => target.address);
+    expect(receivers).not.toEqual([]);
+    expect(new Set(receivers).size).toBe(receivers.length);
   });
 
   it.each([
@@ -357,6 +379,21 @@ describe("events", () => {
     core.advance(30);
     expect(targets(core)).toEqual([]);
     core.advance(170);
+
+    expect(new Set(targets(core)).size).toBe(15);
+  });
+
+  it("are not gathered while there are few, even if we are the collector", () => {
+    const { core, send } = eventCore();
+    for (let number = 2; number < 17; number += 1) {
+      core.receive({ ...ping, sourceNode: `m${number}` }, endpoint(number));
+    }
+    send();
+    core.advance(0);
+    core.takeSent();
+
+    send();
+    core.advance(10);
 
     expect(new Set(targets(core)).size).toBe(15);
   });

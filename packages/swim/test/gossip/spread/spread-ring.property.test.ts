@@ -55,6 +55,17 @@ describe("ringDistances", () => {
     );
   });
 
+  it("has each target once, and never goes around the ring", () => {
+    for (let memberCount = 2; memberCount < 300; memberCount += 1) {
+      for (let transmissionCount = 1; transmissionCount < 10; transmissionCount += 1) {
+        const distances = ringDistances(memberCount, transmissionCount);
+
+        expect(new Set(distances).size).toBe(distances.length);
+        expect(Math.max(...distances)).toBeLessThan(memberCount);
+      }
+    }
+  });
+
   it("never needs more than the reference's limit of transmissions (multiplier 4)", () => {
     for (let memberCount = 2; memberCount <= 100_000; memberCount += 37) {
       const needed = ringDistances(memberCount, 64).length;
@@ -124,6 +135,16 @@ describe("SpreadRing", () => {
     for (let name = "m0"; !visited.has(name); name = nextOf(name)) visited.add(name);
 
     expect(visited).toEqual(new Set(names));
+  });
+
+  it("gets one more target when it has outgrown its longest step", () => {
+    const table = tableOf(names.slice(0, 16));
+    const ring = ringOf(table, "m3");
+    expect(ring.targets(8, 0)).toHaveLength(4);
+
+    table.setState(addTo(table, "m16"), "alive", 0);
+
+    expect(ring.targets(8, 1_000)).toHaveLength(5);
   });
 
   it("skips dead members, and removes them when it is sorted again", () => {
