@@ -36,7 +36,11 @@ import type { Readiness } from "./readiness.ts";
 import { ReadinessWatch } from "./readiness-watch.ts";
 import { isPublicAddress, rpcWarnings } from "./security-warnings.ts";
 import { startFault } from "./start-fault.ts";
+import { quantityMetrics } from "./telemetry/quantity-names.ts";
 import { answersVersionQuery } from "./version-query.ts";
+
+/** Events that are dropped for slow scripts and clients count like those that the member itself has lost. */
+const LOST_EVENTS = quantityMetrics["events-lost"].parts;
 
 /** A running agent. */
 export class Agent {
@@ -72,6 +76,7 @@ export class Agent {
       log: limitLines("scripts", (level, text) => log.log(level, "agent", text)),
       timeoutMs: config.handlerTimeoutMs,
       onRun: (script, durationMs) => metrics.sample(["agent", "invoke", script], durationMs),
+      onDrop: () => metrics.count(LOST_EVENTS),
       nowMs: () => performance.now(),
     });
     events.subscribe((event) => this.#handlers.handle(event));
@@ -241,6 +246,7 @@ export class Agent {
         ...(unix && { unix }),
         backend: this.backend,
         authKey,
+        onDrop: (count) => this.#parts.metrics.count(LOST_EVENTS, count),
       });
       // The mode of a socket file decides who may connect.
       const warnings = unix

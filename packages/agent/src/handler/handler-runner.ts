@@ -31,6 +31,8 @@ export interface HandlerRunnerOptions {
   readonly timeoutMs: number;
   /** Receives the duration of each run in milliseconds, for the metrics. */
   readonly onRun?: (script: string, durationMs: number) => void;
+  /** Called for each event that a script does not get because it is too slow, for the metrics. */
+  readonly onDrop?: () => void;
   readonly nowMs: () => number;
 }
 
@@ -85,6 +87,11 @@ export class HandlerRunner {
   /** Starts no more scripts. Running ones may finish. */
   close(): void {
     this.#closed = true;
+    for (const [script, { waiting }] of this.#queues) {
+      if (waiting.length === 0) continue;
+      const text = `Script '${script}' does not get ${waiting.length} waiting events: the agent stops`;
+      this.#options.log("WARN", text);
+    }
     this.#queues.clear();
   }
 
@@ -97,6 +104,7 @@ export class HandlerRunner {
     const waitingBytes = queue.waitingBytes + eventBytes(waiting.event);
     if (queue.waiting.length >= HANDLER_QUEUE_LIMIT || waitingBytes > HANDLER_QUEUE_BYTES_LIMIT) {
       queue.droppedCount += 1;
+      this.#options.onDrop?.();
       waiting.turn?.end();
       if (queue.droppedCount === 1) {
         this.#options.log(

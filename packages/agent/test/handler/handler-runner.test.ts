@@ -266,6 +266,15 @@ describe("HandlerRunner (agent specification §6)", () => {
     expect(warnings).toHaveLength(1);
   });
 
+  it("says how many waiting events a script does not get when the agent stops", () => {
+    const { runner, lines } = handlers(["user=true"], member({ name: "s" }));
+    for (let index = 0; index < 4; index += 1) runner.handle(userEvent("n"));
+
+    runner.close();
+
+    expect(lines).toEqual(["[WARN] Script 'true' does not get 3 waiting events: the agent stops"]);
+  });
+
   it("survives a script whose input nobody reads", async () => {
     const { runner, lines } = handlers(["user=exit 0"], member({ name: "s" }));
 

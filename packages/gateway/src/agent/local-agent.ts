@@ -33,7 +33,7 @@ import { refuseWithoutList } from "./trusted-list.ts";
 export interface LocalAgentParts {
   readonly agent: Pick<Agent, "backend" | "serf" | "rpcAddress">;
   readonly log: Pick<AgentLog, "ring"> & Partial<Pick<AgentLog, "log">>;
-  readonly metrics: Pick<Metrics, "snapshot">;
+  readonly metrics: Pick<Metrics, "snapshot"> & Partial<Pick<Metrics, "count">>;
   /** Has no effect, since nothing goes through the agent's RPC port. */
   readonly authKey?: string;
 }
@@ -72,6 +72,10 @@ export class LocalAgent implements GatewayAgent {
     this.#parts = parts;
     this.#logs = new LogFeeds((level, feed) => Promise.resolve(this.#followLog(level, feed)));
     this.#trust = new ListTrust((text) => parts.log.log?.("WARN", "agent", text));
+    this.events.onDrop = ({ isFirst }) => {
+      parts.metrics.count?.(["serf", "lost_events"]);
+      if (isFirst) parts.log.log?.("WARN", "agent", "Dropping events for a slow HTTP client");
+    };
     this.#unsubscribe = parts.agent.backend.subscribeEvents((event) => {
       this.events.push(eventRecord(toRpcEvent(event)));
       // The time of a failure must be known also if nobody asks for the list.

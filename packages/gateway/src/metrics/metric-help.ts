@@ -33,7 +33,7 @@ const HELP: ReadonlyMap<string, string> = new Map(
     serf_coordinate_rejected: "Coordinates of other members that were not valid",
     serf_coordinate_zero_rtt: "Round-trip times that were measured as zero",
     serf_events: "User events that this member has seen, its own included",
-    serf_lost_events: "User events that this member has missed, or accepted and could not send",
+    serf_lost_events: "Events that were missed, not sent, or dropped for a slow script or client",
     serf_member_failed: "Failures of members that this member has seen",
     serf_member_flap: "Members that came back soon after they had failed",
     serf_member_join: "Joins of members that this member has seen",

@@ -63,6 +63,8 @@ export function toRecord(id: number, { event, name, fields }: RecordBody): FeedR
 
 /** The records of one source. */
 export class RecordFeed {
+  /** Called for each record that a connected reader misses; `isFirst` at the beginning of a gap. */
+  onDrop: ((drop: { readonly isFirst: boolean }) => void) | undefined;
   readonly #records: FeedRecord[] = [];
   readonly #readers = new Set<FeedReader>();
   readonly #firstId: number;
@@ -230,6 +232,7 @@ export class FeedReader implements RecordSource {
     if (record.id < this.#nextId) return;
     this.#nextId = record.id + 1;
     if (record.event !== "gap" && !this.#filter(record)) return;
+    this.#feed.onDrop?.({ isFirst: this.#gap === undefined });
     const known = this.#gap?.lost ?? (this.#gap === undefined ? 0 : null);
     const lost = known === null || record.event === "gap" ? null : known + 1;
     this.#gap = { lost, reason: this.#gap?.reason ?? "slow-reader" };

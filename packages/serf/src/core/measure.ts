@@ -15,7 +15,7 @@ export type SerfQuantity =
   /** A user event or query that is new here, including own ones. The subject is its name. */
   | "user-event"
   | "query"
-  /** How many user events are lost; see the report `events-lost`. */
+  /** How many events are lost: those of the report `events-lost`, and those dropped for a slow reader. */
   | "events-lost"
   /** An ack or an answer to an own query, the first from its member. */
   | "query-ack"

@@ -146,11 +146,12 @@ export function protocolOptions(options: StartSerfOptions): ProtocolOptions {
 
 /** The queues of the readers of `events()`. */
 export function eventBufferOf(
-  options: Pick<StartSerfOptions, "eventBufferLimit">,
+  options: Pick<StartSerfOptions, "eventBufferLimit" | "onMeasure">,
 ): EventBuffer<SerfEvent | Overflow> {
   const { eventBufferLimit: bufferLimit = 16_384 } = options;
   return new EventBuffer<SerfEvent | Overflow>({
     bufferLimit,
     sizeOf: (event) => (event.kind === "overflow" ? 0 : eventBytes(event)),
+    onDrop: (count) => options.onMeasure?.("events-lost", count),
   });
 }

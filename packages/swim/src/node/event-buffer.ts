@@ -29,6 +29,8 @@ export interface EventBufferOptions<Event> {
   readonly sizeOf?: (event: Event) => number;
   /** The most bytes that wait for one reader. Default 16 MiB. */
   readonly bytesLimit?: number;
+  /** Called when an event is dropped, with the number of readers that had no room for it. */
+  readonly onDrop?: (readerCount: number) => void;
 }
 
 const DEFAULT_BUFFER_LIMIT = 1_024;
@@ -51,6 +53,7 @@ interface ReaderLimits<Event> {
 export class EventBuffer<Event> {
   readonly #limits: ReaderLimits<Event>;
   readonly #readers = new Set<Reader<Event>>();
+  readonly #onDrop: EventBufferOptions<Event>["onDrop"];
   #isClosed = false;
 
   /** @throws {RangeError} if the limit is not a whole number of at least 1. */
@@ -58,6 +61,7 @@ export class EventBuffer<Event> {
     const { bufferLimit = DEFAULT_BUFFER_LIMIT, bytesLimit = DEFAULT_BYTES_LIMIT } = options;
     const { sizeOf = () => 0 } = options;
     this.#limits = { count: checkedLimit(bufferLimit), bytes: bytesLimit, sizeOf };
+    this.#onDrop = options.onDrop;
   }
 
   /** How many readers there are now. */
@@ -65,9 +69,11 @@ export class EventBuffer<Event> {
     return this.#readers.size;
   }
 
-  /** Gives the event to every reader. Never throws and never waits. */
+  /** Gives the event to every reader. Never waits. */
   push(event: Event): void {
-    for (const reader of this.#readers) reader.push(event);
+    let droppedCount = 0;
+    for (const reader of this.#readers) if (!reader.push(event)) droppedCount += 1;
+    if (droppedCount > 0) this.#onDrop?.(droppedCount);
   }
 
   /**
@@ -129,19 +135,23 @@ class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
     else signal?.addEventListener("abort", this.#abort, { once: true });
   }
 
-  push(event: Event): void {
+  /** @returns false if the event was dropped. */
+  push(event: Event): boolean {
     const waiter = this.#waiters.shift();
     if (waiter !== undefined) {
       waiter.resolve({ done: false, value: event });
-      return;
+      return true;
     }
     const last = this.#items.at(-1);
     const bytes = this.#bytes + this.#limits.sizeOf(event);
     if (this.#items.length - this.#head < this.#limits.count && bytes <= this.#limits.bytes) {
       this.#items.push(event);
       this.#bytes = bytes;
-    } else if (last instanceof OpenOverflow) last.droppedCount += 1;
+      return true;
+    }
+    if (last instanceof OpenOverflow) last.droppedCount += 1;
     else this.#items.push(new OpenOverflow());
+    return false;
   }
 
   end(): void {

@@ -52,7 +52,10 @@ export async function startSerfThread(given: StartSerfThreadOptions = {}): Promi
     },
   };
   await runInThread(thread, runOptions, {
-    onOverflow: (droppedCount) => events.push({ kind: "overflow", droppedCount }),
+    onOverflow(droppedCount) {
+      events.push({ kind: "overflow", droppedCount });
+      options.onMeasure?.("events-lost", droppedCount);
+    },
     onEnd: (error) => void serf.handleEnd(error),
   });
   serf.readAll();

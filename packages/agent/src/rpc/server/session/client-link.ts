@@ -129,10 +129,14 @@ export class ClientLink {
     return this.#connection.droppedRecordCount;
   }
 
-  publishEvent(published: PublishedEvent): void {
-    if (!this.#connection.hasEventStreams) return;
+  /** @returns how many of this client's streams had no room for the event. */
+  publishEvent(published: PublishedEvent): number {
+    if (!this.#connection.hasEventStreams) return 0;
+    const droppedBefore = this.droppedRecordCount;
     this.#connection.publishEvent(published);
+    const droppedCount = this.droppedRecordCount - droppedBefore;
     this.#settleSoon();
+    return droppedCount;
   }
 
   publishLog(entry: { readonly line: string }): void {

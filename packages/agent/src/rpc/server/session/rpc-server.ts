@@ -38,6 +38,8 @@ export interface RpcServerOptions {
   /** A client that accepts no data for this time is disconnected. Default 30 000 ms. */
   readonly writeTimeoutMs?: number;
   readonly limits?: Partial<ConnectionLimits>;
+  /** Called when an event is dropped, with the number of streams that were read too slowly for it. */
+  readonly onDrop?: (streamCount: number) => void;
 }
 
 /** Totals since the start of the server. */
@@ -61,7 +63,7 @@ const KEEP_ALIVE_MS = 30_000;
  * @throws the system's error, such as `EADDRINUSE`.
  */
 export async function startRpcServer(options: RpcServerOptions): Promise<RpcServer> {
-  const { text, number, record } = argumentKinds;
+  const { callback, text, number, record } = argumentKinds;
   checkOptions("startRpcServer", options, {
     host: text,
     port: number,
@@ -71,6 +73,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     connectionLimit: number,
     writeTimeoutMs: number,
     limits: record,
+    onDrop: callback,
   });
   // Without a host it would listen on every network.
   checkArgument("host", options.host, text);
@@ -121,7 +124,9 @@ export class RpcServer implements AsyncDisposable {
     this.#unsubscribes = [
       this.#backend.subscribeEvents((event) => {
         const published = new PublishedEvent(event, performance.now());
-        for (const link of this.#links) link.publishEvent(published);
+        let droppedCount = 0;
+        for (const link of this.#links) droppedCount += link.publishEvent(published);
+        if (droppedCount > 0) options.onDrop?.(droppedCount);
       }),
       this.#backend.subscribeLog((entry) => {
         for (const link of this.#links) link.publishLog(entry);
