@@ -35,7 +35,7 @@ export interface LocalAgentParts {
   readonly log: Pick<AgentLog, "ring"> & Partial<Pick<AgentLog, "log">>;
   readonly metrics: Pick<Metrics, "snapshot"> & Partial<Pick<Metrics, "count">>;
   /** Has no effect, since nothing goes through the agent's RPC port. */
-  readonly authKey?: string;
+  readonly authKey: string;
 }
 
 const LEVELS: readonly LogLevel[] = ["TRACE", "DEBUG", "INFO", "WARN", "ERR"];
