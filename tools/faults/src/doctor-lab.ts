@@ -237,12 +237,14 @@ export class DoctorLab {
     return path;
   }
 
-  /** Types a remedy where its comment says, with the cluster's key and label for their capitals. */
+  /** Types a remedy where its comment says, with the right values for its capitals. */
   async apply(fix: string, here: Machine): Promise<void> {
     const [given = "", comment = ""] = fix.split("    # ");
     const command = given
       .replaceAll("=KEY", `=${CLUSTER_KEY}`)
-      .replaceAll("=LABEL", `=${CLUSTER_LABEL}`);
+      .replaceAll("=LABEL", `=${CLUSTER_LABEL}`)
+      .replaceAll("=ADDRESS", `=${this.sick.endpoint}`)
+      .replaceAll(" ADDRESS", ` ${this.seed.endpoint}`);
     const place = /^on (?:every member|\S+?(?=[,;]|: |$))/.exec(comment)?.[0].slice(3);
     const places = this.machines.filter((machine) =>
       place === undefined
@@ -250,15 +252,19 @@ export class DoctorLab {
         : ["every member", machine.name, machine.address, machine.endpoint].includes(place),
     );
     if (places.length === 0) throw new Error(`no machine is meant by '${fix}'`);
-    const flags = /^serf agent (.*) \.\.\.$/.exec(command)?.[1];
+    const flags = /^serf agent (.*)\.\.\.$/.exec(command)?.[1];
     for (const machine of places) {
       if (flags === undefined) await machine.shell(command);
       else
-        await machine.start(...(await machine.shell(`printf '%s\\n' ${flags}`)).trim().split("\n"));
+        await machine.start(
+          ...(await machine.shell(`printf '%s\\n' ${flags}`)).split("\n").filter(Boolean),
+        );
     }
   }
 
   async close(): Promise<void> {
+    // A scene may have mounted a disk there.
+    await this.sick.tryShell(`umount --lazy ${this.folder}/state`);
     await Promise.all([...this.machines, this.idle].map((machine) => machine.close()));
     rmSync(this.folder, { recursive: true, force: true });
   }

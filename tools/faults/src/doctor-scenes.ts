@@ -33,10 +33,47 @@ function outsider(clusterFlag: string, ownFlag: (lab: DoctorLab) => string): Sce
 }
 
 /** The switch cannot send larger packets to the host. Nobody tells the senders. */
+async function setSwitchMtu({ sick }: DoctorLab, bytes: number): Promise<void> {
+  await sick.shell(`nsenter --net=/proc/${process.pid}/ns/net ip link set port3 mtu ${bytes}`);
+}
+
 function smallMtu(bytes: number): Scene {
-  return afterStart(({ sick }) =>
-    sick.shell(`nsenter --net=/proc/${process.pid}/ns/net ip link set port3 mtu ${bytes}`),
-  );
+  return afterStart((lab) => setSwitchMtu(lab, bytes));
+}
+
+/** `sick` has a service, which passes while the file `up` exists. */
+function withService(fault: string): Scene {
+  return {
+    async cause(lab) {
+      const check = { script: `test -e ${lab.file("up", "")} || exit 2`, fall: 1, timeout: "9s" };
+      const services = [{ name: "web", port: 80, check }];
+      lab.sick.flags.push(`-config-file=${lab.file("web.json", { services })}`);
+      await lab.start();
+      await lab.sick.shell(`cd ${lab.folder} && ${fault}`);
+      for (const machine of [lab.seed, lab.sick]) {
+        await until("no instance is usable", async () =>
+          (await machine.tryShell("serf services")).output.includes("0/1"),
+        );
+      }
+    },
+    repair: (lab) => Promise.resolve(void lab.file("up", "")),
+  };
+}
+
+/** Something happens to the folder `state`, in which `sick` has its tags file. */
+function withState(fault: string, repair = "true"): Scene {
+  return {
+    async cause(lab) {
+      const { folder, sick } = lab;
+      await sick.shell(`mkdir ${folder}/state && mount -t tmpfs -o size=64k none ${folder}/state`);
+      // Without this right, root may only write where the mode allows it.
+      sick.prefix = ["setpriv", "--bounding-set=-dac_override"];
+      sick.flags.push(`-tags-file=${folder}/state/tags`);
+      await lab.start();
+      await sick.shell(`cd ${folder} && ${fault}`);
+    },
+    repair: async ({ folder, sick }) => void (await sick.shell(`cd ${folder} && ${repair}`)),
+  };
 }
 
 /** By name. */
@@ -58,6 +95,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
   "MTU 1280": smallMtu(1_280),
   "MTU 1400": smallMtu(1_400),
   "MTU 900": smallMtu(900),
+  "MTU 1100, repaired": { ...smallMtu(1_100), repair: (lab) => setSwitchMtu(lab, 1_500) },
   "own MTU 1100": afterStart(({ sick }) => sick.shell("ip link set eth0 mtu 1100")),
   "large packets dropped": afterStart(({ sick }) =>
     sick.drop("input", "meta l4proto udp meta length > 1200"),
@@ -68,6 +106,10 @@ export const scenes: Readonly<Record<string, Scene>> = {
     `-encrypt=${CLUSTER_KEY}`,
     (lab) => `-keyring-file=${lab.file("keyring", [OTHER_KEY])}`,
   ),
+  "needless key": {
+    ...outsider("-profile=lan", () => `-encrypt=${OTHER_KEY}`),
+    repair: ({ sick }) => Promise.resolve(void sick.flags.pop()),
+  },
   "wrong label": outsider(`-label=${CLUSTER_LABEL}`, () => "-label=staging"),
   "back with a wrong key": {
     async cause(lab) {
@@ -82,6 +124,19 @@ export const scenes: Readonly<Record<string, Scene>> = {
       await sick.prints("Join failed");
     },
     repair: ({ seed }) => seed.start(),
+  },
+  "seed's file missing": {
+    async cause({ folder, seed, sick }) {
+      sick.flags = [`-bind=${sick.endpoint}`, `-retry-join=file:${folder}/seeds`];
+      await Promise.all([seed.start(), sick.start("-retry-interval=1h")]);
+      await sick.prints("Join failed");
+    },
+  },
+  "nobody discovered": {
+    async cause({ seed, sick }) {
+      sick.flags = [`-bind=${sick.endpoint}`, "-discover=production", "-iface=eth0"];
+      await Promise.all([seed.start(), sick.start()]);
+    },
   },
   "seed restarted": afterStart(async ({ seed, sick }) => {
     await seed.kill("SIGINT");
@@ -98,6 +153,13 @@ export const scenes: Readonly<Record<string, Scene>> = {
         "it keeps connecting",
         () => seed.output.split(new RegExp(`connection from=\\[?${sick.address}`)).length > 4,
       );
+    },
+  },
+  "loopback address": {
+    async cause(lab) {
+      await lab.start([lab.seed, lab.other]);
+      await lab.sick.start("-advertise=127.0.0.1:7946");
+      await lab.seed.prints(`EventMemberJoin: ${lab.sick.name}`);
     },
   },
   "vanished address": afterStart(async ({ sick }) => {
@@ -160,6 +222,15 @@ export const scenes: Readonly<Record<string, Scene>> = {
       );
     },
   },
+  "folder not writable": withState("chmod 555 state"),
+  "disk read-only": withState("mount -o remount,ro state", "mount -o remount,rw state"),
+  "disk full": withState("! cat /dev/zero > state/big", "rm state/big"),
+  "folder in place of a file": withState(
+    "mkdir state/tags",
+    "rmdir state/tags && echo {} > state/tags",
+  ),
+  "service down": withService("rm up"),
+  "service drained": withService("serf drain -service=web -wait=0s"),
   "few open files": {
     async cause(lab) {
       lab.sick.prefix = ["prlimit", "--nofile=128:8192"];

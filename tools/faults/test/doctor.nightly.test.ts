@@ -22,7 +22,15 @@ const SETUPS: readonly (readonly [string, Pick<Play, "theirs" | "isIpv6">, reado
   [
     "IPv6",
     { isIpv6: true },
-    ["healthy", "no UDP in", "MTU 1280", "wrong key", "wrong address", "agent killed"],
+    [
+      "healthy",
+      "no UDP in",
+      "MTU 1280",
+      "MTU 1100, repaired",
+      "wrong key",
+      "wrong address",
+      "agent killed",
+    ],
   ],
   [
     "our agent among HashiCorp's",

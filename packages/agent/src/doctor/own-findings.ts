@@ -144,11 +144,16 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
     return make(
       `This agent cannot join its cluster${notReady}: ${what} ${someNames(failed.map(placeOf))}.`,
       `The last attempt at ${shown(place)} has ended with ${quoted(attempt.message)}.`,
-      remedy(
-        // `serf join` takes no files, commands or SRV names.
-        /^(?:file:|exec:|_)/.test(place) ? serf("reload", []) : serf("join", [], place),
-        `here, when ${first}; if the address is wrong, correct retry_join and run 'serf reload'`,
-      ),
+      // `serf join` takes no files, commands or SRV names.
+      /^(?:file:|exec:|_)/.test(place)
+        ? remedy(
+            serf("join", [], "ADDRESS"),
+            `here, with the address of a member; and repair ${shown(place)}, which each attempt reads again`,
+          )
+        : remedy(
+            serf("join", [], place),
+            `here, when ${first}; if the address is wrong, correct retry_join and run 'serf reload'`,
+          ),
     );
   }
   if (readiness?.isInDoubt !== true || paths.length > 0) return [];

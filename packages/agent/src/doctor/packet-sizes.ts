@@ -38,6 +38,11 @@ const ROUND_TIMEOUT_MS = 700;
 const DOUBLINGS = 3;
 /** The size is measured for so many members. Further ones probably share the cause. */
 const MEASURED_LIMIT = 8;
+/**
+ * A member opens so many connections to one receiver at once. If further messages wait, a lost one
+ * holds its connection for ten seconds, and blocks the next rounds. See `reliable-queue.ts` of `@x/swim`.
+ */
+const REQUESTS_AT_ONCE = 8;
 
 /** What the test has found. */
 export interface PassingSizes {
@@ -114,7 +119,7 @@ async function findLosses(
 }
 
 /**
- * Sends all sizes side by side, so that a busy moment or random loss does not look like a limit.
+ * Sends large and small sizes side by side, so that a busy moment or random loss does not look like a limit.
  *
  * @param sizes - the full size, then smaller and smaller ones.
  */
@@ -126,20 +131,31 @@ async function measure(
 ): Promise<Losses> {
   /** For each member, the largest size of each round in which one has passed. */
   const rounds = new Map(names.map((name): [string, number[]] => [name, []]));
+  const batchCount = path === "inward" ? Math.ceil(sizes.length / REQUESTS_AT_ONCE) : 1;
+  const batches = Array.from({ length: batchCount }, (_, batch) =>
+    sizes.filter((_bytes, index) => index % batchCount === batch),
+  );
   for (let doublings = 0; doublings <= DOUBLINGS;) {
     const open = [...rounds].filter(([, largest]) => largest.length < ROUNDS);
     if (open.length === 0) break;
     const timeoutsMs = [ROUND_TIMEOUT_MS * 2 ** doublings];
     const suspects = open.map(([name]) => name);
-    const passed = await Promise.all(
-      sizes.map((packetBytes) => probe(suspects, { path, packetBytes, timeoutsMs })),
-    );
+    const passed = new Map<number, ReadonlyMap<string, unknown>>();
+    for (const batch of batches) {
+      await Promise.all(
+        batch.map(async (packetBytes) => {
+          passed.set(packetBytes, await probe(suspects, { path, packetBytes, timeoutsMs }));
+        }),
+      );
+    }
+    const largestOf = (name: string): number | undefined =>
+      sizes.find((bytes) => passed.get(bytes)?.has(name));
     for (const [name, largest] of open) {
-      const bytes = sizes.find((_, index) => passed[index]?.has(name));
+      const bytes = largestOf(name);
       if (bytes === sizes[0]) rounds.delete(name);
       else if (bytes !== undefined) largest.push(bytes);
     }
-    if (suspects.some((name) => !passed.some((acks) => acks.has(name)))) doublings += 1;
+    if (suspects.some((name) => largestOf(name) === undefined)) doublings += 1;
   }
   return new Map(
     [...rounds].map(([name, largest]) => [
