@@ -25,7 +25,8 @@ function takeSource(name) {
   if (found === undefined) throw new Error(`${join(__dirname, name)} is missing`);
   held.delete(name);
   if (typeof found !== "number") return found.toString();
-  const source = readFileSync(found, "utf8");
+  // With an encoding, `readFileSync` of Node 20 leaves the process 4 MiB larger.
+  const source = readFileSync(found).toString();
   closeSync(found);
   return source;
 }
