@@ -59,6 +59,8 @@ function entrySources(checkout: string): Map<string, string> {
       const manifest = JSON.parse(text) as Manifest;
       if (manifest.private === true) continue;
       for (const [path, { "@x/source": source }] of Object.entries(manifest.exports ?? {})) {
+        // Any version may change this entry.
+        if (path === "./internal") continue;
         if (source) sources.set(manifest.name + path.slice(1), join(group, folder, source));
       }
     }
