@@ -42,7 +42,7 @@ export function recordRelease(checkout: string): string[] {
   const folder = mkdtempSync(join(tmpdir(), "serf-release-"));
   try {
     const sources = entrySources(checkout);
-    writeDeclarations(checkout, [...sources.values()], folder);
+    writeDeclarations(checkout, sources, folder);
     const declared = (source: string): string => join(folder, source.replace(/ts$/, "d.ts"));
     return new Exports(new Map([...sources].map(([name, path]) => [name, declared(path)]))).lines();
   } finally {
@@ -59,8 +59,6 @@ function entrySources(checkout: string): Map<string, string> {
       const manifest = JSON.parse(text) as Manifest;
       if (manifest.private === true) continue;
       for (const [path, { "@x/source": source }] of Object.entries(manifest.exports ?? {})) {
-        // Any version may change this entry.
-        if (path === "./internal") continue;
         if (source) sources.set(manifest.name + path.slice(1), join(group, folder, source));
       }
     }
@@ -68,7 +66,11 @@ function entrySources(checkout: string): Map<string, string> {
   return sources;
 }
 
-function writeDeclarations(checkout: string, sources: readonly string[], outDir: string): void {
+function writeDeclarations(
+  checkout: string,
+  sources: ReadonlyMap<string, string>,
+  outDir: string,
+): void {
   const project = join(outDir, "tsconfig.json");
   const compilerOptions = {
     noCheck: true,
@@ -79,8 +81,10 @@ function writeDeclarations(checkout: string, sources: readonly string[], outDir:
     removeComments: true,
     rootDir: checkout,
     outDir,
+    // The compiler writes no declarations for a file that it reaches through `node_modules`.
+    paths: Object.fromEntries([...sources].map(([name, path]) => [name, [join(checkout, path)]])),
   };
-  const files = sources.map((source) => join(checkout, source));
+  const files = [...sources.values()].map((source) => join(checkout, source));
   const base = join(checkout, "tsconfig.base.json");
   writeFileSync(project, JSON.stringify({ extends: base, compilerOptions, files }));
   execFileSync(process.execPath, [compilerScript, "-p", project], { stdio: "inherit" });
@@ -101,6 +105,8 @@ class Exports {
 
   lines(): string[] {
     for (const [entry, path] of this.#entries) {
+      // Any version may change such an entry.
+      if (entry.endsWith("/internal")) continue;
       for (const name of this.#namesOf(path)) {
         const found = this.#find(path, name);
         if (found === undefined) throw new Error(`${entry} exports ${name}, which was not found`);
