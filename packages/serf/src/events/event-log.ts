@@ -68,6 +68,11 @@ export class EventLog {
     return this.#bytes;
   }
 
+  /** The time at which this member has begun to hear events. */
+  get minimumTime(): LamportTime {
+    return this.#minimumTime;
+  }
+
   /** The earliest time that is still accepted. */
   get floor(): LamportTime {
     return this.#minimumTime > this.#forgottenBelow ? this.#minimumTime : this.#forgottenBelow;

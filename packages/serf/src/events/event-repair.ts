@@ -163,6 +163,12 @@ export class EventRepair {
     const afterMs = this.#context.sharedPast.beginMs(inventory.from, nowMs);
     const shared = onlyOurs.filter(({ receivedMs }) => receivedMs > afterMs);
     this.#sendEvents(partner, shared, nowMs);
+    // Of the times before its own beginning this member knows nothing: the partner may really have lost those.
+    const first = this.#log.minimumTime;
+    const last = onlyOurs.findLast(({ receivedMs }) => receivedMs <= afterMs)?.lamportTime;
+    if (last !== undefined && last >= first) {
+      this.#send(partner, { kind: "withheld", ranges: [{ first, last }] }, nowMs);
+    }
     if (onlyTheirs.size > 0 && !isReply) {
       this.#sendInventory(partner, { ranges, isReply: true }, nowMs);
     }

@@ -10,6 +10,7 @@
  * large one, and does not notice a loss.
  */
 import type { SerfContext } from "../serf-context.ts";
+import type { TimeRange } from "../wire/repair-codec.ts";
 import { GAP_LIMIT, type EventGaps } from "./event-gaps.ts";
 import type { EventLog } from "./event-log.ts";
 import type { EventRepair } from "./event-repair.ts";
@@ -36,6 +37,8 @@ export class GapWatch {
   #isWatching = false;
   /** An exchange was requested for all gaps that were open at this time. */
   #exchangedForMs = -Infinity;
+  /** All times that others have withheld since the open gaps began. */
+  #excused: TimeRange | undefined;
 
   constructor(context: SerfContext, parts: GapWatchParts) {
     this.#context = context;
@@ -43,10 +46,19 @@ export class GapWatch {
     this.#roundMs = context.options.swim.gossipIntervalMs || DEFAULT_ROUND_MS;
   }
 
+  /** Another member used these times before it met this one (`members/shared-past.ts`). They are no loss. */
+  excuse(ranges: readonly TimeRange[]): void {
+    for (const { first, last } of ranges) {
+      const known = this.#excused ?? { first, last };
+      this.#excused = { first: earlier(first, known.first), last: later(last, known.last) };
+    }
+  }
+
   /** Call it after gaps may have opened. */
   watch(nowMs: number): void {
     const { length } = this.#parts.gaps.open;
     if (length > GAP_LIMIT) this.#giveUp(-Infinity);
+    if (length === 0) this.#excused = undefined;
     if (length === 0 || this.#isWatching) return;
     this.#isWatching = true;
     this.#context.timers.set(nowMs + this.#roundMs, (dueMs) => {
@@ -71,9 +83,23 @@ export class GapWatch {
   #giveUp(sinceMs: number): void {
     const { gaps, log } = this.#parts;
     let count = 0;
-    for (const { first, isConfirmed, last } of gaps.takeOlder(sinceMs)) {
-      if (isConfirmed || first < log.floor) count += Number(last - first) + 1;
+    for (const gap of gaps.takeOlder(sinceMs)) {
+      if (!gap.isConfirmed && gap.first >= log.floor) continue;
+      count += Number(gap.last - gap.first) + 1 - commonCount(gap, this.#excused);
     }
     this.#context.reportLostEvents("missed", count);
   }
+}
+
+/** How many times are in both ranges. */
+function commonCount(a: TimeRange, b: TimeRange | undefined): number {
+  return b ? Math.max(0, Number(earlier(a.last, b.last) - later(a.first, b.first)) + 1) : 0;
+}
+
+function earlier(a: bigint, b: bigint): bigint {
+  return a < b ? a : b;
+}
+
+function later(a: bigint, b: bigint): bigint {
+  return a > b ? a : b;
 }

@@ -141,6 +141,7 @@ export class UserEvents {
 
   /** A message of a comparison. Events that it brings are delivered if new, but not passed on. */
   handleRepair(message: RepairMessage, nowMs: number): void {
+    if (message.kind === "withheld") return this.#gapWatch.excuse(message.ranges);
     if (message.kind !== "missing-events") return this.repair.handle(message, nowMs);
     for (const event of message.events) this.#admit(event, "repair", nowMs);
   }

@@ -47,7 +47,12 @@ export class MessageIntake {
       return NOT_FORWARDED;
     }
     const { kind } = message;
-    if (kind === "summary" || kind === "inventory" || kind === "missing-events") {
+    if (
+      kind === "summary" ||
+      kind === "inventory" ||
+      kind === "missing-events" ||
+      kind === "withheld"
+    ) {
       this.#handlers.userEvents.handleRepair(message, nowMs);
       return NOT_FORWARDED;
     }

@@ -62,8 +62,15 @@ export interface MissingEventsMessage {
   readonly events: readonly UserEventMessage[];
 }
 
+/** A further answer to an inventory: "My events of these times are from before we met. You have not lost them." */
+export interface WithheldMessage {
+  readonly kind: "withheld";
+  readonly ranges: readonly TimeRange[];
+}
+
 /** Every message of a comparison. */
-export type RepairMessage = SummaryMessage | InventoryMessage | MissingEventsMessage;
+export type RepairMessage =
+  SummaryMessage | InventoryMessage | MissingEventsMessage | WithheldMessage;
 
 /** The first and last time of each range, in one list. */
 const ranges: Format<readonly TimeRange[]> = {
@@ -133,6 +140,7 @@ const FORMATS = {
     kind: "missing-events",
     events: ["Events", list(userEventFormat, REPAIR_EVENT_LIMIT, "user events")],
   }),
+  withheld: record<WithheldMessage>({ kind: "withheld", ranges: ["Ranges", ranges] }),
 };
 
 const KINDS = Object.keys(FORMATS) as RepairMessage["kind"][];

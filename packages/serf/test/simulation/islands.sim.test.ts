@@ -57,6 +57,20 @@ describe("when two clusters become one", () => {
     expect(heard(cluster)).toEqual(everybody(["new east", "new west"]));
   });
 
+  it("nobody reports the other side's old events as lost", () => {
+    const cluster = islands(5_000);
+    // This event must be fetched, and it proves to the east that the earlier times were in use.
+    cluster.simulation.isolate("east-3").forMs(1_500);
+    cluster.join("east-2", "west-2");
+    cluster.simulation.runFor(100);
+    send(cluster, "west-3", "new west");
+
+    cluster.simulation.runFor(40_000);
+
+    expect(heard(cluster)).toEqual(everybody(["new west"]));
+    expect(cluster.reports.filter(({ report }) => report.kind === "events-lost")).toEqual([]);
+  });
+
   it("a member that is cut off meanwhile gets what its own side has sent", () => {
     const cluster = islands(5_000);
     cluster.simulation.isolate("east-3").forMs(20_000);
