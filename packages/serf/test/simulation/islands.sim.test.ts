@@ -90,7 +90,7 @@ describe("when two clusters become one", () => {
     cluster.simulation.runFor(5_000);
 
     // So long that only a reconnect ends it, and only a state brings the events.
-    cluster.simulation.partition(EAST).forMs(150_000);
+    cluster.simulation.partition([EAST, WEST]).forMs(150_000);
     send(cluster, "east-3", "apart east");
     send(cluster, "west-3", "apart west");
     cluster.simulation.runFor(150_000 + 2 * EXCHANGES_MS);
