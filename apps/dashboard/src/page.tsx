@@ -104,7 +104,7 @@ function Page({ model, source, extras }: PageProps): ComponentChild {
       <TopBar model={model} panels={panels} show={(kind) => setSide({ kind })} />
       <main class={connection.kind === "lost" ? "is-stale" : undefined}>
         <Headline model={model} nowMs={nowMs} open={open} filter={filter} />
-        <ServicesPanel services={model.services} source={source} open={open} filter={filter} />
+        <ServicesPanel model={model} source={source} open={open} filter={filter} />
         <div class={hasMap ? "overview has-map" : "overview"}>
           {hasMap && (
             <MapPanel

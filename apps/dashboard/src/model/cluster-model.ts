@@ -189,6 +189,16 @@ export class ClusterModel implements SourceObserver {
     this.#changed();
   }
 
+  /** @param outputs - what the checks of this service say, by member. */
+  outputsRead(service: string, outputs: ReadonlyMap<string, string>): void {
+    for (const [name, output] of outputs) {
+      const member = this.#members.get(name);
+      if (member === undefined || (member.outputs?.get(service) ?? "") === output) continue;
+      this.#put({ ...member, outputs: new Map(member.outputs).set(service, output) });
+    }
+    this.#changed();
+  }
+
   figuresRead(figures: AgentFigures, atMs: number): void {
     const isRenamed = figures["agent"]?.["name"] !== this.ownName;
     this.figures = figures;
@@ -246,7 +256,7 @@ export class ClusterModel implements SourceObserver {
         : isKnown
           ? { sinceMs: before.sinceMs, isSinceExact: before.isSinceExact }
           : { sinceMs: atMs, isSinceExact: isExact };
-    const view = { name, address, tags, protocol, condition, ...since };
+    const view = { name, address, tags, protocol, condition, outputs: before?.outputs, ...since };
     this.#put(this.#placed({ ...view, coordinate: undefined, rttMs: undefined }));
   }
 

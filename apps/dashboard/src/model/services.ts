@@ -4,7 +4,6 @@ import {
   isDrainTag,
   readServiceTag,
   servicesOf,
-  type Service,
   type ServiceInstance,
 } from "@x/serf/services";
 import { byName, type MemberView } from "./member-view.ts";
@@ -13,21 +12,32 @@ interface Provider {
   readonly name: string;
   readonly status: string;
   readonly tags: MemberView["tags"];
+  readonly outputs: MemberView["outputs"];
 }
 
-export type InstanceView = ServiceInstance<Provider>;
+export interface InstanceView extends Omit<ServiceInstance<Provider>, "state"> {
+  /** `standby`: critical on purpose, because another instance is the active one. */
+  readonly state: ServiceInstance["state"] | "standby";
+  /** What its check says if it does not pass; empty while that is not known. */
+  readonly output: string;
+}
 
 /** `down`: no instance is usable. `degraded`: some are not, and not on purpose. */
 export type ServiceHealth = "down" | "degraded" | "healthy";
 
-export interface ServiceView extends Service<Provider> {
+export interface ServiceView {
+  readonly name: string;
+  readonly instances: readonly InstanceView[];
+  readonly usableCount: number;
   readonly health: ServiceHealth;
   /** The instances that do not pass, the worst first. */
   readonly notPassing: readonly InstanceView[];
 }
 
 const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "degraded", "healthy"];
-const STATE_ORDER: readonly string[] = ["critical", "failed", "warning", "draining"];
+const STATE_ORDER: readonly string[] = ["critical", "failed", "warning", "draining", "standby"];
+/** The output of a check that stands by. Source: docs/services.md, "One active instance". */
+const STANDBY = /^standby\b/i;
 /** Up to this number a card names each instance. */
 export const NAMED_LIMIT = 4;
 
@@ -36,7 +46,8 @@ export function serviceViews(members: readonly MemberView[]): readonly ServiceVi
   const providers = members.map(asProvider).filter(({ status }) => status !== "left");
   return servicesOf(providers)
     .map((service) => {
-      const notPassing = service.instances
+      const instances = service.instances.map(withOutput);
+      const notPassing = instances
         .filter(({ state }) => state !== "passing")
         .toSorted((one, other) => {
           const urgency = STATE_ORDER.indexOf(one.state) - STATE_ORDER.indexOf(other.state);
@@ -44,7 +55,7 @@ export function serviceViews(members: readonly MemberView[]): readonly ServiceVi
         });
       const isDegraded = notPassing.some(({ state }) => state === "critical" || state === "failed");
       const health = service.usableCount === 0 ? "down" : isDegraded ? "degraded" : "healthy";
-      return { ...service, health, notPassing } as const;
+      return { ...service, instances, health, notPassing } as const;
     })
     .toSorted(
       (one, other) =>
@@ -81,7 +92,7 @@ export function troublesOf({ notPassing }: ServiceView): Troubles {
 
 /** The services of one member. */
 export function instancesOn(member: MemberView): readonly InstanceView[] {
-  return instancesOf(asProvider(member));
+  return instancesOf(asProvider(member)).map(withOutput);
 }
 
 /** The tags that say more than {@link instancesOn} does. */
@@ -94,11 +105,21 @@ export function plainTags(member: MemberView): readonly (readonly [string, strin
 }
 
 /** Whether the member of this instance can be asked why its check does not pass. */
-export function hasOutput({ check, member }: InstanceView): boolean {
+export function hasOutput({ check, member }: Pick<InstanceView, "check" | "member">): boolean {
   return check !== "passing" && member.status === "alive";
 }
 
-function asProvider({ condition, name, tags }: MemberView): Provider {
+function withOutput(instance: ServiceInstance<Provider>): InstanceView {
+  const { member, service, state } = instance;
+  const output = hasOutput(instance) ? (member.outputs?.get(service)?.trim() ?? "") : "";
+  return {
+    ...instance,
+    output,
+    state: state === "critical" && STANDBY.test(output) ? "standby" : state,
+  };
+}
+
+function asProvider({ condition, name, outputs, tags }: MemberView): Provider {
   const status = condition === "suspect" ? "alive" : condition === "leaving" ? "left" : condition;
-  return { name, status, tags };
+  return { name, status, tags, outputs };
 }

@@ -1,23 +1,23 @@
 /** Fetches what the checks say that do not pass. An output stays on its member until somebody asks. */
-import { useEffect, useState } from "preact/hooks";
+import { useEffect } from "preact/hooks";
+import type { ClusterModel } from "../model/cluster-model.ts";
 import { hasOutput, type InstanceView } from "../model/services.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 
 /** Each fetch is a query to the cluster, so the pauses grow while nothing changes. */
 const PAUSE_MS = { first: 300, most: 30_000, growth: 5 };
 
-/** @returns a function that gives the output of an instance; `undefined` while it is not known. */
+/** Keeps the outputs of these instances in the model current. */
 export function useCheckOutputs(
-  source: ClusterSource,
+  { model, source }: { readonly model: ClusterModel; readonly source: ClusterSource },
   instances: readonly InstanceView[],
-): (instance: InstanceView) => string | undefined {
-  const [outputs, setOutputs] = useState<ReadonlyMap<string, ReadonlyMap<string, string>>>(
-    new Map(),
-  );
+): void {
   const asked = instances.filter(hasOutput);
-  const key = JSON.stringify(
-    asked.map(({ check, member, service }) => [service, member.name, check]),
-  );
+  // Sorted, since an output may change the order of the instances.
+  const key = asked
+    .map(({ check, member, service }) => JSON.stringify([service, member.name, check]))
+    .toSorted()
+    .join();
   useEffect(() => {
     if (asked.length === 0) return undefined;
     const stop = new AbortController();
@@ -28,7 +28,7 @@ export function useCheckOutputs(
         // The state is shown without the output, and a lost connection is shown elsewhere.
         const found = await source.checkOutputs?.(service, signal).catch(() => undefined);
         if (signal.aborted) return;
-        if (found !== undefined) setOutputs((old) => new Map([...old, [service, found]]));
+        if (found !== undefined) model.outputsRead(service, found);
       }
       pauseMs = Math.min(PAUSE_MS.most, pauseMs * PAUSE_MS.growth);
       timer = setTimeout(() => void fetchAll(), pauseMs);
@@ -39,7 +39,5 @@ export function useCheckOutputs(
       stop.abort();
       clearTimeout(timer);
     };
-  }, [source, key]);
-  return (instance) =>
-    hasOutput(instance) ? outputs.get(instance.service)?.get(instance.member.name) : undefined;
+  }, [model, source, key]);
 }

@@ -11,6 +11,7 @@ export const stateSigns: Readonly<Record<InstanceView["state"], Condition>> = {
   critical: "failed",
   failed: "failed",
   draining: "leaving",
+  standby: "left",
   left: "left",
 };
 
@@ -32,12 +33,9 @@ export function InstanceState({ instance: { state }, label }: InstanceStateProps
 }
 
 /** Why an instance does not pass: the reason of its drain, and the output of its check. */
-export function InstanceReason(props: {
-  readonly instance: InstanceView;
-  readonly output: string | undefined;
-}): ComponentChild {
-  const { drainReason, state } = props.instance;
-  const reasons = [state === "draining" ? drainReason : undefined, props.output?.trim()];
+export function InstanceReason({ instance }: { readonly instance: InstanceView }): ComponentChild {
+  const { drainReason, output, state } = instance;
+  const reasons = [state === "draining" ? drainReason : undefined, output];
   return reasons.filter(Boolean).map((text, index) => (
     <p key={index} class="output" title={text}>
       <bdi>{text}</bdi>

@@ -19,7 +19,7 @@ export interface MemberServicesProps {
 
 export function MemberServices({ member, model, source }: MemberServicesProps): ComponentChild {
   const instances = instancesOn(member);
-  const outputOf = useCheckOutputs(source, instances);
+  useCheckOutputs({ model, source }, instances);
   const isOwn = member.name === model.ownName;
   const canDrain = source.drain !== undefined && model.status.may.change && !isGone(member);
   if (instances.length === 0 && !(isOwn && canDrain)) return null;
@@ -37,7 +37,7 @@ export function MemberServices({ member, model, source }: MemberServicesProps): 
               </span>{" "}
               <InstanceState instance={instance} />
             </p>
-            <InstanceReason instance={instance} output={outputOf(instance)} />
+            <InstanceReason instance={instance} />
           </li>
         ))}
       </ul>

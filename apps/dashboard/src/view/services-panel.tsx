@@ -1,7 +1,8 @@
 /** One card for each service: how many instances are usable, and why the others are not. */
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
-import { NAMED_LIMIT, troublesOf, type InstanceView, type ServiceView } from "../model/services.ts";
+import type { ClusterModel } from "../model/cluster-model.ts";
+import { NAMED_LIMIT, troublesOf, type ServiceView } from "../model/services.ts";
 import { countText, numberText } from "../model/time-text.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { useCheckOutputs } from "./check-outputs.ts";
@@ -13,26 +14,27 @@ const CARDS_SHOWN = 8;
 const PIECES_LIMIT = 24;
 
 export interface ServicesPanelProps {
-  readonly services: readonly ServiceView[];
+  readonly model: ClusterModel;
   readonly source: ClusterSource;
   readonly open: (name: string) => void;
   readonly filter: (text: string) => void;
 }
 
 export function ServicesPanel(props: ServicesPanelProps): ComponentChild {
-  const { services, source, open, filter } = props;
+  const { model, open, filter } = props;
+  const { services } = model;
   const [showsAll, setShowsAll] = useState(false);
   const shown = showsAll ? services : services.slice(0, CARDS_SHOWN);
-  const outputOf = useCheckOutputs(
-    source,
-    shown.flatMap((service) => troublesOf(service).named),
+  useCheckOutputs(
+    props,
+    shown.flatMap(({ notPassing }) => notPassing),
   );
   if (services.length === 0) return null;
   return (
     <section class="services-panel" aria-label="Services">
       <ul class="services">
         {shown.map((service) => (
-          <Card key={service.name} {...{ service, outputOf, open, filter }} />
+          <Card key={service.name} {...{ service, open, filter }} />
         ))}
       </ul>
       {shown.length < services.length && (
@@ -46,10 +48,9 @@ export function ServicesPanel(props: ServicesPanelProps): ComponentChild {
 
 interface CardProps extends Pick<ServicesPanelProps, "open" | "filter"> {
   readonly service: ServiceView;
-  readonly outputOf: (instance: InstanceView) => string | undefined;
 }
 
-function Card({ service, outputOf, open, filter }: CardProps): ComponentChild {
+function Card({ service, open, filter }: CardProps): ComponentChild {
   const { health, instances, name, usableCount } = service;
   const { named, unnamed } = troublesOf(service);
   const listMembers = (): void => filter(`service:${name}`);
@@ -74,7 +75,7 @@ function Card({ service, outputOf, open, filter }: CardProps): ComponentChild {
             <MemberLink name={instance.member.name} open={open} />{" "}
             <InstanceState instance={instance} />
           </p>
-          <InstanceReason instance={instance} output={outputOf(instance)} />
+          <InstanceReason instance={instance} />
         </div>
       ))}
       {unnamed.map(({ count, state }) => (

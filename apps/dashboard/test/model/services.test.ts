@@ -91,6 +91,19 @@ describe("the services of the page", () => {
     ]);
   });
 
+  it("are up while the other instances stand by, but not without an active one", () => {
+    const model = modelOf(passing, critical, critical);
+    const read = (m1: string, m2: string): string | undefined => {
+      model.outputsRead("web", new Map(Object.entries({ m1, m2 })));
+      return serviceSummaryOf(model)?.sentence;
+    };
+
+    expect(read("standby", "connection refused")).toBe("web runs on 1 of 3 instances.");
+    expect(read("standby", "Standby: a replica")).toBe("web is up.");
+    model.happened({ kind: "member-failed", atMs: 2_000, names: ["m0"] }, false);
+    expect(serviceSummaryOf(model)?.sentence).toBe("web has no usable instance.");
+  });
+
   it("stay usable while their member is only suspected", () => {
     const model = modelOf(passing, passing);
     model.happened({ kind: "member-suspected", atMs: 2_000, names: ["m1"] }, false);
