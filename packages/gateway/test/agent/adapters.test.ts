@@ -4,7 +4,7 @@ import { ScriptedBackend } from "../../../agent/test/support/scripted-backend.ts
 import { type GatewayAgent, isNoRoom } from "../../src/agent/gateway-agent.ts";
 import { LocalAgent, type LocalAgentParts } from "../../src/agent/local-agent.ts";
 import { RemoteAgent } from "../../src/agent/remote-agent.ts";
-import type { FeedReader } from "../../src/records/record-feed.ts";
+import { FEED_RECORD_LIMIT, type FeedReader } from "../../src/records/record-feed.ts";
 
 const key = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
 let agent: Agent;
@@ -120,6 +120,31 @@ it("is not opened with another token", async () => {
   await expect(RemoteAgent.open({ address, authKey: "wrong" })).rejects.toMatchObject({
     code: "remote",
   });
+});
+
+it("counts and logs the events that a slow reader of this process misses", async () => {
+  const scripted = new ScriptedBackend();
+  const backend = scripted as unknown as Agent["backend"];
+  const { serf, rpcAddress } = agent;
+  const metrics = new Metrics(() => Date.now(), "host");
+  const lines: string[] = [];
+  const log: LocalAgentParts["log"] = {
+    ring: parts.log.ring,
+    log: (level) => void lines.push(level),
+  };
+  const local = new LocalAgent({ ...parts, log, metrics, agent: { backend, serf, rpcAddress } });
+  local.events.read(() => true, "new");
+  const payload = new Uint8Array();
+
+  for (let count = 0; count < FEED_RECORD_LIMIT + 3; count += 1) {
+    scripted.emit({ kind: "user", lamportTime: 1n, name: "deploy", payload, coalesce: false });
+  }
+
+  expect(metrics.snapshot().counters).toMatchObject([
+    { name: expect.stringContaining("serf.lost_events"), sum: 3 },
+  ]);
+  expect(lines).toEqual(["WARN"]);
+  await local.close();
 });
 
 it("refuses an event for which the agent in this process has no room", async () => {
