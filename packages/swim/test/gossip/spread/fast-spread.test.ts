@@ -326,6 +326,44 @@ describe("events", () => {
     expect(Math.max(...sent.map(({ atOnce }) => atOnce))).toBe(2);
   });
 
+  /** A core that has sent a burst of ten events, and knows that the members from this number on are plain. */
+  function afterMixedBurst(firstPlain: number) {
+    const { core, send } = eventCore({ eagerGossipPerSecond: 120 });
+    for (let number = firstPlain; number < 17; number += 1) {
+      core.receive({ ...ping, sourceNode: `m${number}` }, endpoint(number));
+    }
+    send(10);
+    core.advance(0);
+    const sent = targets(core).map((address) => Number(address.split(".").at(-1)));
+    const countsOf = (numbers: readonly number[]): Set<number> =>
+      new Set(numbers.map((number) => sent.filter((other) => other === number).length));
+    return {
+      core,
+      send,
+      targetCount: new Set(sent).size,
+      plainCounts: countsOf(sent.filter((number) => number >= firstPlain)),
+      otherCounts: countsOf(sent.filter((number) => number < firstPlain)),
+    };
+  }
+
+  it("go to plain members only within half of the rate limit, and to the others all the same", () => {
+    const { otherCounts, plainCounts, targetCount } = afterMixedBurst(7);
+
+    expect(plainCounts).toEqual(new Set([Math.floor(60 / targetCount)]));
+    expect(Math.max(...plainCounts)).toBeLessThan(10);
+    expect(otherCounts).toEqual(new Set([10]));
+  });
+
+  it("are left to pings and rounds above half of the rate limit, if all targets are plain", () => {
+    const { core, plainCounts, send } = afterMixedBurst(2);
+    expect(plainCounts).toEqual(new Set([4]));
+    send();
+
+    for (let count = 0; count < 10; count += 1) core.receive(ping);
+
+    expect(targets(core)).toHaveLength(11 - 4);
+  });
+
   it("of a first burst go along the ring, and those after it only to the collector", () => {
     const { core, send } = eventCore();
     const receivers = Array.from({ length: 3 }, () => {
