@@ -5,7 +5,6 @@ import { setMaxListeners } from "node:events";
 import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
 import { AgentGroup, type AgentProcess, until } from "../../interop/src/agent-process.ts";
 import type { Program } from "../../interop/src/programs.ts";
-import { cpuMs } from "./process-figures.ts";
 
 /** One agent and a connection to it. */
 export interface BenchMember {
@@ -18,30 +17,29 @@ export interface ClusterOptions {
   /** If given, every second member runs this program instead: those with odd numbers. */
   readonly mixedWith?: Program;
   readonly memberCount: number;
-  readonly profile?: "lan" | "local";
   readonly flags?: readonly string[];
-  /** How long an operation may take, in milliseconds. */
-  readonly patienceMs?: number;
+  /** If set, a member that has missed others is not made to join again. */
+  readonly isJoinTimed?: boolean;
 }
 
-const startsAtOnce = 8;
+const STARTS_AT_ONCE = 8;
 /** If a hundred Node processes join at once on two cores, the last ones may give up after 10 s. */
 const JOINS_AT_ONCE = 40;
 /** After the first of these groups, the members that are there need most of the processors. */
 const LATER_JOINS_AT_ONCE = 15;
+/** A member that has missed another one by then would wait for the next push/pull, up to minutes. */
+const JOIN_AGAIN_MS = 2_000;
+const JOIN_LIMIT_MS = 120_000;
 
 export class BenchCluster {
   readonly members: readonly BenchMember[];
   readonly #group: AgentGroup;
-  readonly #patienceMs: number;
   /** Time from the first join until all members see each other, in milliseconds. */
   joinedMs = Number.NaN;
-  #cpuBeforeJoinMs = Number.NaN;
 
-  private constructor(group: AgentGroup, members: readonly BenchMember[], patienceMs: number) {
+  private constructor(group: AgentGroup, members: readonly BenchMember[]) {
     this.#group = group;
     this.members = members;
-    this.#patienceMs = patienceMs;
   }
 
   /** Starts the agents. All others join the first one, up to 40 at the same time. */
@@ -49,10 +47,10 @@ export class BenchCluster {
     const group = new AgentGroup();
     try {
       const members: BenchMember[] = [];
-      const flags = [`-profile=${options.profile ?? "lan"}`, ...(options.flags ?? [])];
-      for (let index = 0; index < options.memberCount; index += startsAtOnce) {
+      const { flags = [] } = options;
+      for (let index = 0; index < options.memberCount; index += STARTS_AT_ONCE) {
         const names = Array.from(
-          { length: Math.min(startsAtOnce, options.memberCount - index) },
+          { length: Math.min(STARTS_AT_ONCE, options.memberCount - index) },
           (_, offset) => `m${index + offset}`,
         );
         members.push(
@@ -65,12 +63,25 @@ export class BenchCluster {
           )),
         );
       }
-      const cluster = new BenchCluster(group, members, options.patienceMs ?? 120_000);
-      await cluster.#join();
+      const cluster = new BenchCluster(group, members);
+      await cluster.#join(options.isJoinTimed ?? false);
       return cluster;
     } catch (error) {
       await group.close();
       throw error;
+    }
+  }
+
+  /** Starts a cluster, calls `use`, and ends the agents. */
+  static async during<Result>(
+    options: ClusterOptions,
+    use: (cluster: BenchCluster) => Promise<Result>,
+  ): Promise<Result> {
+    const cluster = await BenchCluster.start(options);
+    try {
+      return await use(cluster);
+    } finally {
+      await cluster.close();
     }
   }
 
@@ -85,17 +96,7 @@ export class BenchCluster {
     return this.members.at(index % this.members.length) ?? this.first;
   }
 
-  /** Processor time of all members since the first join, in milliseconds. */
-  get cpuSinceJoinMs(): number {
-    return this.#cpuMs() - this.#cpuBeforeJoinMs;
-  }
-
-  #cpuMs(): number {
-    return this.members.reduce((sum, { agent }) => sum + cpuMs(agent.pid), 0);
-  }
-
-  async #join(): Promise<void> {
-    this.#cpuBeforeJoinMs = this.#cpuMs();
+  async #join(isTimed: boolean): Promise<void> {
     const startMs = performance.now();
     const { length } = this.members;
     const joining = this.members.slice(1);
@@ -103,6 +104,7 @@ export class BenchCluster {
       const group = joining.splice(0, count);
       await Promise.all(group.map(({ client }) => client.join([this.first.agent.bind])));
     }
+    const againMs = isTimed ? Infinity : performance.now() + JOIN_AGAIN_MS;
     // A member that has seen all others need not be asked again.
     const waiting = new Set(this.members);
     await until(
@@ -110,12 +112,15 @@ export class BenchCluster {
       async () => {
         for (const member of waiting) {
           const seen = await member.client.membersFiltered({ status: "alive" });
-          if (seen.length < length) return false;
+          if (seen.length < length) {
+            if (performance.now() > againMs) await member.client.join([this.first.agent.bind]);
+            return false;
+          }
           waiting.delete(member);
         }
         return true;
       },
-      this.#patienceMs,
+      JOIN_LIMIT_MS,
     );
     this.joinedMs = performance.now() - startMs;
   }
@@ -155,6 +160,32 @@ export class BenchCluster {
     return () => stop.abort();
   }
 
+  /**
+   * Measures how long it takes until `count` members have printed a line, to a millisecond.
+   *
+   * @returns milliseconds from the call of `cause`, at most `limitMs`.
+   */
+  async untilLogged(
+    line: RegExp,
+    count: number,
+    limitMs: number,
+    cause: () => unknown,
+  ): Promise<number> {
+    const { heard, lastMs } = allHeard(count, limitMs);
+    const logs = this.members.map(({ agent }) => ({ agent, from: agent.output.length }));
+    const timer = setInterval(() => {
+      for (const [index, { agent, from }] of logs.entries()) {
+        if (line.test(agent.output.slice(from))) heard(index);
+      }
+    }, 1);
+    try {
+      const [, ms] = await Promise.all([cause(), lastMs]);
+      return ms;
+    } finally {
+      clearInterval(timer);
+    }
+  }
+
   async close(): Promise<void> {
     await Promise.all(this.members.map(({ client }) => client.close()));
     await this.#group.close();
@@ -169,39 +200,24 @@ async function drain<Item>(items: AsyncIterable<Item>, heard: (item: Item) => vo
   }
 }
 
-/** Some members did not receive the news in time. */
-export class NotHeardError extends Error {
-  override readonly name = "NotHeardError";
-}
-
 /**
- * Waits until `expected` members have the news.
+ * Starts a clock that stops when `expectedCount` members have the news.
  *
- * @returns milliseconds from `startMs` to the last one.
+ * @returns `heard`, to call for each member, and the time of the last one: at most `limitMs`.
  */
 export function allHeard(
   expectedCount: number,
-  startMs: number,
-  patienceMs: number,
-): { readonly heard: (memberIndex: number) => void; readonly last: Promise<number> } {
+  limitMs: number,
+): { readonly heard: (memberIndex: number) => void; readonly lastMs: Promise<number> } {
+  const startMs = performance.now();
   const seen = new Set<number>();
   let resolve: (ms: number) => void = () => {};
-  const last = new Promise<number>((settle, reject) => {
-    const timer = setTimeout(
-      () =>
-        reject(new NotHeardError(`${seen.size} of ${expectedCount} heard it in ${patienceMs} ms`)),
-      patienceMs,
-    );
-    resolve = (ms) => {
-      clearTimeout(timer);
-      settle(ms);
-    };
-  });
-  return {
-    heard: (index) => {
-      seen.add(index);
-      if (seen.size === expectedCount) resolve(performance.now() - startMs);
-    },
-    last,
+  const lastMs = new Promise<number>((settle) => (resolve = settle));
+  const timer = setTimeout(() => resolve(limitMs), limitMs);
+  const heard = (index: number): void => {
+    if (seen.add(index).size < expectedCount) return;
+    clearTimeout(timer);
+    resolve(performance.now() - startMs);
   };
+  return { heard, lastMs };
 }

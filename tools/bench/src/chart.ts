@@ -1,5 +1,5 @@
 /**
- * The common parts of the plots: labels on the left, one axis below, and colours that colour-blind
+ * The frame of a plot: labels on the left, one axis below, and colours that colour-blind
  * people can distinguish and that are readable on light and dark backgrounds.
  */
 
@@ -21,7 +21,7 @@ export interface Places {
 }
 
 const width = 880;
-const left = 370;
+const left = 260;
 const right = 60;
 const top = 44;
 const bottom = 34;
@@ -33,11 +33,10 @@ text { font: 13px system-ui, sans-serif; fill: #6e7781; }
 .title { font-weight: 600; font-size: 15px; }
 .value { font-size: 12px; }
 .grid { stroke: #8b949e; stroke-opacity: .3; }
-.target { stroke: #8250df; stroke-width: 2; }
 line.ours, line.reference { stroke-width: 2; }
 .ours { stroke: #2f81f7; fill: #2f81f7; }
 .reference { stroke: #d4762c; fill: #d4762c; }
-@media (prefers-color-scheme: dark) { text { fill: #adbac7; } .target { stroke: #b083f0; } }
+@media (prefers-color-scheme: dark) { text { fill: #adbac7; } }
 `.trim();
 
 /** Draws the frame and the result of `draw` in it. */
@@ -69,7 +68,7 @@ ${parts.filter((part) => part !== "").join("\n")}
 }
 
 /** Escapes text, so that it cannot become markup. */
-export function escapeXml(text: string): string {
+function escapeXml(text: string): string {
   return text
     .replaceAll("&", "&amp;")
     .replaceAll("<", "&lt;")

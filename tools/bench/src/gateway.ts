@@ -1,88 +1,110 @@
 /**
- * `npx tsx --conditions=@x/source tools/bench/src/gateway.ts`: measures the requests per second of
- * the gateway, and compares them in the same run with RPC calls to the same agent and with dnsmasq.
+ * `npm run bench:gateway`: measures HTTP and DNS of an installed agent, in turns with RPC calls to the
+ * same agent and with dnsmasq, and writes the table of `docs/gateway.md`.
  *
- * Needs Debian's `dnsperf` and `dnsmasq-base`; build first.
+ * Needs Debian's `dnsperf` and `dnsmasq-base`.
  */
-import { execFileSync, spawn } from "node:child_process";
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+import { execFileSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { plainList } from "../../../packages/gateway/src/agent/trusted-list.ts";
-import { Template } from "../../../packages/gateway/src/templates/template.ts";
 import { AgentProcess, freePort } from "../../interop/src/agent-process.ts";
-import { ourProgram } from "../../interop/src/programs.ts";
+import { RunningProgram } from "../../interop/src/running-program.ts";
+import { installedProgram, temporaryFolder, useNodeDefaults } from "./installed.ts";
+import { wait } from "./measure/measurement.ts";
 import { memberRequest, RawRpc } from "./measure/raw-rpc.ts";
+import { machine, shown, table, today, writeBlocks } from "./pages.ts";
 import { residentMib } from "./process-figures.ts";
 import { summarize } from "./statistics.ts";
 
-const rounds = 5;
-const calls = 10_000;
-const clientCount = 8;
-const dnsSeconds = 3;
-/** How long an agent rests before it is measured. */
-const restMs = 5_000;
+const ROUND_COUNT = 5;
+const CALL_COUNT = 10_000;
+const CLIENT_COUNT = 8;
+const DNS_SECONDS = 2;
+/** How long an agent rests before its memory is measured. */
+const IDLE_MS = 5_000;
 
-const folder = mkdtempSync(join(tmpdir(), "serf-gateway-bench-"));
-const program = ourProgram();
-const flagsOf = async (): Promise<{ http: number; dns: number; flags: readonly string[] }> => {
-  const [http, dns] = [await freePort(), await freePort()];
-  return { http, dns, flags: [`-http-addr=127.0.0.1:${http}`, `-dns-addr=127.0.0.1:${dns}`] };
-};
+/** The medians of the gateway, and of what it is compared with. */
+type Pair = readonly [gateway: number, other: number];
+type Rate = () => number | Promise<number>;
 
-/** Prints one line: our values, the others, and the ratio. */
-function tell(what: string, ours: readonly number[], others: readonly number[] = []): void {
-  const { median } = summarize(ours);
-  const other = others.length === 0 ? undefined : summarize(others).median;
-  const beside =
-    other === undefined ? "" : `, beside ${other.toFixed(1)}: ${(median / other).toFixed(2)} x`;
-  console.log(`${what}: ${median.toFixed(1)}${beside}`);
+const program = installedProgram();
+useNodeDefaults();
+const questions = join(temporaryFolder(), "questions");
+writeFileSync(questions, "own.node.serf A\n");
+const [httpPort, dnsPort] = [await freePort(), await freePort()];
+const flags = [`-http-addr=127.0.0.1:${httpPort}`, `-dns-addr=127.0.0.1:${dnsPort}`];
+const agent = await AgentProcess.start(program, { node: "own", flags });
+try {
+  const moreMib = await moreMemoryMib();
+  const rows = [
+    ["answers per second", "gateway", "the other", "gateway ÷ the other"],
+    row("DNS, beside dnsmasq", await dnsRates()),
+    row("`GET /v1/members/NAME`, beside the same call over RPC", await requestRates()),
+  ];
+  const gateway = `${table(rows)}
+
+An idle agent needs ${moreMib.toFixed(0)} MiB more memory with HTTP and DNS than [without them](bench/cluster.md#start-and-memory).
+
+\`npm run bench:gateway\` measured this on ${today()} on ${machine()}: the installed package on loopback, medians of ${ROUND_COUNT} rounds in turns. \`dnsperf\` asks for one address. HTTP and RPC each have ${CLIENT_COUNT} connections, with one request at a time on each.`;
+  console.log(gateway);
+  await writeBlocks("docs/gateway.md", { gateway });
+} finally {
+  await agent.kill();
 }
 
-/** Answers per second over all connections. Each sends one request at a time. */
-async function rateOf(connections: readonly RawRpc[], request: Uint8Array): Promise<number> {
+function row(title: string, [gateway, other]: Pair): readonly string[] {
+  return [title, shown(gateway), shown(other), (gateway / other).toFixed(2)];
+}
+
+/** The first round is not counted, so that all code has run before. */
+async function inTurns(gateway: Rate, other: Rate): Promise<Pair> {
+  const rounds: Pair[] = [];
+  while (rounds.length <= ROUND_COUNT) rounds.push([await gateway(), await other()]);
+  const median = (index: 0 | 1): number =>
+    summarize(rounds.slice(1).map((pair) => pair[index])).median;
+  return [median(0), median(1)];
+}
+
+async function moreMemoryMib(): Promise<number> {
+  const plain = await AgentProcess.start(program, { node: "plain" });
+  try {
+    await wait(IDLE_MS);
+    return residentMib(agent.pid) - residentMib(plain.pid);
+  } finally {
+    await plain.kill();
+  }
+}
+
+async function requestRates(): Promise<Pair> {
+  const many = (open: () => Promise<RawRpc>): Promise<RawRpc[]> =>
+    Promise.all(Array.from({ length: CLIENT_COUNT }, open));
+  const rpc = await many(() => RawRpc.connect(agent.rpcPort));
+  const http = await many(() => RawRpc.open(httpPort));
+  const httpRequest = Buffer.from("GET /v1/members/own HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
+  try {
+    return await inTurns(
+      () => requestRate(http, httpRequest),
+      () => requestRate(rpc, memberRequest("own")),
+    );
+  } finally {
+    for (const connection of [...rpc, ...http]) connection.close();
+  }
+}
+
+/** Answers per second over all connections. */
+async function requestRate(connections: readonly RawRpc[], request: Uint8Array): Promise<number> {
   const [first] = connections;
   if (first === undefined) throw new RangeError("no connection");
   const length = await first.answerBytes(request);
-  const requests = Array.from({ length: calls / connections.length }, () => request);
+  const requests = Array.from({ length: CALL_COUNT / connections.length }, () => request);
   const startMs = performance.now();
   await Promise.all(connections.map((connection) => connection.rate(requests, length, 1)));
-  return (calls * 1_000) / (performance.now() - startMs);
+  return (CALL_COUNT * 1_000) / (performance.now() - startMs);
 }
 
-async function requestRates(rpcPort: number, httpPort: number): Promise<void> {
-  const many = <Value>(open: () => Promise<Value>): Promise<Value[]> =>
-    Promise.all(Array.from({ length: clientCount }, open));
-  const rpc = await many(() => RawRpc.connect(rpcPort));
-  const http = await many(() => RawRpc.open(httpPort));
-  const httpRequest = Buffer.from("GET /v1/members/own HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n");
-  const rates: [number[], number[]] = [[], []];
-  // The first round is not counted, so that all code has run before.
-  for (let round = 0; round <= rounds; round += 1) {
-    const pair = [
-      await rateOf(http, httpRequest),
-      await rateOf(rpc, memberRequest("own")),
-    ] as const;
-    if (round === 0) continue;
-    rates[0].push(pair[0]);
-    rates[1].push(pair[1]);
-  }
-  for (const connection of [...rpc, ...http]) connection.close();
-  tell("GET /v1/members/NAME per second, beside the RPC call", ...rates);
-}
-
-/** Answers per second, measured by `dnsperf`. */
-function dnsRate(port: number, questions: string): number {
-  const words = ["-s", "127.0.0.1", "-p", String(port), "-d", questions, "-l", String(dnsSeconds)];
-  const output = execFileSync("dnsperf", words, { encoding: "utf8" });
-  return Number(/Queries per second:\s+([\d.]+)/.exec(output)?.[1]);
-}
-
-async function dnsRates(port: number): Promise<void> {
-  const questions = join(folder, "questions");
-  writeFileSync(questions, "own.node.serf A\n");
+async function dnsRates(): Promise<Pair> {
   const otherPort = await freePort();
-  const dnsmasq = spawn("dnsmasq", [
+  const dnsmasq = new RunningProgram("dnsmasq", [
     "--no-daemon",
     "--conf-file=/dev/null",
     "--no-resolv",
@@ -92,72 +114,22 @@ async function dnsRates(port: number): Promise<void> {
     `--port=${otherPort}`,
     "--host-record=own.node.serf,127.0.0.1",
   ]);
-  const rates: [number[], number[]] = [[], []];
   try {
-    for (let round = 0; round <= rounds; round += 1) {
-      for (const [index, each] of [port, otherPort].entries()) {
-        const rate = dnsRate(each, questions);
-        if (round > 0) rates[index]?.push(rate);
-      }
-    }
+    await dnsmasq.sees("started");
+    return await inTurns(
+      () => dnsRate(dnsPort),
+      () => dnsRate(otherPort),
+    );
   } finally {
-    dnsmasq.kill();
+    await dnsmasq.kill();
   }
-  tell("DNS answers per second, beside dnsmasq", rates[0], rates[1]);
 }
 
-function renderTimes(): void {
-  const versions = {
-    protocolMin: 1,
-    protocolMax: 5,
-    protocolCurrent: 5,
-    delegateMin: 2,
-    delegateMax: 5,
-    delegateCurrent: 5,
-  };
-  const members = Array.from({ length: 1_000 }, (_, index) => ({
-    name: `web-${index}`,
-    address: `10.0.${index >> 8}.${index & 255}`,
-    addressBytes: Uint8Array.of(10, 0, index >> 8, index & 255),
-    port: 7946,
-    tags: { role: "web", port: "8080", zone: `z${index % 3}` },
-    status: "alive",
-    versions,
-  }));
-  const source =
-    '{% for m in members %}{% if m.tags.role == "web" and m.status == "alive" %}server {{ m.name }} {{ m.ip }}:{{ m.tags.port }};\n{% endif %}{% endfor %}';
-  const template = new Template(source, "bench");
-  const times = Array.from({ length: 20 }, () => {
-    // As after a change: the members are new objects, but the template is the same.
-    const fresh = structuredClone(members);
-    const before = process.cpuUsage();
-    template.render(plainList(fresh));
-    return process.cpuUsage(before).user / 1_000;
-  });
-  tell("template over 1,000 members, ms on a processor", times);
+/** Answers per second. @throws {Error} if the server answers with errors. */
+function dnsRate(port: number): number {
+  const words = ["-s", "127.0.0.1", "-p", String(port), "-l", String(DNS_SECONDS)];
+  const output = execFileSync("dnsperf", [...words, "-d", questions], { encoding: "utf8" });
+  const rate = /NOERROR \d+ \(100\.00%\)[^]*Queries per second:\s+([\d.]+)/.exec(output)?.[1];
+  if (rate === undefined) throw new Error(`not every answer was an address:\n${output}`);
+  return Number(rate);
 }
-
-async function idleMemory(): Promise<void> {
-  const sizes: [number[], number[]] = [[], []];
-  for (let round = 0; round < 3; round += 1) {
-    for (const [index, flags] of [(await flagsOf()).flags, []].entries()) {
-      const agent = await AgentProcess.start(program, { node: "idle", flags });
-      await new Promise((resolve) => setTimeout(resolve, restMs));
-      sizes[index]?.push(residentMib(agent.pid));
-      await agent.kill();
-    }
-  }
-  tell("idle memory in MiB with the gateway, beside without", sizes[0], sizes[1]);
-}
-
-const { http, dns, flags } = await flagsOf();
-const agent = await AgentProcess.start(program, { node: "own", flags });
-try {
-  await requestRates(agent.rpcPort, http);
-  await dnsRates(dns);
-} finally {
-  await agent.kill();
-  rmSync(folder, { recursive: true, force: true });
-}
-renderTimes();
-await idleMemory();

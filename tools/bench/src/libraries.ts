@@ -1,19 +1,15 @@
 /**
- * `pnpm bench:libraries`: runs our libraries' benchmarks and the reference's one after the other,
- * and writes a table and a plot to `docs/bench/`.
+ * `npm run bench:libraries`: runs our libraries' benchmarks and the reference's one after the other,
+ * and writes the table of `docs/bench/libraries.md`.
  *
  * The reference's benchmarks need `golang-go` and `golang-github-hashicorp-serf-dev` from Debian.
  */
 import { execFileSync } from "node:child_process";
-import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
+import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
-import { remarksOf, shown } from "./document.ts";
-import { ratioPlot } from "./ratio-plot.ts";
-import type { Row } from "./results.ts";
-
-const root = fileURLToPath(new URL("../../../", import.meta.url));
+import { machine, root, shown, table, today, writeBlocks } from "./pages.ts";
+import { summarize } from "./statistics.ts";
 
 interface Comparison {
   readonly what: string;
@@ -84,7 +80,7 @@ interface BenchReport {
     readonly filepath: string;
     readonly groups: readonly {
       readonly fullName: string;
-      readonly benchmarks: readonly { readonly name: string; readonly median: number }[];
+      readonly benchmarks: readonly { readonly name: string; readonly mean: number }[];
     }[];
   }[];
 }
@@ -113,13 +109,7 @@ function measureGo(): Map<string, number[]> {
   return rounds;
 }
 
-function median(values: readonly number[]): number {
-  const middle = values.toSorted((left, right) => left - right)[Math.floor(values.length / 2)];
-  if (middle === undefined) throw new RangeError("nothing was measured");
-  return middle;
-}
-
-/** The time of one operation, in microseconds. */
+/** The time of one operation, in microseconds. It is the mean, as in Go's benchmarks. */
 function ourMicroseconds(report: BenchReport, { ours, batch = 1 }: Comparison): number {
   const [file, group, name] = ours;
   const found = report.files
@@ -130,47 +120,18 @@ function ourMicroseconds(report: BenchReport, { ours, batch = 1 }: Comparison): 
     .flatMap(({ benchmarks }) => benchmarks)
     .find((benchmark) => benchmark.name === name);
   if (found === undefined) throw new Error(`no benchmark ${ours.join(" / ")}`);
-  return (found.median * 1_000) / batch;
+  return (found.mean * 1_000) / batch;
 }
 
 const report = measureOurs();
 const go = measureGo();
-const goVersion = execFileSync("go", ["version"], { encoding: "utf8" }).trim();
-const rows: readonly Row[] = comparisons.map((comparison) => ({
-  figure: comparison.what,
-  ours: [ourMicroseconds(report, comparison)],
-  reference: [median(go.get(comparison.go) ?? []) / 1_000],
-}));
-const lines = rows.map(
-  ({ figure, ours: [ours = Number.NaN], reference: [theirs = Number.NaN] }) => {
-    const rate = (theirs / ours).toFixed(2);
-    return `| ${figure} | ${shown(ours)} | ${shown(theirs)} | **${rate}** ${theirs >= ours ? "✓" : "✗"} |`;
-  },
-);
-const folder = join(root, "docs", "bench");
-const document = join(folder, "libraries.md");
-const earlier = existsSync(document) ? readFileSync(document, "utf8") : "";
-writeFileSync(
-  document,
-  `# Our libraries beside the reference's
-
-Made by \`pnpm bench:libraries\`: medians, in microseconds for one operation; the last column is how
-many times as fast ours is, and at least 1 is wanted. Sealing includes drawing the nonce, and on our
-side the whole packet.
-
-- machine: ${cpus().length} × ${cpus()[0]?.model ?? "unknown"}
-- ours: Node ${process.version}; reference: ${goVersion}, Debian's packages
-- date: ${new Date().toISOString().slice(0, 10)}
-
-![Time of one operation, ours as a multiple of the reference's](libraries.svg)
-
-| operation | ours, µs | reference, µs | times as fast |
-| --- | ---: | ---: | ---: |
-${lines.join("\n")}
-
-${remarksOf(earlier).trim()}
-`,
-);
-const title = "Time of one operation, as a multiple of the reference's: less (blue), more (orange)";
-writeFileSync(join(folder, "libraries.svg"), ratioPlot(title, rows));
-console.log(lines.join("\n"));
+const goVersion = execFileSync("go", ["env", "GOVERSION"], { encoding: "utf8" }).trim();
+const rows = comparisons.map((comparison) => {
+  const ours = ourMicroseconds(report, comparison);
+  const theirs = summarize(go.get(comparison.go) ?? []).median / 1_000;
+  return [comparison.what, shown(ours), shown(theirs), (ours / theirs).toFixed(2)];
+});
+const head = ["operation", "this project, µs", "HashiCorp's, µs", "our time ÷ theirs"];
+const libraries = `${table([head, ...rows])}\n\nMeasured on ${today()} on ${machine()}, ${goVersion}.`;
+console.log(libraries);
+await writeBlocks("docs/bench/libraries.md", { libraries });

@@ -1,164 +1,145 @@
 /**
- * `pnpm bench:cluster [NAME…]`: measures our program and the reference's alternately, and writes
- * values, document and plots to `docs/bench/`. With names, only these measurements are repeated.
- * `report` measures nothing and only writes the document again.
+ * `npm run bench:cluster`: measures our installed program and HashiCorp's in turns. It saves the
+ * values in `docs/bench/cluster.json` after each measurement, and writes the pages at the end.
+ *
+ *     npm run bench:cluster -- restart leave   # measures these again, and keeps the other values
+ *     npm run bench:cluster -- --report        # only writes the pages, from the saved values
+ *     npm run bench:cluster -- --short         # a quick trial that prints its tables and saves nothing
  */
-import { execFileSync } from "node:child_process";
-import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
-import { cpus, totalmem } from "node:os";
+import { execFileSync, spawnSync } from "node:child_process";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import {
-  ourProgram,
-  type Program,
-  ProgramError,
-  referenceProgram,
-} from "../../interop/src/programs.ts";
-import { clusterDocument, remarksOf, sections, table } from "./document.ts";
-import type { Figures, Measurement } from "./measure/measurement.ts";
-import { checkProgram, measurements } from "./measurements.ts";
-import { rangePlot } from "./range-plot.ts";
-import { ratioPlot } from "./ratio-plot.ts";
-import { merged, readResults, type Results, type Row, writeResults } from "./results.ts";
+import { parseArgs } from "node:util";
+import { type Program, referenceProgram } from "../../interop/src/programs.ts";
+import type { Programs } from "./alternate.ts";
+import { installedProgram, oneFileProgram, useNodeDefaults } from "./installed.ts";
+import { measureIsolated } from "./isolated.ts";
+import type { Measurement } from "./measure/measurement.ts";
+import { measurements, secondsOf } from "./measurements.ts";
+import { machine, root, today, writeBlocks } from "./pages.ts";
+import { busyPercent } from "./process-figures.ts";
+import { newsPlot, pagesOf } from "./report.ts";
+import { readResults, type Results, writeResults } from "./results.ts";
 
-const folder = fileURLToPath(new URL("../../../docs/bench/", import.meta.url));
-const valuesFile = `${folder}cluster.json`;
+const RESULTS_FILE = join(root, "docs/bench/cluster.json");
+/** The files that the measured program is made of. */
+const SOURCES = [":(glob)packages/*/src/**", ":(glob)apps/*/src/**"];
+/** A measurement is ended when it has taken twice its estimate and this much more. */
+const RESERVE_S = 120;
 
-function add(into: Map<string, number[]>, figures: Figures): void {
-  for (const [name, values] of Object.entries(figures)) {
-    into.set(name, [...(into.get(name) ?? []), ...values]);
-  }
-}
-
-/**
- * Tries a failed measurement once more, since another program may take a free port before the agent
- * does. The error is printed.
- */
-async function attempt(measurement: Measurement, program: Program): Promise<Figures> {
-  const once = (): Promise<Figures> =>
-    program.name === "reference" && measurement.measureReference !== undefined
-      ? measurement.measureReference()
-      : measurement.measure(program, []);
-  try {
-    return await once();
-  } catch (error) {
-    process.stderr.write(`${measurement.name} is tried once more: ${String(error)}\n`);
-    return once();
-  }
-}
-
-async function measured(
-  measurement: Measurement,
-  ours: Program,
-  reference: Program,
-): Promise<Row[]> {
-  const figures = { ours: new Map<string, number[]>(), reference: new Map<string, number[]>() };
-  for (let run = 0; run < measurement.runs; run += 1) {
-    // The order alternates, so that slow changes of the machine affect both programs equally.
-    const order = run % 2 === 0 ? ([ours, reference] as const) : ([reference, ours] as const);
-    for (const program of order) {
-      process.stderr.write(`${measurement.name} ${run + 1}/${measurement.runs} ${program.name}\n`);
-      add(figures[program.name], await attempt(measurement, program));
-    }
-  }
-  return [...figures.ours].map(([figure, values]) => ({
-    figure,
-    ours: values,
-    reference: figures.reference.get(figure) ?? [],
-  }));
-}
-
-function versionOf(program: Program): string {
-  return execFileSync(program.executable, [...program.words, "version"], { encoding: "utf8" })
-    .trim()
-    .replaceAll("\n", ", ");
-}
-
-function machine(): string {
-  const model = /model name\s*: (.*)/.exec(readFileSync("/proc/cpuinfo", "utf8"))?.[1];
-  const memory = Math.round(totalmem() / 2 ** 30);
-  return `${cpus().length} × ${model ?? "unknown processor"}, ${memory} GiB, loopback`;
-}
-
-/** Prints an error that says what to do, and ends the process. */
-function fail(message: string): never {
-  process.stderr.write(`${message}\n`);
-  process.exit(1);
-}
-
-function writeDocument(results: Results): void {
-  const file = `${folder}cluster.md`;
-  const earlier = existsSync(file) ? readFileSync(file, "utf8") : "";
-  writeFileSync(file, clusterDocument(results, remarksOf(earlier)));
-  const rows = results.measurements.flatMap((measurement) => measurement.rows);
-  const { plain } = sections(rows);
-  const isNews = ({ figure }: Row): boolean =>
-    / (to all|all acks|answered, ms|known to all)/.test(figure);
-  const isCost = ({ figure }: Row): boolean =>
-    /^(idle|CPU|datagrams|bytes|start|memory|`serf|join and agree)/.test(figure);
-  const news = plain.filter(isNews);
-  const cost = plain.filter(isCost);
-  if (news.length > 0) {
-    const title =
-      "How soon news is everywhere: ours (blue), the reference (orange); range and median";
-    writeFileSync(`${folder}news.svg`, rangePlot(title, "ms", news));
-  }
-  if (cost.length > 0) {
-    const title =
-      "What it costs, as a multiple of the reference: target met (blue), missed (orange)";
-    writeFileSync(`${folder}cost.svg`, ratioPlot(title, cost));
-  }
-}
-
-async function main(): Promise<void> {
-  const wanted = process.argv.slice(2);
-  const earlier = readResults(valuesFile);
-  if (wanted[0] === "report") {
-    if (earlier === undefined) fail("Nothing was measured yet.");
-    writeDocument(earlier);
-    return;
-  }
-  const reference = referenceProgram();
-  if (reference === undefined) {
-    fail("Nothing to measure against: install HashiCorp's serf, or name it in SERF_REFERENCE.");
-  }
-  const ours = ourProgram();
-  await checkProgram(ours);
-  await checkProgram(reference);
-  const names = measurements.map(({ name }) => name);
-  const unknown = wanted.find((name) => !names.includes(name));
-  if (unknown !== undefined) fail(`No measurement ${unknown}; there are: ${names.join(" ")}`);
-  mkdirSync(folder, { recursive: true });
-  let results = earlier;
-  for (const measurement of measurements) {
-    if (wanted.length > 0 && !wanted.includes(measurement.name)) continue;
-    const mine = measurement.ours === undefined ? ours : measurement.ours();
-    if (mine === undefined) {
-      process.stderr.write(`${measurement.name} is left out. ${measurement.missing ?? ""}\n`);
-      continue;
-    }
-    const rows = await measured(measurement, mine, reference).catch((error: unknown) => {
-      process.stderr.write(`${measurement.name} was given up: ${String(error)}\n`);
-      process.exitCode = 1;
-    });
-    if (rows === undefined) continue;
-    console.log(table(rows));
-    const measuredAt = new Date().toISOString().slice(0, 16).replace("T", " ");
-    const newer = {
-      ours: `${versionOf(ours)}; Node ${process.version}`,
-      reference: `${versionOf(reference)} (Debian's package serf)`,
-      measurements: [{ name: measurement.name, machine: machine(), measuredAt, rows }],
-    };
-    // Written after each measurement, so that an interrupted run keeps its results.
-    results = merged(results, newer, names);
-    writeResults(valuesFile, results);
-    writeDocument(results);
-  }
-}
-
-// With this variable Node 20 reads hundreds of certificates at each start, before any program runs.
-delete process.env["NODE_EXTRA_CA_CERTS"];
-
-await main().catch((error: unknown) => {
-  if (error instanceof ProgramError) fail(error.message);
-  throw error;
+const { positionals: names, values: options } = parseArgs({
+  allowPositionals: true,
+  options: { report: { type: "boolean" }, short: { type: "boolean" } },
 });
+const isShort = options.short === true;
+
+// Runs the handlers of "exit", which end the agents.
+for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
+
+const results = options.report === true ? readResults(RESULTS_FILE) : await measureAll();
+if (isShort) {
+  console.log(Object.values(pagesOf(results)["docs/bench/cluster.md"] ?? {}).join("\n\n"));
+} else {
+  writeFileSync(join(root, "docs/bench/news.svg"), newsPlot(results));
+  for (const [path, blocks] of Object.entries(pagesOf(results))) await writeBlocks(path, blocks);
+  console.log(`Wrote ${Object.keys(pagesOf(results)).join(", ")}.`);
+}
+
+/** Goes on after a measurement has failed, and sets the exit code. */
+async function measureAll(): Promise<Results> {
+  const chosen = chosenMeasurements();
+  const reference = referenceProgram();
+  if (reference === undefined) fail("Install HashiCorp's serf, or name it in SERF_REFERENCE.");
+  let all = names.length > 0 && !isShort ? earlierResults() : await newResults(reference);
+  const minutes = Math.ceil(chosen.reduce((sum, each) => sum + secondsOf(each), 0) / 60);
+  if (!isShort) console.log(`After the build, this takes about ${minutes} minutes.`);
+  const programs = programsFor(chosen, reference);
+  const failed: string[] = [];
+  for (const measurement of chosen) {
+    const { name } = measurement;
+    const estimateS = Math.round(secondsOf(measurement));
+    const startMs = performance.now();
+    try {
+      const limitMs = 1_000 * (2 * estimateS + RESERVE_S);
+      const values = await measureIsolated({ name, programs, isShort }, limitMs);
+      all = { ...all, values: { ...all.values, ...values } };
+      if (!isShort) writeResults(RESULTS_FILE, all);
+      const tookS = Math.round((performance.now() - startMs) / 1_000);
+      console.log(`${name}: ${tookS} s${isShort ? "" : ` (estimate: ${estimateS} s)`}`);
+    } catch (error) {
+      console.error(`${name} failed: ${String(error)}`);
+      failed.push(name);
+    }
+  }
+  if (failed.length > 0) warn(`To try again: npm run bench:cluster -- ${failed.join(" ")}`);
+  return all;
+}
+
+function chosenMeasurements(): readonly Measurement[] {
+  const known = measurements.map(({ name }) => name);
+  const unknown = names.find((name) => !known.includes(name));
+  if (unknown !== undefined) fail(`No measurement ${unknown}; there are: ${known.join(" ")}`);
+  return measurements.filter(({ name }) => names.length === 0 || names.includes(name));
+}
+
+async function newResults(reference: Program): Promise<Results> {
+  const commit = outputOf("git", "rev-parse", "--short=8", "HEAD");
+  if (!isShort && !isProgramOf(commit))
+    fail("Commit your changes first: the page names the commit.");
+  return {
+    commit,
+    date: today(),
+    machine: machine(),
+    busyPercent: await busyPercent(),
+    reference: outputOf(reference.executable, "version").split("\n")[0] ?? "",
+    values: {},
+  };
+}
+
+/** New values may only join those of the same program and machine. */
+function earlierResults(): Results {
+  const earlier = readResults(RESULTS_FILE);
+  if (earlier.machine !== machine() || !isProgramOf(earlier.commit)) {
+    fail(
+      `The saved values are those of commit ${earlier.commit} on ${earlier.machine}. ` +
+        "The program or the machine is different now, so measure everything again.",
+    );
+  }
+  return earlier;
+}
+
+function isProgramOf(commit: string): boolean {
+  return (
+    spawnSync("git", ["diff", "--quiet", commit, "--", ...SOURCES], { cwd: root }).status === 0
+  );
+}
+
+function programsFor(chosen: readonly Measurement[], reference: Program): Programs {
+  const bareNode = fileURLToPath(new URL("bare-node.cjs", import.meta.url));
+  const node = { name: "ours", executable: process.execPath, words: [bareNode] } as const;
+  let programs: Programs = { ours: installedProgram(), reference, node };
+  if (chosen.some(({ subjects }) => subjects?.includes("one-file"))) {
+    try {
+      programs = { ...programs, "one-file": oneFileProgram() };
+    } catch (error) {
+      warn(`The program as one file is left out: ${String(error)}`);
+    }
+  }
+  useNodeDefaults();
+  return programs;
+}
+
+function outputOf(executable: string, ...words: readonly string[]): string {
+  return execFileSync(executable, words, { cwd: root, encoding: "utf8" }).trim();
+}
+
+function warn(message: string): void {
+  console.error(message);
+  process.exitCode = 1;
+}
+
+function fail(message: string): never {
+  warn(message);
+  process.exit();
+}

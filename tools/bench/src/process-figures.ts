@@ -5,6 +5,8 @@
  * coarse for an agent that runs only for microseconds at a time.
  */
 import { readdirSync, readFileSync } from "node:fs";
+import { cpus } from "node:os";
+import { setTimeout } from "node:timers/promises";
 
 /** Processor time of all live threads so far, in milliseconds. */
 export function cpuMs(pid: number): number {
@@ -26,7 +28,16 @@ export function residentMib(pid: number): number {
   return Number(/^VmRSS:\s+(\d+) kB/m.exec(status)?.[1] ?? Number.NaN) / 1024;
 }
 
-/** UDP packets and bytes received by the whole machine, so run no other programs meanwhile. */
+/** The share of all processors that is in use during the next two seconds. */
+export async function busyPercent(): Promise<number> {
+  const idleMs = (): number => cpus().reduce((sum, { times }) => sum + times.idle, 0);
+  const [beforeMs, startMs] = [idleMs(), performance.now()];
+  await setTimeout(2_000);
+  const allMs = (performance.now() - startMs) * cpus().length;
+  return Math.max(0, Math.round(100 * (1 - (idleMs() - beforeMs) / allMs)));
+}
+
+/** UDP packets and bytes received in this network namespace. */
 export function networkCounters(): { readonly datagrams: number; readonly octets: number } {
   return {
     datagrams: counter("/proc/net/snmp", "Udp", "InDatagrams"),

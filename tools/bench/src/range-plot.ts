@@ -2,24 +2,31 @@
  * Plots the times of two programs on a logarithmic axis, as SVG: a line from the smallest to the
  * greatest value, and a dot for the median. It is readable on light and dark backgrounds.
  */
-import { chart, escapeXml, type ChartFrame } from "./chart.ts";
+import { chart, type ChartFrame } from "./chart.ts";
+import { shown } from "./pages.ts";
 import { summarize } from "./statistics.ts";
-import type { Row } from "./results.ts";
+
+/** The times of both programs, in milliseconds. */
+export interface PlotRow {
+  readonly title: string;
+  readonly ours: readonly number[];
+  readonly reference: readonly number[];
+}
 
 const rowHeight = 34;
 const programOffset = 8;
 
-export function rangePlot(title: string, unit: string, rows: readonly Row[]): string {
+export function rangePlot(title: string, rows: readonly PlotRow[]): string {
   const values = rows.flatMap(({ ours, reference }) => [...ours, ...reference]);
   const positive = values.filter((value) => value > 0);
-  const low = Math.floor(Math.log10(Math.min(...positive)));
-  const high = Math.ceil(Math.log10(Math.max(...positive)));
+  const low = Math.floor(Math.log10(Math.min(10, ...positive)));
+  const high = Math.ceil(Math.log10(Math.max(100, ...positive)));
   const frame: ChartFrame = {
     title,
-    labels: rows.map(({ figure }) => figure.replace(`, ${unit}`, "")),
+    labels: rows.map((row) => row.title),
     rowHeight,
     ticks: Array.from({ length: high - low + 1 }, (_, index) => 10 ** (low + index)),
-    tickText: (tick) => `${tick.toLocaleString("en-US")} ${unit}`,
+    tickText: (tick) => `${tick.toLocaleString("en-US")} ms`,
     share: (value) => (Math.log10(Math.max(value, 10 ** low)) - low) / (high - low),
   };
   return chart(frame, ({ x, y }) =>
@@ -37,11 +44,10 @@ function ranged(
   program: "ours" | "reference",
 ): string {
   const { median, min, max } = summarize(values);
-  const label = median >= 100 ? median.toFixed(0) : median.toPrecision(2);
   const right = x(max) + 8;
   return (
     `<line class="${program}" x1="${x(min).toFixed(1)}" x2="${x(max).toFixed(1)}" y1="${y}" y2="${y}"/>` +
     `<circle class="${program}" cx="${x(median).toFixed(1)}" cy="${y}" r="4.5"/>` +
-    `<text class="value" x="${right.toFixed(1)}" y="${y + 4}">${escapeXml(label)}</text>`
+    `<text class="value" x="${right.toFixed(1)}" y="${y + 4}">${shown(median)}</text>`
   );
 }

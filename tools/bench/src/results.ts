@@ -1,63 +1,37 @@
+/** The measured values of one run of the benchmark, and their file. */
+import { readFileSync, writeFileSync } from "node:fs";
+import type { FigureName } from "./figures.ts";
+
 /**
- * Stores measured values in a file, so that a long benchmark can run in parts, and the document
- * contains the latest values.
+ * What is measured: our installed package, HashiCorp's program, our program as one file, or a Node
+ * that only opens an agent's sockets.
  */
-import { existsSync, readFileSync, writeFileSync } from "node:fs";
+export type Subject = "ours" | "reference" | "one-file" | "node";
 
-/** One figure of one measurement. */
-export interface Row {
-  readonly figure: string;
-  readonly ours: readonly number[];
-  readonly reference: readonly number[];
-}
-
-/** The result of one measurement. */
-export interface MeasurementResult {
-  readonly name: string;
-  readonly machine: string;
-  /** Date and minute in UTC. */
-  readonly measuredAt: string;
-  readonly rows: readonly Row[];
-}
+/** All values of each figure and subject. */
+export type Values = Partial<Record<FigureName, Partial<Record<Subject, readonly number[]>>>>;
 
 export interface Results {
-  readonly ours: string;
+  readonly commit: string;
+  readonly date: string;
+  readonly machine: string;
+  /** The share of the processors that other programs used just before the run. */
+  readonly busyPercent: number;
+  /** The version of HashiCorp's program. */
   readonly reference: string;
-  readonly measurements: readonly MeasurementResult[];
+  readonly values: Values;
 }
 
-/** @throws {SyntaxError} if the file is not valid JSON. */
-export function readResults(file: string): Results | undefined {
-  return existsSync(file) ? (JSON.parse(readFileSync(file, "utf8")) as Results) : undefined;
+/** @throws {Error} if the file is missing or is not valid JSON. */
+export function readResults(file: string): Results {
+  return JSON.parse(readFileSync(file, "utf8")) as Results;
 }
 
-/** Values are written with six digits. More would only be noise. */
+/** Writes each list of values on one line. */
 export function writeResults(file: string, results: Results): void {
-  const short = (_: string, value: unknown): unknown =>
-    typeof value === "number" ? Number(value.toPrecision(6)) : value;
-  // One line for each row, so that a changed row changes one line in a diff.
-  const text = JSON.stringify(results, short, 1).replaceAll(
-    /\[\s+(-?[\d.e+-]+(?:,\s+-?[\d.e+-]+)*)\s+\]/g,
+  const text = JSON.stringify(results, undefined, 1).replaceAll(
+    /\[\s+([^[\]"]*?)\s+\]/g,
     (_, values: string) => `[${values.replaceAll(/\s+/g, " ")}]`,
   );
   writeFileSync(file, `${text}\n`);
-}
-
-/**
- * Replaces earlier results by newer ones.
- *
- * @param order - names of all measurements, in the order of the table. Others are removed.
- */
-export function merged(
-  earlier: Results | undefined,
-  newer: Results,
-  order: readonly string[],
-): Results {
-  // Both programs are measured in one run, so each ratio stays true when others come from another machine.
-  const kept = earlier?.reference === newer.reference ? earlier.measurements : [];
-  const all = [...newer.measurements, ...kept];
-  return {
-    ...newer,
-    measurements: order.flatMap((name) => all.find((result) => result.name === name) ?? []),
-  };
 }

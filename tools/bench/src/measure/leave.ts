@@ -1,33 +1,29 @@
-/**
- * Measures how long a leave takes until it is answered, and until the other members know about it.
- */
-import { allHeard, BenchCluster } from "../bench-cluster.ts";
-import { patienceMs, wait, type Measurement } from "./measurement.ts";
+/** Measures how long it takes until all members know that one has left. */
+import { BenchCluster } from "../bench-cluster.ts";
+import { GONE_LIMIT_MS } from "../figures.ts";
+import { wait, type Measurement } from "./measurement.ts";
+
+const MEMBER_COUNT = 9;
+const LEAVER_COUNT = 3;
+/** Enough time for every member to probe all others. */
+const SETTLE_MS = 15_000;
+const PAUSE_MS = 2_000;
 
 export const leave: Measurement = {
   name: "leave",
-  runs: 2,
-  async measure(program, flags) {
-    const cluster = await BenchCluster.start({ program, memberCount: 9, flags });
-    try {
-      // Enough time for every member to probe all others.
-      await wait(15_000);
-      const leaver = cluster.members.at(-1) ?? cluster.first;
-      let heard: (index: number, line: string) => void = () => {};
-      const stop = await cluster.watchLog((index, line) => heard(index, line));
-      const startMs = performance.now();
-      const all = allHeard(8, startMs, patienceMs);
-      heard = (member, line) => {
-        const isLeave = /EventMemberLeave.*: m8 /.test(line);
-        if (isLeave && member !== 8) all.heard(member);
-      };
-      const answered = leaver.client.leave().then(() => performance.now() - startMs);
-      const seenMs = await all.last;
-      const answeredMs = await answered;
-      stop();
-      return { "leave answered, ms": [answeredMs], "leave known to all 8, ms": [seenMs] };
-    } finally {
-      await cluster.close();
-    }
-  },
+  runs: 1,
+  runSeconds: 2 * (2 + (SETTLE_MS + LEAVER_COUNT * PAUSE_MS) / 1_000) + LEAVER_COUNT * 2,
+  measure: ({ program, scaled }) =>
+    BenchCluster.during({ program, memberCount: MEMBER_COUNT }, async (cluster) => {
+      await wait(scaled(SETTLE_MS));
+      const times: number[] = [];
+      for (let count = MEMBER_COUNT; times.length < LEAVER_COUNT; count -= 1) {
+        await wait(scaled(PAUSE_MS));
+        const { agent, client } = cluster.memberAt(count - 1);
+        // The member that leaves logs it too.
+        const line = new RegExp(`EventMemberLeave.*: ${agent.node} `);
+        times.push(await cluster.untilLogged(line, count, GONE_LIMIT_MS, () => client.leave()));
+      }
+      return { leave: times };
+    }),
 };

@@ -1,55 +1,34 @@
-/**
- * The interface of a measurement. Each call measures one program once. `main.ts` alternates the
- * programs and repeats the calls.
- */
+/** The interface of a measurement. */
 import type { Program } from "../../../interop/src/programs.ts";
+import type { FigureName } from "../figures.ts";
+import type { Subject } from "../results.ts";
 
-/** The name of a figure with its unit → its values in one run. */
-export type Figures = Record<string, number[]>;
+/** The values of one turn. */
+export type Figures = Partial<Record<FigureName, readonly number[]>>;
+
+/** One program's turn in one run of a measurement. */
+export interface Turn {
+  readonly subject: Subject;
+  readonly program: Program;
+  /** Counts from 0. */
+  readonly run: number;
+  /** Returns a count or a duration as it is, or a tenth of it in a short trial. */
+  readonly scaled: (amount: number) => number;
+}
 
 export interface Measurement {
   readonly name: string;
-  /** How many runs each program gets; fewer for slow measurements. */
+  /** How many turns each program gets. */
   readonly runs: number;
-  /** @param flags - flags for every agent that the measurement starts. */
-  measure(program: Program, flags: readonly string[]): Promise<Figures>;
-  /**
-   * Measures something else instead of the reference, with the same names. Default: the reference.
-   */
-  measureReference?(): Promise<Figures>;
-  /**
-   * Another program to measure instead of our built one.
-   *
-   * @returns `undefined` if it does not exist.
-   */
-  ours?(): Program | undefined;
-  /** The message in that case. */
-  readonly missing?: string;
+  /** About how long the turns of one run take together, on two quiet cores. */
+  readonly runSeconds: number;
+  /** By default our installed package and HashiCorp's program. */
+  readonly subjects?: readonly Subject[];
+  measure(turn: Turn): Promise<Figures>;
 }
 
 /** Time limit for every step of a measurement. */
 export const patienceMs = 60_000;
-
-const encryptionKey = "cmVmZXJlbmNlLWFuZC1vdXJzLTMyLWJ5dGUta2V5ISE=";
-
-/** The same measurement with encryption. The names of its figures say so. */
-export function encrypted(measurement: Measurement, runs: number = measurement.runs): Measurement {
-  return {
-    name: `${measurement.name}-encrypted`,
-    runs,
-    async measure(program, flags) {
-      const figures = await measurement.measure(program, [...flags, `-encrypt=${encryptionKey}`]);
-      return Object.fromEntries(
-        Object.entries(figures).map(([figure, values]) => [encryptedName(figure), values]),
-      );
-    },
-  };
-}
-
-/** The name of a figure that was measured with encryption. */
-export function encryptedName(figure: string): string {
-  return `encrypted: ${figure}`;
-}
 
 export function wait(ms: number): Promise<void> {
   return new Promise((resolve) => setTimeout(resolve, ms));

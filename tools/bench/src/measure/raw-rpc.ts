@@ -18,25 +18,11 @@ export function rpcRequest(command: string, body: Uint8Array = new Uint8Array(0)
   return Uint8Array.from([...header, ...body]);
 }
 
-/** A user event of one byte. @param name - at most 31 ASCII letters. */
-export function eventRequest(name: string): Uint8Array {
-  const fields = [...text("Name"), ...text(name), ...text("Payload"), ...text("x")];
-  return rpcRequest("event", Uint8Array.from([0x83, ...fields, ...text("Coalesce"), 0xc2]));
-}
-
 /** A request for one member by its name. @param name - at most 31 ASCII letters. */
 export function memberRequest(name: string): Uint8Array {
   const fields = [...text("Tags"), 0x80, ...text("Status"), ...text(""), ...text("Name")];
   return rpcRequest("members-filtered", Uint8Array.from([0x83, ...fields, ...text(name)]));
 }
-
-/** Subscribes to user events. */
-export const userEventStream = rpcRequest(
-  "stream",
-  Uint8Array.from([0x81, ...text("Type"), ...text("user")]),
-);
-/** Each record of a user event contains this text once. */
-const eventMark = Buffer.from("LTime");
 
 /** Encodes a short text in MessagePack. */
 function text(words: string): number[] {
@@ -46,7 +32,7 @@ function text(words: string): number[] {
 /** A connection for requests whose answers have a known length. */
 export class RawRpc {
   readonly #socket: Socket;
-  #onBytes: (count: number, chunk: Uint8Array) => void = () => {};
+  #onBytes: (count: number) => void = () => {};
 
   private constructor(port: number) {
     const buffer = Buffer.allocUnsafe(256 * 1024);
@@ -57,7 +43,7 @@ export class RawRpc {
       onread: {
         buffer,
         callback: (count) => {
-          this.#onBytes(count, buffer.subarray(0, count));
+          this.#onBytes(count);
           return true;
         },
       },
@@ -132,26 +118,6 @@ export class RawRpc {
       send(inFlight);
     });
     return (requests.length * 1_000) / (performance.now() - startMs);
-  }
-
-  /**
-   * Subscribes to user events. The connection cannot be used for anything else afterwards.
-   *
-   * @returns a function that tells how many events have arrived.
-   */
-  async countEvents(): Promise<() => number> {
-    await this.answerBytes(userEventStream);
-    let eventCount = 0;
-    let rest = Buffer.alloc(0);
-    this.#onBytes = (_, chunk) => {
-      const bytes = Buffer.concat([rest, chunk]);
-      for (let at = bytes.indexOf(eventMark); at >= 0; at = bytes.indexOf(eventMark, at + 1)) {
-        eventCount += 1;
-      }
-      // The mark may be divided between two chunks.
-      rest = bytes.subarray(Math.max(0, bytes.length - eventMark.length + 1));
-    };
-    return () => eventCount;
   }
 
   close(): void {

@@ -8,23 +8,24 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Program } from "../../../interop/src/programs.ts";
 import { AgentGroup, type AgentProcess, until } from "../../../interop/src/agent-process.ts";
+import { RESTART_LIMIT_MS } from "../figures.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
 const names = Array.from({ length: 16 }, (_, index) => `m${index}`);
 /** The reference writes its snapshot every half second. */
-const writtenMs = 1_500;
-/** If the members do not agree by then, this time is counted. */
-const lostAfterMs = 20_000;
+const WRITTEN_MS = 1_500;
+/** A member that has missed another one hears of it at the next push/pull. */
+const JOIN_LIMIT_MS = 90_000;
 
 export const restart: Measurement = {
-  name: "restart-16",
-  runs: 5,
-  async measure(program, flags) {
-    return {
-      "restart of 16 from snapshots, until all agree, ms": [await restartMs(program, flags, true)],
-      "the same without an address to join, ms": [await restartMs(program, flags, false)],
-    };
-  },
+  name: "restart",
+  runs: 3,
+  // Without an address, HashiCorp's members do not agree within the limit.
+  runSeconds: 2 * 7 + 2 * 3 + RESTART_LIMIT_MS / 1_000,
+  measure: async ({ program }) => ({
+    restart: [await restartMs(program, true)],
+    "restart-alone": [await restartMs(program, false)],
+  }),
 };
 
 /**
@@ -32,22 +33,18 @@ export const restart: Measurement = {
  *
  * @param hasSeed - whether the others get the address of the first member.
  */
-export async function restartMs(
-  program: Program,
-  flags: readonly string[],
-  hasSeed: boolean,
-): Promise<number> {
+async function restartMs(program: Program, hasSeed: boolean): Promise<number> {
   const folder = mkdtempSync(join(tmpdir(), "serf-restart-"));
   const [before, after] = [new AgentGroup(), new AgentGroup()];
-  const own = (node: string): string[] => [`-snapshot=${join(folder, node)}`, ...flags];
+  const own = (node: string): string[] => [`-snapshot=${join(folder, node)}`];
   try {
     const seed = await before.start(program, { node: "m0", flags: own("m0") });
     const join = `-join=${seed.bind}`;
     const others = await Promise.all(
       names.slice(1).map((node) => before.start(program, { node, flags: [join, ...own(node)] })),
     );
-    await until("all know all", () => [seed, ...others].every(knowsAll));
-    await wait(writtenMs);
+    await until("all know all", () => [seed, ...others].every(knowsAll), JOIN_LIMIT_MS);
+    await wait(WRITTEN_MS);
     await before.close();
 
     const startMs = performance.now();
@@ -59,9 +56,9 @@ export async function restartMs(
     const first = await again(seed);
     if (hasSeed) await first.sees("Log data will now stream in");
     const restarted = [first, ...(await Promise.all(others.map(again)))];
-    const isOver = (): boolean => performance.now() - startMs > lostAfterMs;
+    const isOver = (): boolean => performance.now() - startMs > RESTART_LIMIT_MS;
     await until("all know all again", () => restarted.every(knowsAll) || isOver());
-    return Math.min(performance.now() - startMs, lostAfterMs);
+    return Math.min(performance.now() - startMs, RESTART_LIMIT_MS);
   } finally {
     await before.close();
     await after.close();

@@ -1,37 +1,39 @@
 /**
- * One of four members sends events of 100 bytes at a constant rate, and another one crashes meanwhile. Measures
- * how many events per second reach all three that stay. The figure is the best of several rates.
+ * One of four members sends events of 100 bytes at a constant rate, and another one crashes meanwhile.
+ * Measures how many events per second reach all three that stay. The figure is the best of several rates.
  */
 import { BenchCluster } from "../bench-cluster.ts";
 import { wait, type Measurement } from "./measurement.ts";
 
-const ratesPerSecond = [100, 300, 1_000, 4_000];
-const seconds = 5;
+const RATES_PER_SECOND = [300, 1_000, 4_000];
+const SENDING_S = 5;
 /** If nothing new arrives for this time, the rest is lost. */
-const quietMs = 10_000;
+const QUIET_MS = 10_000;
+/** A sender that has fallen behind catches up in steps, since the client limits its open calls. */
+const CALLS_AT_ONCE = 1_000;
 
 export const throughCrash: Measurement = {
   name: "through-crash",
-  runs: 3,
-  async measure(program, flags) {
+  runs: 2,
+  // HashiCorp's program loses events, so its run waits for them.
+  runSeconds: RATES_PER_SECOND.length * (2 * (2 + SENDING_S) + QUIET_MS / 1_000),
+  async measure({ program, run, scaled }) {
     const rates: number[] = [];
-    for (const [index, perSecond] of ratesPerSecond.entries()) {
-      const options = { program, memberCount: 4, flags: ["-log-level=WARN", ...flags] };
-      const cluster = await BenchCluster.start(options);
-      try {
-        // Each place in the ring has its turn.
-        const victim = 1 + (index % 3);
-        const crash = (): void => cluster.memberAt(victim).agent.signal("SIGKILL");
-        const stream = { perSecond, count: perSecond * seconds, victim, fault: crash, quietMs };
-        const { reachedAllCount, sendingMs } = await streamEvents(cluster, stream);
-        rates.push((1_000 * reachedAllCount) / sendingMs);
-      } finally {
-        await cluster.close();
-      }
+    for (const [index, perSecond] of RATES_PER_SECOND.entries()) {
+      // The member that crashes has another place in the ring each time.
+      const victim = 1 + ((run + index) % 3);
+      const outcome = await BenchCluster.during({ program, memberCount: 4 }, (cluster) =>
+        streamEvents(cluster, {
+          perSecond,
+          count: scaled(perSecond * SENDING_S),
+          victim,
+          fault: () => cluster.memberAt(victim).agent.signal("SIGKILL"),
+          quietMs: scaled(QUIET_MS),
+        }),
+      );
+      rates.push((1_000 * outcome.reachedAllCount) / outcome.sendingMs);
     }
-    return {
-      "events per second delivered to every healthy member while one crashes": [Math.max(...rates)],
-    };
+    return { "through-crash": [Math.max(...rates)] };
   },
 };
 
@@ -74,7 +76,7 @@ export async function streamEvents(
   for (let sent = 0; sent < count; await wait(5)) {
     const dueCount = Math.min(count, ((performance.now() - startMs) / 1_000) * perSecond);
     const calls: Promise<void>[] = [];
-    for (; sent < dueCount; sent += 1) {
+    for (; sent < dueCount && calls.length < CALLS_AT_ONCE; sent += 1) {
       if (sent === Math.floor(count / 5)) fault?.();
       calls.push(cluster.first.client.userEvent(String(sent), payload, { coalesce: false }));
     }

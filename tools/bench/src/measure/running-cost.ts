@@ -1,0 +1,85 @@
+/**
+ * Measures what a member needs at rest and while the members send events in turn, and how soon these
+ * events arrive.
+ */
+import { BenchCluster } from "../bench-cluster.ts";
+import { cpuMs, networkCounters, residentMib } from "../process-figures.ts";
+import { sendEvent, startEventClock } from "./event-clock.ts";
+import { wait, type Measurement } from "./measurement.ts";
+
+const MEMBER_COUNT = 16;
+/** The interval of push/pull, so that each window has one for each member. */
+const WINDOW_MS = 30_000;
+/** HashiCorp's first push/pull comes after a random part of the interval plus a whole one. */
+const SETTLE_MS = 2 * WINDOW_MS;
+/** Events are timed for this long at each rate. */
+const TIMED_MS = 6_000;
+
+export const runningCost: Measurement = {
+  name: "running-cost",
+  runs: 2,
+  runSeconds: 2 * (6 + (SETTLE_MS + 3 * WINDOW_MS + 2 * TIMED_MS) / 1_000),
+  measure: ({ program, scaled }) =>
+    BenchCluster.during({ program, memberCount: MEMBER_COUNT }, async (cluster) => {
+      const windowMs = scaled(WINDOW_MS);
+      const sending = (perSecond: number): Promise<unknown> =>
+        steadily(perSecond, windowMs, (index) =>
+          sendEvent(cluster, index, `at-${perSecond}-${index}`),
+        );
+      await wait(scaled(SETTLE_MS));
+      const atRest = await costOf(cluster, () => wait(windowMs));
+      const at1 = await costOf(cluster, () => sending(1));
+      const at10 = await costOf(cluster, () => sending(10));
+      const memory = cluster.members.map(({ agent }) => residentMib(agent.pid));
+      // Only now, since clients that watch events cost the agents something too.
+      const timeEvent = await startEventClock(cluster);
+      return {
+        "cpu-at-rest": [atRest.cpuMs],
+        "cpu-at-10": [at10.cpuMs],
+        "memory-at-10": memory,
+        "datagrams-at-rest": [atRest.datagrams],
+        "datagrams-at-1": [at1.datagrams],
+        "datagrams-at-10": [at10.datagrams],
+        "bytes-at-10": [at10.octets / 1_000],
+        "event-at-10": await steadily(10, scaled(TIMED_MS), timeEvent),
+        "event-at-50": await steadily(50, scaled(TIMED_MS), timeEvent),
+      };
+    }),
+};
+
+/** What the cluster uses while `during` runs, per member and minute. */
+async function costOf(
+  { members }: BenchCluster,
+  during: () => Promise<unknown>,
+): Promise<{ readonly cpuMs: number; readonly datagrams: number; readonly octets: number }> {
+  const counters = () => ({
+    ...networkCounters(),
+    cpuMs: members.reduce((sum, { agent }) => sum + cpuMs(agent.pid), 0),
+    minutes: performance.now() / 60_000,
+  });
+  const before = counters();
+  await during();
+  const after = counters();
+  const rate = (name: keyof typeof after): number =>
+    (after[name] - before[name]) / (after.minutes - before.minutes) / members.length;
+  return { cpuMs: rate("cpuMs"), datagrams: rate("datagrams"), octets: rate("octets") };
+}
+
+/** Makes calls at a constant rate, however long each takes. */
+async function steadily<Result>(
+  perSecond: number,
+  durationMs: number,
+  call: (index: number) => Promise<Result>,
+): Promise<Result[]> {
+  const pauseMs = 1_000 / perSecond;
+  const startMs = performance.now();
+  const calls: Promise<Result>[] = [];
+  for (let index = 0; index * pauseMs < durationMs; index += 1) {
+    const pending = call(index);
+    // A failure is thrown at the end, and must not count as unhandled until then.
+    pending.catch(() => {});
+    calls.push(pending);
+    await wait(Math.max(0, startMs + (index + 1) * pauseMs - performance.now()));
+  }
+  return Promise.all(calls);
+}
