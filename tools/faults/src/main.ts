@@ -6,16 +6,18 @@
  * there: a measurement that was ended goes on. `--anew` measures again what is chosen.
  *
  * `--table services`: the requests that a site loses on a bad day, with our agents, with the
- * reference's and `serf check`, and with Consul if it is on the path.
+ * reference's and `serf check`, and with Consul if it is on the path. `--write` puts this table into
+ * docs/services.md.
  *
  *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
  *     npm run faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync } from "node:fs";
-import { cpus, tmpdir } from "node:os";
+import { mkdirSync, mkdtempSync } from "node:fs";
+import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
+import { machine, today, writeBlocks } from "../../bench/src/pages.ts";
 import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
 import { SeededRandom } from "../../simulator/src/seeded-random.ts";
 import { badDayTable } from "./bad-day/bad-day-table.ts";
@@ -39,6 +41,7 @@ const { values: options } = parseArgs({
     runs: { type: "string", default: "1" },
     results: { type: "string" },
     anew: { type: "boolean", default: false },
+    write: { type: "boolean", default: false },
   },
 });
 
@@ -70,10 +73,12 @@ if (!(memberCount >= 12 && memberCount <= 200) || chosen.length + chosenDisturba
   const names = [...faults, ...disturbances].map(({ name }) => name).join();
   throw new Error(`--members is 12 to 200, --table members or services, --only some of ${names}`);
 }
+// Asked first, so that a missing Consul shows before the measurement.
+const consul = options.write ? consulVersion() : undefined;
 const ours = ourProgram();
 const reference = referenceProgram();
 let results = earlierResults();
-const hosts = createHosts(chosen.length > 0 ? memberCount : BAD_DAY_HOST_COUNT);
+const hosts = createHosts(Math.max(memberCount, BAD_DAY_HOST_COUNT));
 for (let run = 1; run <= runs; run += 1) {
   for (const kind of clusters.filter((each) => each !== "consul")) {
     const missing = chosen.filter(({ name }) => countOf(results, kind, name) < run);
@@ -83,11 +88,20 @@ for (let run = 1; run <= runs; run += 1) {
 if (chosen.length > 0) console.log(`${faultTable(faults, results).join("\n")}\n`);
 if (chosenDisturbances.length > 0) {
   const day = { hosts, clusters, chosen: chosenDisturbances, runs, folder };
-  console.log(`${badDayTable(await measureBadDay(day)).join("\n")}\n\n${results.machine}\n`);
+  const tables = badDayTable(await measureBadDay(day)).join("\n");
+  console.log(`${tables}\n\n${results.machine}\n`);
+  if (consul !== undefined) {
+    const source = `Measured on ${today()} on ${results.machine}, with ${consul}. The three sites ran at the same time.`;
+    await writeBlocks("docs/services.md", { "bad-day": `${tables}\n\n${source}` });
+  }
 }
 console.log(`Logs of all members: ${folder}`);
 for (const host of hosts) host.close();
 process.exit(0);
+
+function consulVersion(): string {
+  return execFileSync("consul", ["version"], { encoding: "utf8" }).split("\n")[0] ?? "";
+}
 
 /** The rows of a table that the options choose. */
 function rowsOf<Row extends { readonly name: string }>(table: string, rows: readonly Row[]): Row[] {
@@ -96,8 +110,6 @@ function rowsOf<Row extends { readonly name: string }>(table: string, rows: read
 }
 
 function earlierResults(): FaultResults {
-  const model = /model name\s*: (.*)/.exec(readFileSync("/proc/cpuinfo", "utf8"))?.[1];
-  const machine = `Node ${process.version}, ${cpus().length} × ${model ?? "unknown processor"}`;
   const earlier = readResults(options.results);
   if (earlier !== undefined && earlier.memberCount !== memberCount) {
     throw new Error(
@@ -107,7 +119,7 @@ function earlierResults(): FaultResults {
   const isAgain = (cluster: string, fault: string): boolean =>
     options.anew && clusters.includes(cluster) && chosen.some(({ name }) => name === fault);
   const kept = earlier?.measured.filter(({ cluster, fault }) => !isAgain(cluster, fault)) ?? [];
-  return { machine, memberCount, measured: kept };
+  return { machine: machine(), memberCount, measured: kept };
 }
 
 /** Which program a member of this kind of cluster runs. */
@@ -126,10 +138,12 @@ async function measureCluster(
   mkdirSync(disk, { recursive: true });
   execFileSync("mount", ["-t", "tmpfs", "-o", "size=64m", "tmpfs", disk]);
   const cluster = new FaultCluster(
-    hosts.map(
-      (host, index) =>
-        new FaultMember(`member-${index + 1}`, host, programOf(kind, index), clusterFolder),
-    ),
+    hosts
+      .slice(0, memberCount)
+      .map(
+        (host, index) =>
+          new FaultMember(`member-${index + 1}`, host, programOf(kind, index), clusterFolder),
+      ),
   );
   try {
     await Promise.all(cluster.members.map((member) => member.start()));

@@ -12,7 +12,10 @@ import { Site } from "./site.ts";
 import { withTraffic } from "./traffic.ts";
 
 /** Three web servers, the balancer, and Consul's server. */
-export const BAD_DAY_HOST_COUNT = 5;
+const SITE_HOST_COUNT = 5;
+const KINDS = ["ours", "reference", "consul"] as const;
+/** Each product has a site of its own. */
+export const BAD_DAY_HOST_COUNT = KINDS.length * SITE_HOST_COUNT;
 
 /** Requests go on for this long after the servers are back in the lists, since HAProxy still reloads. */
 const AFTER_MS = 1_000;
@@ -28,26 +31,42 @@ export interface BadDay {
   readonly folder: string;
 }
 
-/** Writes each outcome to standard error as soon as it is known. */
+/**
+ * The sites run at the same time, since they mostly wait. Writes each outcome to standard error as
+ * soon as it is known.
+ *
+ * @throws {Error} if a site does not recover, after all sites have ended.
+ */
 export async function measureBadDay(day: BadDay): Promise<readonly Outcome[]> {
+  const kinds = KINDS.filter((kind) => day.clusters.includes(kind));
+  const sites = await Promise.allSettled(
+    kinds.map((kind, index) =>
+      measureSite(kind, { ...day, hosts: day.hosts.slice(index * SITE_HOST_COUNT) }),
+    ),
+  );
+  return sites.flatMap((site) => {
+    if (site.status === "rejected") throw site.reason;
+    return site.value;
+  });
+}
+
+async function measureSite(kind: (typeof KINDS)[number], day: BadDay): Promise<readonly Outcome[]> {
   const outcomes: Outcome[] = [];
   for (let run = 1; run <= day.runs; run += 1) {
-    for (const kind of day.clusters) {
-      const machines = machinesOn(day.hosts, join(day.folder, `bad-day-${kind}-${run}`));
-      const product = productOf(kind, machines);
-      if (product === undefined) continue;
-      const site = new Site(product, machines);
-      try {
-        await site.start();
-        for (const [index, disturbance] of day.chosen.entries()) {
-          // The victims take turns, or one of them would be held for flapping.
-          const victim = site.webs[(run + index) % site.webs.length] as Machine;
-          outcomes.push(await measure(site, disturbance, victim));
-          process.stderr.write(`${JSON.stringify(outcomes.at(-1))}\n`);
-        }
-      } finally {
-        await site.close();
+    const machines = machinesOn(day.hosts, join(day.folder, `bad-day-${kind}-${run}`));
+    const product = productOf(kind, machines);
+    if (product === undefined) break;
+    const site = new Site(product, machines);
+    try {
+      await site.start();
+      for (const [index, disturbance] of day.chosen.entries()) {
+        // The victims take turns, or one of them would be held for flapping.
+        const victim = site.webs[(run + index) % site.webs.length] as Machine;
+        outcomes.push(await measure(site, disturbance, victim));
+        process.stderr.write(`${JSON.stringify(outcomes.at(-1))}\n`);
       }
+    } finally {
+      await site.close();
     }
   }
   return outcomes;
@@ -66,18 +85,17 @@ async function measure(site: Site, disturbance: Disturbance, victim: Machine): P
 }
 
 function machinesOn(hosts: readonly TestHost[], folder: string): Machines {
-  const machines = hosts.slice(0, BAD_DAY_HOST_COUNT).map((host) => new Machine(host, folder));
+  const machines = hosts.slice(0, SITE_HOST_COUNT).map((host) => new Machine(host, folder));
   const [balancer, server] = machines.slice(-2) as [Machine, Machine];
   return { webs: machines.slice(0, -2), balancer, server };
 }
 
-function productOf(kind: string, machines: Machines): Product | undefined {
+function productOf(kind: (typeof KINDS)[number], machines: Machines): Product | undefined {
   if (kind === "ours") return serfProduct(ourProgram(), machines);
   if (kind === "reference") {
     const reference = referenceProgram();
     return reference && serfProduct(reference, machines);
   }
-  if (kind !== "consul") return undefined;
   if (spawnSync("consul", ["version"]).status === 0) return consulProduct("consul", machines);
   process.stderr.write("There is no consul on the path, so its column is left out.\n");
   return undefined;
