@@ -1,9 +1,4 @@
-/**
- * Creates a large cluster quickly, without a mass join.
- *
- * One member gets the records of all others in a single exchange of state, and all others join through it.
- * So only exchanges of state are needed, and no gossip. The cores are the real ones.
- */
+/** Lets a member know all others at once, without a mass join. */
 import {
   encodeStream,
   defaultWireLimits,
@@ -11,42 +6,9 @@ import {
   type PacketSettings,
   type PushPullNode,
 } from "@x/swim/wire";
-import { Cluster, swimOf, type ClusterSetup } from "./cluster.ts";
+import { type Cluster, swimOf } from "./cluster.ts";
 
-/** The member through which all others join. */
-const TELLER = "m0";
-const JOINS_PER_MS = 1;
-const REST_MS = 5_000;
 const NO_BYTES = new Uint8Array(0);
-
-/**
- * @returns a SWIM cluster in which all members know each other. In a large one they still repeat what they
- *   have learned for a while.
- */
-export function clusterAtOnce(memberCount: number, setup: Omit<ClusterSetup, "layer">): Cluster {
-  const cluster = new Cluster({
-    digest: false,
-    keepEvents: 64,
-    expectedMembers: memberCount,
-    ...setup,
-    layer: "swim",
-  });
-  cluster.addMany(memberCount);
-  // Drop all datagrams in the meantime, because the news of members about themselves would start a mass join.
-  const silence = cluster.simulation.impair({ from: "all", to: "all", datagramLossRatio: 1 });
-  introduce(cluster, TELLER, cluster.simulation.names);
-  const teller = swimOf(cluster.core(TELLER));
-  cluster.simulation.runUntil(() => teller.memberCount === memberCount, { withinMs: 60_000 });
-  for (let index = 1; index < memberCount; index += 1) {
-    cluster.simulation.after(index / JOINS_PER_MS, () => cluster.join(`m${index}`, TELLER));
-  }
-  const isFormed = (): boolean => cluster.views.allAgree;
-  cluster.simulation.runUntil(isFormed, { withinMs: 60_000 + memberCount / JOINS_PER_MS });
-  // Let the news of the joins thin out.
-  cluster.simulation.runFor(REST_MS);
-  silence.heal();
-  return cluster;
-}
 
 /**
  * Sends the records of others to a member, like one of them that exchanges state and then disconnects. The

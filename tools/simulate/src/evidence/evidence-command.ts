@@ -1,34 +1,33 @@
-/** `pnpm sim evidence`: measures the tables of the papers again. */
+/** `pnpm sim evidence`: repeats the measurements of the papers with our code. */
 import { stdout } from "node:process";
+import { writeBlocks } from "../../../bench/src/pages.ts";
 import { readArguments } from "../arguments.ts";
 import { UsageError } from "../scenario.ts";
-import { epidemicEvidence, largeEpidemicEvidence } from "./epidemic-evidence.ts";
-import type { EvidenceRow } from "./evidence.ts";
+import { epidemicEvidence } from "./epidemic-evidence.ts";
 import { lifeguardEvidence } from "./lifeguard-evidence.ts";
 import { rapidEvidence } from "./rapid-evidence.ts";
 import { swimEvidence } from "./swim-evidence.ts";
-import { vivaldiEvidence } from "./vivaldi-evidence.ts";
 
-const ALL: Readonly<Record<string, readonly [source: string, () => Iterable<EvidenceRow>]>> = {
-  swim: ["SWIM (Das et al. 2002)", swimEvidence],
-  lifeguard: ["Lifeguard (Dadgar et al. 2017)", lifeguardEvidence],
-  rapid: ["Rapid (Suresh et al. 2018)", rapidEvidence],
-  vivaldi: ["Vivaldi (2004), Ledlie et al. (2007)", vivaldiEvidence],
-  epidemic: ["epidemic theory", epidemicEvidence],
-  "epidemic-10000": ["epidemic theory, 10,000 members", largeEpidemicEvidence],
-};
+/** Each returns its tables as Markdown. */
+const ALL: ReadonlyMap<string, () => string> = new Map([
+  ["swim", swimEvidence],
+  ["lifeguard", lifeguardEvidence],
+  ["rapid", rapidEvidence],
+  ["epidemic", epidemicEvidence],
+]);
 
-/** Prints each row as soon as it is measured. Without names, all but the large one are measured. */
-export function evidenceCommand(args: readonly string[]): number {
-  const { words } = readArguments(args, []);
-  const names = words.length > 0 ? words : Object.keys(ALL).slice(0, -1);
-  for (const name of names) {
-    const [source, measure] = ALL[name] ?? [];
-    if (measure === undefined) {
-      throw new UsageError(`evidence: ${name}: must be ${Object.keys(ALL).join(", ")}`);
-    }
-    stdout.write(`\n## ${source}\n\n| | published | ours |\n| --- | --- | --- |\n`);
-    for (const row of measure()) stdout.write(`| ${row.join(" | ")} |\n`);
+/** Prints the named tables, or all. With `--write` it also puts them into `docs/evidence.md`. */
+export async function evidenceCommand(args: readonly string[]): Promise<number> {
+  const { switches, words } = readArguments(args, [], ["write"]);
+  const unknown = words.find((name) => !ALL.has(name));
+  if (unknown !== undefined) {
+    throw new UsageError(`evidence: ${unknown}: must be ${[...ALL.keys()].join(", ")}`);
+  }
+  for (const [name, measure] of ALL) {
+    if (words.length > 0 && !words.includes(name)) continue;
+    const tables = measure();
+    stdout.write(`## ${name}\n\n${tables}\n\n`);
+    if (switches.has("write")) await writeBlocks("docs/evidence.md", { [name]: tables });
   }
   return 0;
 }

@@ -1,9 +1,6 @@
 /** What all measurements of the papers share. */
 import { Cluster, type ClusterSetup, type CoreEvent } from "../cluster.ts";
 
-/** A measured value beside the published one. */
-export type EvidenceRow = readonly [what: string, published: string, ours: string];
-
 /** A cluster in which all members know each other. */
 export interface Formed {
   readonly cluster: Cluster;
@@ -13,7 +10,7 @@ export interface Formed {
   readonly firstMs: Map<CoreEvent["kind"], number>;
 }
 
-/** @param restMs - how long to wait until no news of the joins is left. */
+/** @param restMs - how long the cluster runs on after all members know each other. */
 export function formedCluster(
   memberCount: number,
   setup: ClusterSetup,
@@ -36,6 +33,23 @@ export function formedCluster(
   const formedMs = cluster.nowMs;
   cluster.simulation.runFor(restMs);
   return { cluster, formedMs, firstMs };
+}
+
+/**
+ * Runs until no news is left. In a large cluster the news of the joins goes around for a minute or more.
+ *
+ * @param probeDatagrams - what each member sends per second without any news.
+ */
+export function runUntilQuiet({ simulation }: Cluster, probeDatagrams: number = 2): void {
+  const seconds = 5;
+  const quietCount = 1.01 * seconds * probeDatagrams * simulation.names.length;
+  const sentCount = (): number => simulation.traffic().datagramsSent;
+  for (let passedS = 0; passedS < 600; passedS += seconds) {
+    const before = sentCount();
+    simulation.runFor(seconds * 1_000);
+    if (sentCount() - before <= quietCount) return;
+  }
+  throw new Error("the cluster does not become quiet");
 }
 
 /** Ends a machine. @returns after how many ms it is suspected, declared dead, and known to all as dead. */

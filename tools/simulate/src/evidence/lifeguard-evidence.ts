@@ -8,9 +8,10 @@
  * Source: Dadgar, Phillips, Currey, *Lifeguard*, arXiv:1707.00788, §V: a part of the members is
  * blocked before it sends and after it receives, runs for a moment, and is blocked again.
  */
+import { shown, table } from "../../../bench/src/pages.ts";
 import type { CoreEvent, SwimKnobs } from "../cluster.ts";
 import { quantile } from "../measurements.ts";
-import { crash, formedCluster, secondsText, type EvidenceRow } from "./evidence.ts";
+import { crash, formedCluster, secondsText } from "./evidence.ts";
 
 const MEMBERS = 128;
 const SLOW = 16;
@@ -20,54 +21,32 @@ const AWAKE_MS = 1_024;
 const BEHIND_MS = 6_000;
 /** A worse delay: longer than the shortest suspicion. */
 const FAR_BEHIND_MS = 12_000;
+const CRASHES = 20;
 const DURATION_MS = 120_000;
 
 const NEITHER: SwimKnobs = { awarenessMaxMultiplier: 1, suspicionMaxTimeoutMultiplier: 1 };
 const BOTH: SwimKnobs = { awarenessMaxMultiplier: 8, suspicionMaxTimeoutMultiplier: 6 };
 
-/** The components of Lifeguard, our own additions, and the settings that the paper recommends. */
 const CONFIGURATIONS: Readonly<Record<string, SwimKnobs>> = {
-  "SWIM (neither)": NEITHER,
-  "local health alone": { ...BOTH, suspicionMaxTimeoutMultiplier: 1 },
-  "dynamic suspicion alone": { ...BOTH, awarenessMaxMultiplier: 1 },
-  "Lifeguard (both)": BOTH,
-  "SWIM, news at the tick, no checks of suspects": {
-    ...NEITHER,
-    eagerGossip: false,
-    checkSuspects: false,
-    believeRefusals: false,
-    repeatedPingCount: 0,
-  },
-  "SWIM, α = 5": { ...NEITHER, suspicionMultiplier: 5 },
-  "Lifeguard, α = 5, β = 6 (the paper's)": { suspicionMultiplier: 5 },
+  "SWIM without Lifeguard": NEITHER,
+  "with local health only": { ...BOTH, suspicionMaxTimeoutMultiplier: 1 },
+  "with dynamic suspicion only": { ...BOTH, awarenessMaxMultiplier: 1 },
+  "with both (the default)": BOTH,
 };
 
-export function* lifeguardEvidence(): Iterable<EvidenceRow> {
-  yield* falseDeaths(CONFIGURATIONS, BEHIND_MS, [1, 2]);
-  const far = { "SWIM, 12 s behind, one seed": NEITHER, "Lifeguard, the same": BOTH };
-  yield* falseDeaths(far, FAR_BEHIND_MS, [1]);
-  yield detection("SWIM (neither)", NEITHER);
-  yield detection("Lifeguard (both)", BOTH);
-}
-
-/** Compares each configuration with the first one. */
-function* falseDeaths(
-  configurations: Readonly<Record<string, SwimKnobs>>,
-  behindMs: number,
-  seeds: readonly number[],
-): Iterable<EvidenceRow> {
-  let plain: number | undefined;
-  for (const [title, swim] of Object.entries(configurations)) {
-    const runs = seeds.map((seed) => slowMembers({ seed, swim, behindMs }));
-    const all = runs.reduce((sum, run) => sum + run.all, 0);
-    const atHealthy = runs.reduce((sum, run) => sum + run.atHealthy, 0);
-    plain ??= all;
-    yield [
-      `${title}: healthy members declared dead (of these, at healthy observers)`,
-      "Lifeguard 50 to 100 times fewer than SWIM",
-      `${all} (${atHealthy}); ${all === 0 ? "none left" : `${(plain / all).toFixed(1)} times fewer`}`,
-    ];
-  }
+export function lifeguardEvidence(): string {
+  const delays = [BEHIND_MS, FAR_BEHIND_MS];
+  const head = [
+    "configuration",
+    ...delays.map((behindMs) => `false deaths, delay of ${secondsText(behindMs, 0)}`),
+    "a real crash is known to all after",
+  ];
+  const rows = Object.entries(CONFIGURATIONS).map(([title, swim]) => {
+    const counts = delays.map((behindMs) => slowMembers({ seed: 1, swim, behindMs }));
+    const cells = counts.map(({ all, atHealthy }) => `${shown(all)} (${shown(atHealthy)})`);
+    return [title, ...cells, secondsText(crashKnownMs(swim))];
+  });
+  return table([head, ...rows]);
 }
 
 /** A run with some slow members. */
@@ -107,18 +86,13 @@ export function slowMembers(story: SlowStory): { all: number; atHealthy: number 
   return counted;
 }
 
-function detection(title: string, swim: SwimKnobs): EvidenceRow {
+/** The median of several crashes. */
+function crashKnownMs(swim: SwimKnobs): number {
   const formed = formedCluster(MEMBERS, { seed: 1, layer: "swim", swim });
-  const crashes = Array.from({ length: 20 }, (_, index) => {
-    const times = crash(formed, `m${1 + index}`);
+  const times = Array.from({ length: CRASHES }, (_, index) => {
+    const { knownMs } = crash(formed, `m${1 + index}`);
     formed.cluster.simulation.runFor(15_000);
-    return times;
+    return knownMs;
   });
-  const text = (times: readonly number[]): string =>
-    `${secondsText(quantile(times, 0.5))}, ${secondsText(quantile(times, 0.95))}`;
-  return [
-    `${title}: a crash is detected / known to all, median and 95th percentile of 20`,
-    "about the same for all configurations",
-    `${text(crashes.map(({ deadMs }) => deadMs))} / ${text(crashes.map(({ knownMs }) => knownMs))}`,
-  ];
+  return quantile(times, 0.5);
 }

@@ -1,16 +1,15 @@
 /**
- * The tests that the authors of Rapid did with memberlist: many members that start at once, and members
- * with packet loss.
+ * The tests that the authors of Rapid did with memberlist: members whose network works only in part.
  *
  * Source: Suresh et al., *Stable and Consistent Membership at Scale with Rapid*, USENIX ATC 2018, §7.
  */
 import { injectFaults, type Fault } from "@x/simulator";
+import { table } from "../../../bench/src/pages.ts";
 import type { CoreEvent, SerfKnobs } from "../cluster.ts";
-import { formedCluster, mean, secondsText, type EvidenceRow } from "./evidence.ts";
+import { formedCluster, mean, secondsText } from "./evidence.ts";
 
-const BOOTSTRAP = [500, 1_000, 2_000] as const;
 const MEMBERS = 200;
-const SEEDS = [1, 2, 3, 4] as const;
+const SEEDS = [1, 2] as const;
 const DURATION_MS = 240_000;
 const SETTLED_MS = 60_000;
 
@@ -18,7 +17,7 @@ const FAULTY: readonly string[] = ["m10", "m60"];
 const HEALTHY_COUNT = MEMBERS - FAULTY.length;
 const LASTS = { atMs: 0, forMs: DURATION_MS };
 const FAULTS: Readonly<Record<string, Fault>> = {
-  "1 % of the members hear nothing for 20 s in every 40 s": {
+  "deaf for 20 s in every 40 s": {
     ...LASTS,
     kind: "flap",
     from: "all",
@@ -27,56 +26,42 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     downMs: 20_000,
     upMs: 20_000,
   },
-  "1 % of the members lose 80 % of what they send": {
+  "lose 80 % of what they send": {
     ...LASTS,
     kind: "impair",
     rule: { from: FAULTY, to: "all", lossRatio: 0.8 },
   },
 };
 const WAYS: Readonly<Record<string, SerfKnobs>> = {
-  "each turn shown, as the reference": { flapFailureLimit: 0 },
-  "flaps damped (default)": {},
+  "without damping": { flapFailureLimit: 0 },
+  "with damping (the default)": {},
 };
 
-export function* rapidEvidence(): Iterable<EvidenceRow> {
-  for (const [what, fault] of Object.entries(FAULTS)) {
-    for (const [way, serf] of Object.entries(WAYS)) yield* partial(`${what}; ${way}`, fault, serf);
-  }
-  for (const size of BOOTSTRAP) {
-    const swim = { compress: false };
-    const { formedMs } = formedCluster(size, { seed: 1, layer: "swim", swim }, 0);
-    yield [
-      `${size} members start within ${secondsText(size)} through one seed: until all agree`,
-      size === 2_000 ? "memberlist about 95 s" : "–",
-      secondsText(formedMs),
-    ];
-  }
+export function rapidEvidence(): string {
+  const head = [
+    "the faulty members",
+    `healthy members that show both as failed at the end, of ${HEALTHY_COUNT}`,
+    "failures / returns that each sees after the first minute",
+    "false deaths",
+    "all are alive again after",
+  ];
+  const rows = Object.entries(FAULTS).flatMap(([what, fault]) =>
+    Object.entries(WAYS).map(([way, serf]) => [`${what}, ${way}`, ...partial(fault, serf)]),
+  );
+  return table([head, ...rows]);
 }
 
-/** Some members have the fault, and healthy ones watch them. */
-function* partial(title: string, fault: Fault, serf: SerfKnobs): Iterable<EvidenceRow> {
+/** Some members have the fault, and healthy ones watch them. @returns the means of all seeds. */
+function partial(fault: Fault, serf: SerfKnobs): readonly string[] {
   const runs = SEEDS.map((seed) => partialRun(seed, fault, serf));
-  const perMember = (pick: (run: (typeof runs)[number]) => number): string =>
-    (mean(runs.map(pick)) / HEALTHY_COUNT).toFixed(2);
-  yield [
-    `${title}: healthy members that have removed them after ${DURATION_MS / 1_000} s, least of all seeds`,
-    "memberlist never settles; Rapid removes them",
-    `${Math.min(...runs.map(({ removed }) => removed))} of ${HEALTHY_COUNT}`,
-  ];
-  yield [
-    `${title}: their failures / returns seen by a healthy member after the first minute, mean`,
-    "memberlist: many; Rapid: none",
-    `${perMember(({ failures }) => failures)} / ${perMember(({ returns }) => returns)}`,
-  ];
-  yield [
-    `${title}: healthy members declared dead by healthy members, in each run`,
-    "memberlist: some; Rapid: none",
-    runs.map(({ healthyDeaths }) => healthyDeaths).join(", "),
-  ];
-  yield [
-    `${title}: after the fault has ended, until all see all alive, mean`,
-    "–",
-    secondsText(mean(runs.map(({ healedMs }) => healedMs)), 0),
+  const meanOf = (name: keyof (typeof runs)[number]): number => mean(runs.map((run) => run[name]));
+  const perMember = (name: "failures" | "returns"): string =>
+    (meanOf(name) / HEALTHY_COUNT).toFixed(1);
+  return [
+    String(meanOf("removed")),
+    `${perMember("failures")} / ${perMember("returns")}`,
+    String(meanOf("healthyDeaths")),
+    secondsText(meanOf("healedMs"), 0),
   ];
 }
 

@@ -4,7 +4,8 @@
  *
  * Source: Das, Gupta, Motivala, *SWIM*, DSN 2002, §3.1 and §5.
  */
-import { crash, formedCluster, mean, type EvidenceRow } from "./evidence.ts";
+import { table } from "../../../bench/src/pages.ts";
+import { crash, formedCluster, mean, runUntilQuiet } from "./evidence.ts";
 
 const SIZES = [25, 50, 100, 200, 400] as const;
 const CRASHES = 12;
@@ -18,13 +19,20 @@ const PAPER = {
   repeatedPingCount: 0,
 } as const;
 
-export function* swimEvidence(): Iterable<EvidenceRow> {
-  for (const size of SIZES) yield* measureSize(size);
-  yield joinsUnderLoss();
+export function swimEvidence(): string {
+  const head = [
+    "members",
+    "datagrams per member and period",
+    "periods from a crash to the first suspicion",
+    "from the first declaration of death until all know",
+  ];
+  const paper = ["in the paper", "about 2 at every size", "1.58 at every size", "grows with log n"];
+  return `${table([head, ...SIZES.map(measureSize), paper])}\n\n${joinsUnderLoss()}`;
 }
 
-function* measureSize(size: number): Iterable<EvidenceRow> {
-  const formed = formedCluster(size, { seed: 1, layer: "swim", swim: PAPER });
+function measureSize(size: number): readonly string[] {
+  const formed = formedCluster(size, { seed: 1, layer: "swim", swim: PAPER }, 0);
+  runUntilQuiet(formed.cluster);
   const { simulation } = formed.cluster;
   const before = simulation.traffic().datagramsSent;
   simulation.runFor(PERIODS * PERIOD_MS);
@@ -37,24 +45,10 @@ function* measureSize(size: number): Iterable<EvidenceRow> {
   });
   const periods = mean(crashes.map(({ suspectedMs }) => suspectedMs / PERIOD_MS));
   const spreadMs = mean(crashes.map(({ deadMs, knownMs }) => knownMs - deadMs));
-  yield [
-    `${size} members: datagrams sent per member and period`,
-    "about 2, whatever n",
-    perPeriod.toFixed(2),
-  ];
-  yield [
-    `${size} members: periods from a crash to the first suspicion, mean of ${crashes.length}`,
-    "1.58 to the failed ping (1 / (1 − 1/e)); the suspicion comes at the end of that period: up to 2.58",
-    periods.toFixed(2),
-  ];
-  yield [
-    `${size} members: from the first declaration of death until all know, mean`,
-    "grows with log n",
-    `${Math.round(spreadMs)} ms`,
-  ];
+  return [String(size), perPeriod.toFixed(2), periods.toFixed(2), `${Math.round(spreadMs)} ms`];
 }
 
-function joinsUnderLoss(): EvidenceRow {
+function joinsUnderLoss(): string {
   const members = 17;
   let falseDeaths = 0;
   const held = Array.from({ length: 20 }, (_, index) => {
@@ -70,9 +64,9 @@ function joinsUnderLoss(): EvidenceRow {
     const { names } = cluster.simulation;
     return names.filter((name) => cluster.believedBy(name).length === members).length;
   });
-  return [
-    "10 % loss: of 17 joins, how many hold after two minutes (least of 20 seeds)",
-    "12",
-    `${Math.min(...held)}; ${falseDeaths} false deaths in all 20 runs`,
-  ];
+  return table([
+    [`${members} members join with 10 % loss; two minutes later`, "in the paper", "ours, 20 seeds"],
+    ["members in the cluster, in the worst run", "12", String(Math.min(...held))],
+    ["false deaths, in all runs", "", String(falseDeaths)],
+  ]);
 }
