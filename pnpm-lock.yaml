@@ -302,13 +302,6 @@ importers:
       '@x/agent':
         specifier: workspace:^
         version: link:../../packages/agent
-    devDependencies:
-      '@x/serf':
-        specifier: workspace:^
-        version: link:../../packages/serf
-      '@x/swim':
-        specifier: workspace:^
-        version: link:../../packages/swim
 
   tools/faults:
     devDependencies:

@@ -14,7 +14,7 @@ interface FolderOrder {
 }
 
 const PACKAGES: Readonly<Record<string, FolderOrder>> = {
-  swim: {
+  "packages/swim": {
     folders: [
       "wire",
       "core",
@@ -33,7 +33,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "node/internal",
     ],
   },
-  serf: {
+  "packages/serf": {
     folders: [
       "wire",
       "core",
@@ -51,7 +51,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "node/typed",
     ],
   },
-  agent: {
+  "packages/agent": {
     folders: [
       "go-text",
       "rpc",
@@ -72,16 +72,17 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "rpc/server/session",
     ],
   },
+  "apps/dashboard": { folders: ["style", "source", "source/http", "model", "map", "view"] },
 };
 
-const root = fileURLToPath(new URL("../../../packages/", import.meta.url));
+const root = fileURLToPath(new URL("../../../", import.meta.url));
 
 /** Which files each file of a package imports, as paths below its `src`. */
 function importsOf(name: string): ReadonlyMap<string, readonly string[]> {
   const src = join(root, name, "src");
   const files = readdirSync(src, { recursive: true, encoding: "utf8" })
     .map((path) => path.replaceAll("\\", "/"))
-    .filter((path) => path.endsWith(".ts"));
+    .filter((path) => /\.tsx?$/.test(path));
   return new Map(
     files.map((path) => {
       const text = readFileSync(resolve(src, path), "utf8");
@@ -143,9 +144,13 @@ describe.each(Object.entries(PACKAGES))(
 
       expect([...backwards].toSorted()).toEqual(exceptions);
     });
-
-    it("have no files that import each other in a circle", () => {
-      expect(findCycle(imports)).toEqual([]);
-    });
   },
 );
+
+const withSources = ["packages", "apps"].flatMap((group) =>
+  readdirSync(join(root, group)).map((name) => `${group}/${name}`),
+);
+
+it.each(withSources)("no files of %s import each other in a circle", (name) => {
+  expect(findCycle(importsOf(name))).toEqual([]);
+});
