@@ -1,5 +1,6 @@
 /** A request and its answer as plain data, between the server and the application. */
 import { jsonText } from "@x/agent/flags";
+import { type HttpProblem, statusTitle } from "./problem.ts";
 import type { RecordStream } from "./record-stream.ts";
 
 /** The headers of a request, by their names in lower case. */
@@ -55,4 +56,15 @@ export function jsonAnswer(value: unknown, status = 200): Answer {
 /** A successful answer in plain text. */
 export function textAnswer(body: string, type = "text/plain; charset=utf-8"): Answer {
   return { status: 200, headers: { "content-type": type }, body };
+}
+
+/** The answer that tells a client of the problem. */
+export function problemAnswer(problem: HttpProblem): Answer & { readonly body: string } {
+  const { status, message, fields, headers } = problem;
+  const title = statusTitle(status);
+  return {
+    status,
+    headers: { "content-type": "application/problem+json", ...headers },
+    body: `${jsonText({ type: "about:blank", title, status, detail: message, ...fields })}\n`,
+  };
 }

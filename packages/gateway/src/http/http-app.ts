@@ -15,11 +15,12 @@ import {
   jsonHeaders,
   type Role,
   textAnswer,
+  problemAnswer,
 } from "./exchange.ts";
 import { type HttpLimits, httpLimits } from "./http-limits.ts";
 import { openApiDocument } from "./openapi.ts";
 import { plainPage } from "./plain-page.ts";
-import { agentProblem, HttpProblem, problemAnswer } from "./problem.ts";
+import { agentProblem, HttpProblem } from "./problem.ts";
 import { streamFormat, streamHeaders } from "./record-stream.ts";
 import { readBody, readInput, readLastEventId } from "./request-input.ts";
 import {

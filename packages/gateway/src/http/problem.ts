@@ -1,7 +1,5 @@
 /** Errors for clients, as `application/problem+json` (RFC 9457). */
 import { RpcError } from "@x/agent/rpc-client";
-import { jsonText } from "@x/agent/flags";
-import type { Answer } from "./exchange.ts";
 
 const TITLES: Readonly<Record<number, string>> = {
   400: "Bad request",
@@ -39,17 +37,6 @@ export class HttpProblem extends Error {
     this.fields = more.fields ?? {};
     this.headers = more.headers ?? {};
   }
-}
-
-/** The answer that tells a client of the problem. */
-export function problemAnswer(problem: HttpProblem): Answer & { readonly body: string } {
-  const { status, message, fields, headers } = problem;
-  const title = statusTitle(status);
-  return {
-    status,
-    headers: { "content-type": "application/problem+json", ...headers },
-    body: `${jsonText({ type: "about:blank", title, status, detail: message, ...fields })}\n`,
-  };
 }
 
 /** A few words for the status of an error. */

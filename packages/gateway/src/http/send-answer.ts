@@ -1,9 +1,9 @@
 /** Writes an answer to its connection. */
 import type { ServerResponse } from "node:http";
 import type { Connection } from "./connections.ts";
-import type { Answer } from "./exchange.ts";
+import { type Answer, problemAnswer } from "./exchange.ts";
 import type { HttpLimits } from "./http-limits.ts";
-import { problemAnswer, type HttpProblem, statusTitle } from "./problem.ts";
+import { type HttpProblem, statusTitle } from "./problem.ts";
 import { sendRecords } from "./record-stream.ts";
 
 /** Members choose much of what is in an answer, and some answers have keys. */

@@ -5,7 +5,8 @@
 import { RpcError } from "../../../../packages/agent/src/rpc/client/rpc-error.ts";
 import { filterMembers } from "../../../../packages/gateway/src/agent/member-filter.ts";
 import { apiRoutes } from "../../../../packages/gateway/src/http/http-app.ts";
-import { HttpProblem, problemAnswer } from "../../../../packages/gateway/src/http/problem.ts";
+import { problemAnswer } from "../../../../packages/gateway/src/http/exchange.ts";
+import { HttpProblem } from "../../../../packages/gateway/src/http/problem.ts";
 import { streamFormat } from "../../../../packages/gateway/src/http/record-stream.ts";
 import { readInput, readLastEventId } from "../../../../packages/gateway/src/http/request-input.ts";
 import {
