@@ -18,15 +18,13 @@ export interface ClusterOptions {
   readonly mixedWith?: Program;
   readonly memberCount: number;
   readonly flags?: readonly string[];
-  /** If set, a member that has missed others is not made to join again. */
+  /** If set, no member joins again after a join that has failed or has missed others. */
   readonly isJoinTimed?: boolean;
 }
 
 const STARTS_AT_ONCE = 8;
 /** If a hundred Node processes join at once on two cores, the last ones may give up after 10 s. */
-const JOINS_AT_ONCE = 40;
-/** After the first of these groups, the members that are there need most of the processors. */
-const LATER_JOINS_AT_ONCE = 15;
+const JOINS_AT_ONCE = 15;
 /** A member that has missed another one by then would wait for the next push/pull, up to minutes. */
 const JOIN_AGAIN_MS = 2_000;
 const JOIN_LIMIT_MS = 120_000;
@@ -42,7 +40,7 @@ export class BenchCluster {
     this.members = members;
   }
 
-  /** Starts the agents. All others join the first one, up to 40 at the same time. */
+  /** Starts the agents. All others join the first one, up to 15 at the same time. */
   static async start(options: ClusterOptions): Promise<BenchCluster> {
     const group = new AgentGroup();
     try {
@@ -100,10 +98,11 @@ export class BenchCluster {
     const startMs = performance.now();
     const { length } = this.members;
     const joining = this.members.slice(1);
-    for (let count = JOINS_AT_ONCE; joining.length > 0; count = LATER_JOINS_AT_ONCE) {
-      const group = joining.splice(0, count);
-      await Promise.all(group.map(({ client }) => client.join([this.first.agent.bind])));
-    }
+    const join = ({ client }: BenchMember): Promise<unknown> => {
+      const once = (): Promise<unknown> => client.join([this.first.agent.bind]);
+      return isTimed ? once() : once().catch(once).catch(once);
+    };
+    while (joining.length > 0) await Promise.all(joining.splice(0, JOINS_AT_ONCE).map(join));
     const againMs = isTimed ? Infinity : performance.now() + JOIN_AGAIN_MS;
     // A member that has seen all others need not be asked again.
     const waiting = new Set(this.members);
@@ -113,7 +112,7 @@ export class BenchCluster {
         for (const member of waiting) {
           const seen = await member.client.membersFiltered({ status: "alive" });
           if (seen.length < length) {
-            if (performance.now() > againMs) await member.client.join([this.first.agent.bind]);
+            if (performance.now() > againMs) await join(member);
             return false;
           }
           waiting.delete(member);

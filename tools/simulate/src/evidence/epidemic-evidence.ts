@@ -12,7 +12,7 @@ import { table } from "../../../bench/src/pages.ts";
 import type { SwimKnobs } from "../cluster.ts";
 import { formedCluster, mean, runUntilQuiet } from "./evidence.ts";
 
-const SIZES = [100, 300, 1_000] as const;
+const SIZES = [30, 100, 300] as const;
 const RUMOURS = 40;
 
 const WAYS: Readonly<Record<string, SwimKnobs>> = {
