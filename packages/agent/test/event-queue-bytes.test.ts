@@ -20,7 +20,10 @@ it("a script that is slow gets at most 8 MiB of waiting events", () => {
   for (let count = 0; count < 200; count += 1) runner.handle(large);
   runner.close();
 
-  expect(lines).toEqual(["Script 'true' is too slow, dropping events for it (128 are waiting)"]);
+  expect(lines).toEqual([
+    "Script 'true' is too slow, dropping events for it (128 are waiting)",
+    "Script 'true' does not get 128 waiting events: the agent stops",
+  ]);
 });
 
 it("an RPC stream that is not read keeps 4 MiB, and takes events again after it was read", () => {

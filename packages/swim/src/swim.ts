@@ -55,7 +55,9 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#dissemination = createGossip(context, (nowMs) => this.#pushPull.catchUpSoon(nowMs));
     const { prompt, spread } = this.#dissemination;
     this.#acks = new AckTable(context, prompt.pingMark);
-    const answers = new PingAnswers(context, this.#dissemination, this.#acks);
+    const answers = new PingAnswers(context, this.#dissemination, this.#acks, (pinger, nowMs) =>
+      this.#pushPull.unknownPingers.note(pinger, nowMs),
+    );
     this.#membership = new Membership(
       context,
       this.#dissemination,

@@ -103,6 +103,10 @@ export class PushPullState {
       if (!left.has(other)) others.push(other);
     }
     if (others.length < LEAST_CLUSTER) return;
+    // Members of this cluster that have restarted together do not list this one either.
+    const isNew = (other: string): boolean =>
+      nowMs - (registry.find(other)?.metMs ?? nowMs) < FORMING_MS;
+    if (!others.some(isNew)) return;
     this.#context.report({ kind: "clusters-merged", names: others, ownCount });
   }
 

@@ -206,15 +206,17 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
   it("reports the state of another cluster, but not of new members or of a cluster that forms", () => {
     const names = (...list: readonly string[]): Uint8Array =>
       state({ statusTimes: new Map(list.map((name) => [name, 1n])), leftMembers: ["gone"] });
-    const merged = (told: Uint8Array, atMs: number): number => {
-      const parts = new SerfParts();
-      for (const name of ["bar", "a", "b"]) parts.joined(name);
+    const merged = (told: Uint8Array, atMs: number, metMs = atMs): number => {
+      const parts = new SerfParts().joined("bar");
+      parts.context.nowMs = metMs;
+      for (const name of ["a", "b"]) parts.joined(name);
       parts.pushPull.merge(told, false, atMs);
       return parts.settle().reported("clusters-merged").length;
     };
 
     expect(merged(names("a", "b"), 60_000)).toBe(1);
     expect(merged(names("a", "b"), 10_000)).toBe(0);
+    expect(merged(names("a", "b"), 60_000, 0)).toBe(0);
     expect(merged(names("a"), 60_000)).toBe(0);
     expect(merged(names("a", "gone"), 60_000)).toBe(0);
     expect(merged(names("a", "b", "self"), 60_000)).toBe(0);

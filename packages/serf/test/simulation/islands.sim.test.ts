@@ -126,3 +126,35 @@ it("an event that a member has sent before its first join reaches the cluster", 
     ["hello"],
   ]);
 });
+
+describe("when both seeds restart at once without snapshots, and first find each other", () => {
+  const restarted = (seed: number): Cluster => {
+    const cluster = new Cluster({ seed, memberCount: 5 }).form();
+    for (let count = 0; count < 20; count += 1) send(cluster, "m2", "before");
+    cluster.simulation.runFor(90_000);
+    for (const name of ["m0", "m1"]) cluster.simulation.crash(name);
+    for (const name of ["m0", "m1"]) cluster.restart(name);
+    cluster.join("m0", "m1");
+    return cluster;
+  };
+
+  it.each([1, 2, 3, 4, 5])("they know the others within 5 s, and are heard: seed %i", (seed) => {
+    const cluster = restarted(seed);
+
+    cluster.simulation.runFor(5_000);
+    expect(cluster.agreesOn(cluster.names)).toBe(true);
+    cluster.told.length = 0;
+    for (const name of ["m0", "m1"]) send(cluster, name, name);
+    cluster.simulation.runFor(1_000);
+
+    for (const name of ["m2", "m3", "m4"]) expect(cluster.userEvents(name)).toEqual(["m0", "m1"]);
+  });
+
+  it("nobody takes them for another cluster", () => {
+    const cluster = restarted(1);
+
+    cluster.simulation.runFor(EXCHANGES_MS);
+
+    expect(cluster.reports.filter(({ report }) => report.kind === "clusters-merged")).toEqual([]);
+  });
+});

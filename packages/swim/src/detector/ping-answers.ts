@@ -14,6 +14,7 @@ import type { AckTable } from "./ack-table.ts";
 import { Reminders } from "../claims/reminders.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
+import type { Pinger } from "../exchange/unknown-pingers.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { SwimReport } from "../swim-report.ts";
 import { TokenBucket } from "../core/token-bucket.ts";
@@ -28,6 +29,9 @@ import {
 
 type WithheldReason = Extract<SwimReport, { kind: "answer-withheld" }>["reason"];
 
+/** Hears of a sender that knows this member by name, but is not known itself. */
+type NoteUnknown = (pinger: Pinger, nowMs: number) => void;
+
 const NO_PAYLOAD = new Uint8Array(0);
 /**
  * Answers per second to senders that we do not know as members. A member that has just joined is one of
@@ -40,6 +44,7 @@ export class PingAnswers {
   readonly #context: CoreContext;
   readonly #dissemination: Dissemination;
   readonly #acks: AckTable;
+  readonly #noteUnknown: NoteUnknown;
   /** Limits answers to addresses that only the message names. */
   readonly #strangerTokens: TokenBucket;
   /** Limits answers to unknown addresses that a datagram came from. */
@@ -50,11 +55,17 @@ export class PingAnswers {
   #hasPing = false;
   #hasIndirectPing = false;
 
-  constructor(context: CoreContext, dissemination: Dissemination, acks: AckTable) {
+  constructor(
+    context: CoreContext,
+    dissemination: Dissemination,
+    acks: AckTable,
+    noteUnknown: NoteUnknown,
+  ) {
     const { options } = context;
     this.#context = context;
     this.#dissemination = dissemination;
     this.#acks = acks;
+    this.#noteUnknown = noteUnknown;
     this.#reminders = new Reminders(context, dissemination);
     this.#strangerTokens = new TokenBucket(options.strangerAnswersPerSecond);
   }
@@ -80,8 +91,11 @@ export class PingAnswers {
     const { sequenceNumber } = message;
     const ack = encodeMessage({ kind: "ack", sequenceNumber, payload });
     this.#dissemination.sendAck(target, ack, { row, sequenceNumber }, nowMs);
-    if (row === undefined) return;
-    if (table.state(row) !== "left") this.#reminders.remind(row, nowMs);
+    if (row !== undefined) {
+      if (table.state(row) !== "left") this.#reminders.remind(row, nowMs);
+    } else if (message.node !== "" && message.sourceNode && target.address === source.address) {
+      this.#noteUnknown({ name: message.sourceNode, endpoint: target }, nowMs);
+    }
   }
 
   /** The row of the member that sent a ping, if name and address in the message are those of a member. */

@@ -24,8 +24,9 @@ import type { StreamTable } from "../streams/stream-table.ts";
 import type { Timer } from "../core/timer-table.ts";
 import { Repair } from "./repair.ts";
 import { recordsToSend } from "./sent-records.ts";
+import { UnknownPingers } from "./unknown-pingers.ts";
 import { agreeOnVersions, type VersionAgreement } from "../claims/version-agreement.ts";
-import type { PushPullMessage, StreamMessage } from "../wire/index.ts";
+import { addressBytes, type PushPullMessage, type StreamMessage } from "../wire/index.ts";
 import type { MemberState } from "../member.ts";
 
 const WIRE_STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
@@ -70,6 +71,7 @@ export class PushPull {
   #afterJoinTimer: Timer | undefined;
   readonly #catchUp: CatchUp;
   readonly repair: Repair;
+  readonly unknownPingers: UnknownPingers;
 
   constructor(
     context: CoreContext,
@@ -80,6 +82,13 @@ export class PushPull {
     this.#spread = spread;
     this.#catchUp = new CatchUp(context.random);
     this.repair = new Repair(context, (partner, nowMs) => this.#exchangeOnceMore(nowMs, partner));
+    this.unknownPingers = new UnknownPingers(context, (pinger, nowMs) => {
+      // In a larger cluster the members catch up, and an exchange costs more.
+      if (context.table.size > UNSCALED_MEMBERS) return;
+      if (membership.allowsAddress(addressBytes(pinger.endpoint.address))) {
+        this.#exchangeOnceMore(nowMs, pinger);
+      }
+    });
     this.#context = context;
     this.#streams = streams;
     this.#merges = new MergeQueue(context, membership);

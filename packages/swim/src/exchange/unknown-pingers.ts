@@ -1,0 +1,48 @@
+/**
+ * Exchanges state with a member that pings this one by its name, but is not in the table.
+ *
+ * That member knows a cluster that this one does not. It happens after a quick restart: the others have noticed
+ * nothing, so they tell the restarted member nothing. Until then its list is wrong, and its clocks are so far behind
+ * that the others take its events for old ones.
+ *
+ * Deviation: the reference waits until a regular exchange of the others happens to choose it.
+ */
+import type { CoreContext } from "../core-context.ts";
+import type { Timer } from "../core/timer-table.ts";
+import type { Endpoint } from "../endpoint.ts";
+
+/** A member that has just joined is unknown too, but the news of it arrives within this time. */
+const WAIT_MS = 500;
+/** The least time between two such exchanges, since anybody can send a ping. */
+const PAUSE_MS = 5_000;
+
+/** A member as its ping names it. */
+export interface Pinger {
+  readonly name: string;
+  readonly endpoint: Endpoint;
+}
+
+/** Follows up one such member at a time. */
+export class UnknownPingers {
+  readonly #context: CoreContext;
+  readonly #exchange: (pinger: Pinger, nowMs: number) => void;
+  #timer: Timer | undefined;
+  #exchangedMs = -Infinity;
+
+  constructor(context: CoreContext, exchange: (pinger: Pinger, nowMs: number) => void) {
+    this.#context = context;
+    this.#exchange = exchange;
+  }
+
+  /** The sender of a ping is not in the table, or has another address there. */
+  note(pinger: Pinger, nowMs: number): void {
+    const { options, table, timers } = this.#context;
+    if (!options.eagerGossip || options.pushPullIntervalMs === 0) return;
+    if (this.#timer?.isWaiting === true || nowMs - this.#exchangedMs < PAUSE_MS) return;
+    this.#timer = timers.set(nowMs + WAIT_MS, (dueMs) => {
+      if (table.find(pinger.name) !== undefined) return;
+      this.#exchangedMs = dueMs;
+      this.#exchange(pinger, dueMs);
+    });
+  }
+}
