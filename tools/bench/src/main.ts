@@ -26,7 +26,7 @@ const RESULTS_FILE = join(root, "docs/bench/cluster.json");
 /** The files that the measured program is made of. */
 const SOURCES = [":(glob)packages/*/src/**", ":(glob)apps/*/src/**"];
 /** A measurement is ended when it has taken twice its estimate and this much more. */
-const RESERVE_S = 120;
+const RESERVE_S = 180;
 
 const { positionals: names, values: options } = parseArgs({
   allowPositionals: true,

@@ -15,8 +15,8 @@ const CALLS_AT_ONCE = 1_000;
 export const throughCrash: Measurement = {
   name: "through-crash",
   runs: 2,
-  // HashiCorp's program loses events, so its run waits for them.
-  runSeconds: RATES_PER_SECOND.length * (2 * (2 + SENDING_S) + QUIET_MS / 1_000),
+  // HashiCorp's program loses events, and delivers others up to half a minute late.
+  runSeconds: RATES_PER_SECOND.length * (2 * (2 + SENDING_S) + QUIET_MS / 1_000) + 40,
   async measure({ program, run, scaled }) {
     const rates: number[] = [];
     for (const [index, perSecond] of RATES_PER_SECOND.entries()) {
