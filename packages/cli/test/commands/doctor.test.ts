@@ -9,8 +9,14 @@ beforeEach(async () => {
 });
 afterEach(() => agent.close());
 
-const UNCHECKED =
-  "Not checked:\n- The agent's files and system limits: run serf doctor on its machine (Linux), as root or as its user.\n";
+const HOST_NOTE =
+  "- The agent's files and system limits: run serf doctor on its machine (Linux), as root or as its user.\n";
+
+const unchecked = (): string =>
+  "Not checked:\n" +
+  "- The network and other members: this agent is alone. If it belongs to a cluster, run " +
+  `'serf join -rpc-addr=${agent.address} ADDRESS' with the address of a member, and give it -retry-join for its next start.\n` +
+  HOST_NOTE;
 
 describe("serf doctor", () => {
   it("says what it could not check in place of 'no problems', and exits with 0", async () => {
@@ -18,7 +24,7 @@ describe("serf doctor", () => {
 
     expect(await agent.serf(["doctor"])).toEqual({
       exitCode: 0,
-      stdout: "The checks that could be made have passed among 1 member.\n\n" + UNCHECKED,
+      stdout: "The checks that could be made have passed among 1 member.\n\n" + unchecked(),
       stderr: "",
     });
   });
@@ -36,7 +42,7 @@ describe("serf doctor", () => {
         "1. This agent is slow, or loses many packets: it finds failures late.\n" +
         "   Known from: Its health score is 6; 0 is healthy.\n" +
         "   What helps: top    # here: look for a busy processor or a machine without memory\n\n" +
-        UNCHECKED,
+        `Not checked:\n${HOST_NOTE}`,
     );
     expect(JSON.parse(json.stdout)).toMatchObject({
       members: 1,
