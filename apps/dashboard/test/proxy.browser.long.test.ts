@@ -15,6 +15,8 @@ import { curl, RunningProgram } from "../../../tools/interop/src/running-program
 import { chromiumPath } from "./support/browser.ts";
 
 const NAME = "IP-10-0-1-185.a-rather-long-subdomain.eu-west-1.compute.internal";
+/** The table leaves out the domain. */
+const SHOWN_NAME = "IP-10-0-1-185";
 const hasProxies = ["nginx", "haproxy"].every((name) => programOnPath(name) !== undefined);
 
 describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a proxy", () => {
@@ -68,7 +70,7 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
 
     await page.goto(base);
 
-    await page.getByRole("row").filter({ hasText: NAME }).waitFor();
+    await page.getByRole("row").filter({ hasText: SHOWN_NAME }).waitFor();
     const name = `deploy-${path.length}`;
     const body = JSON.stringify({ name, coalesce: false });
     const send = `fetch("../v1/events", { method: "POST", body: '${body}' }).then((r) => r.status)`;
@@ -98,7 +100,7 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
     await until("four answers", () => statuses.filter((status) => status === 403).length >= 4);
     expect([statuses.filter((status) => status < 400), agent.exitCode]).toEqual([[], undefined]);
     await page.evaluate(`location = "http://${gateway}/"`);
-    await page.getByRole("row").filter({ hasText: NAME }).waitFor();
+    await page.getByRole("row").filter({ hasText: SHOWN_NAME }).waitFor();
     await page.close();
   });
 

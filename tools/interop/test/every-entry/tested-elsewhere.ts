@@ -15,7 +15,10 @@ const versions = [
   operating,
   "sees each member's program and version, through either agent",
 ] as const;
-const healthy = [operating, "is told by the doctor that a healthy agent has no problems"] as const;
+const healthy = [
+  operating,
+  "is told by the doctor that an agent is alone, and of no problems after its remedy",
+] as const;
 const remedies = [
   "tools/faults/test/doctor.long.test.ts",
   "names the cause once on each host, and its remedy ends it: %s",
