@@ -8,6 +8,7 @@ import type { Agent, AgentLog, CompleteAgentConfig, Metrics } from "@x/agent";
 import {
   checkHttpAccess,
   type DnsServer,
+  type ListenAddress,
   LocalAgent,
   parseDnsDomain,
   parseListenAddress,
@@ -46,6 +47,14 @@ export interface RunningGateway {
   close(): Promise<void>;
 }
 
+/** @throws {RangeError} if the setting is no address. */
+export function gatewayAddress(
+  config: CompleteAgentConfig,
+  field: "httpAddress" | "dnsAddress",
+): ListenAddress {
+  return parseListenAddress(config[field], field === "httpAddress" ? HTTP_PORT : DNS_PORT);
+}
+
 /**
  * Checks of the gateway's settings, each by itself so that one fault hides no other. They start
  * nothing, and throw the fault with the text for the operator.
@@ -58,13 +67,13 @@ export const gatewayChecks: Readonly<
 > = {
   httpFiles: readHttpSecrets,
   async httpAddress(config) {
-    const listen = parseListenAddress(config.httpAddress, HTTP_PORT);
+    const listen = gatewayAddress(config, "httpAddress");
     // `httpFiles` reports such a fault.
     const { readToken } = await readHttpSecrets(config).catch(() => ({ readToken: "" }));
     // Only the start reads the file of the RPC token, so its path stands for what is in it.
     checkHttpAccess({ listen, token: config.rpcAuth || config.rpcAuthFile, readToken });
   },
-  dnsAddress: ({ dnsAddress }) => parseListenAddress(dnsAddress, DNS_PORT),
+  dnsAddress: (config) => gatewayAddress(config, "dnsAddress"),
   dnsDomain: ({ dnsDomain }) => parseDnsDomain(dnsDomain),
 };
 
@@ -89,7 +98,7 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
     if (config.httpAddress !== "") {
       http = await startHttpServer({
         agent,
-        listen: parseListenAddress(config.httpAddress, HTTP_PORT),
+        listen: gatewayAddress(config, "httpAddress"),
         token: authKey,
         ...(await readHttpSecrets(config)),
         isRpcPrivate: config.disableRpc || config.rpcAddress.startsWith("unix:"),
@@ -101,7 +110,7 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
     if (config.dnsAddress !== "") {
       dns = await startDnsServer({
         agent,
-        listen: parseListenAddress(config.dnsAddress, DNS_PORT),
+        listen: gatewayAddress(config, "dnsAddress"),
         domain: config.dnsDomain,
         ttlSeconds: config.dnsTtlSeconds,
         onFault,

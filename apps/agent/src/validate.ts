@@ -1,5 +1,7 @@
-/** Finds every fault that would keep an agent from starting, and starts nothing. */
+/** Finds every fault that would keep an agent from starting or joining, and starts nothing. */
 import { foreignAddressWarnings } from "./foreign-addresses.ts";
+import { handlerWarnings, joinFaults } from "./list-checks.ts";
+import { listenerClashes } from "./listener-clashes.ts";
 import { readConfig } from "./read-config.ts";
 import { runChecks, startChecks } from "./start-checks.ts";
 
@@ -22,5 +24,9 @@ export async function validateConfig(words: readonly string[]): Promise<Validati
   const read = await readConfig(words);
   // A check may find again what the values alone have shown.
   const faults = [...new Set([...read.faults, ...(await runChecks(startChecks, read))])];
-  return { faults, notices: [...read.notices, ...(await foreignAddressWarnings(read, faults))] };
+  const foreign = await foreignAddressWarnings(read, faults);
+  return {
+    faults: [...faults, ...(await listenerClashes(read)), ...joinFaults(read)],
+    notices: [...read.notices, ...foreign, ...handlerWarnings(read)],
+  };
 }

@@ -205,7 +205,7 @@ describe("validateConfig", () => {
     const path = file("a.json", { ...foreign, ...more });
     const own = [
       "-bind=0.0.0.0:1",
-      "-rpc-addr=localhost:1",
+      "-rpc-addr=localhost:2",
       "-http-addr=localhost",
       "-dns-addr=127.0.0.1",
     ];
@@ -219,6 +219,54 @@ describe("validateConfig", () => {
     });
     expect(await validateConfig(own)).toEqual({ faults: [], notices: [] });
     expect(await validateConfig(["-bind=192.0.2.1:99999"])).toMatchObject({ notices: [] });
+  });
+
+  it("names each entry that can never be joined, though an agent starts with it", async () => {
+    const bad = ["[fd00:1::182", "fd00:1::182]:7946", "a,b", "seed:http", "10.0.1", "10.0.0.1 "];
+    const good = ["fd00::1", "[fe80::1%eth0]:1", "a/10.0.0.1:1", "seed.example.com", "file:7946"];
+    const sources = ["file:/etc/seeds", "exec:find-seeds --all", "_serf._tcp.example.com"];
+    const named = async (flag: string, entries: string[]): Promise<unknown[]> => {
+      const { faults } = await validateConfig(entries.map((entry) => `-${flag}=${entry}`));
+      return faults.map((fault) => /^Invalid join address "(.*)": .*\(flag /.exec(fault)?.[1]);
+    };
+
+    expect(await named("retry-join", [...good, ...sources, ...bad])).toEqual(bad);
+    expect(await named("join", [...good, ...bad, "file:seeds"])).toEqual([...bad, "file:seeds"]);
+    const { client } = await start({ retry_join: bad.slice(0, 1) });
+    expect(await client.members()).toHaveLength(1);
+  });
+
+  it.each([
+    [{ http_addr: "127.0.0.1:7373" }, "rpc_addr and http_addr both use port 7373"],
+    [{ rpc_addr: "[::1]:7946" }, "bind and rpc_addr both use port 7946"],
+    [{ bind: "127.0.0.1:7373" }, "bind and rpc_addr both use port 7373"],
+    [{ http_addr: "127.0.0.1", dns_addr: ":8373" }, "http_addr and dns_addr both use port 8373"],
+    [{ http_addr: "127.0.0.1:7373", disable_rpc: true }, undefined],
+    [{ http_addr: "127.0.0.2:7373" }, undefined],
+    [{ http_addr: "[::1]:8653", dns_addr: "0.0.0.0" }, undefined],
+    [{ http_addr: "127.0.0.1:0", rpc_addr: "127.0.0.1:0" }, undefined],
+  ])("finds two listeners on one port: %j", async (config, fault) => {
+    const { faults } = await validateConfig([`-config-file=${file("a.json", config)}`]);
+
+    expect(faults.map((each) => /^(.*?): .* \(key /.exec(each)?.[1] ?? each)).toEqual(
+      fault === undefined ? [] : [fault],
+    );
+  });
+
+  it("warns of a handler whose script is a path that does not exist", async () => {
+    const there = file("there.sh", "");
+    const quiet = [there, `user=${there} a=/no`, "echo /no", "$HOME/no.sh", "user=A=/no true"];
+    const missing = [`${folder}/no.sh`, `user:deploy=${folder}/no.sh --fast`];
+
+    expect(
+      await validateConfig([...quiet, ...missing].map((spec) => `-event-handler=${spec}`)),
+    ).toEqual({
+      faults: [],
+      notices: missing.map(
+        () =>
+          `Warning: the handler's script '${folder}/no.sh' does not exist on this machine (flag -event-handler)`,
+      ),
+    });
   });
 
   it("reads the files of tags and keys", async () => {

@@ -40,7 +40,7 @@ export interface LoadedConfig {
    * Where a value was set, as an addition to an error about it: ` (flag -bind)`, ` (key 'bind' in
    * 'a.json')`, or nothing for a default.
    */
-  readonly origin: (field: keyof AgentConfig) => string;
+  readonly origin: (field: keyof AgentConfig, item?: string) => string;
 }
 
 /** A configuration that may have faults. A value that could not be read has its default. */
@@ -116,5 +116,5 @@ export function examineConfig(
   }
   config = { ...config, ...changes };
   faults.push(...findFaults(config, origins));
-  return { config, faults, notices, origin: (field) => origins.of(field) };
+  return { config, faults, notices, origin: (field, item) => origins.of(field, item) };
 }

@@ -1,0 +1,50 @@
+/**
+ * Finds entries of lists that can never work. An agent starts with most of them, and only logs a
+ * failure when it uses one.
+ */
+import { existsSync } from "node:fs";
+import type { ExaminedConfig } from "@x/agent";
+import { checkRetryJoin } from "@x/swim/internal";
+import { isMalformedIpv4, malformedIpv4Advice } from "@x/swim/node";
+
+/** An entry of `retry_join` that is read for addresses. `file:7946` is a host called `file`. */
+const SOURCE = /^(?:file|exec):(?!\d*$)/;
+/** The host of `[name/]host[:port]`, unless it is an IPv6 address. */
+const PLAIN_HOST = /^(?:[^/]+\/)?([^:]*)(?::\d+)?$/;
+/** The first word of a handler's script, if it is a path that the shell takes as it is. */
+const SCRIPT_PATH = /^(?:[^=]*=|(?!.*=))\s*([\w.@+-]*\/[\w./@+-]+)(?:\s|$)/s;
+
+/** @returns a fault for each entry of `start_join` and `retry_join` that is no address. */
+export function joinFaults({ config, origin }: ExaminedConfig): readonly string[] {
+  return (["startJoin", "retryJoin"] as const).flatMap((field) =>
+    config[field].flatMap((entry) => {
+      const advice = SOURCE.test(entry) ? sourceAdvice(field) : addressAdvice(entry);
+      if (advice === undefined) return [];
+      return [`Invalid join address ${JSON.stringify(entry)}: ${advice}${origin(field, entry)}`];
+    }),
+  );
+}
+
+function sourceAdvice(field: "startJoin" | "retryJoin"): string | undefined {
+  return field === "retryJoin" ? undefined : "only retry_join reads files and commands";
+}
+
+function addressAdvice(entry: string): string | undefined {
+  try {
+    checkRetryJoin({ retryJoin: [entry] });
+  } catch (error) {
+    if (!(error instanceof TypeError)) throw error;
+    return "write one HOST, HOST:PORT or [IPV6]:PORT in each entry";
+  }
+  return isMalformedIpv4(PLAIN_HOST.exec(entry)?.[1] ?? "") ? malformedIpv4Advice : undefined;
+}
+
+/** @returns a warning for each handler whose script is a path that this machine does not have. */
+export function handlerWarnings({ config, origin }: ExaminedConfig): readonly string[] {
+  return config.eventHandlers.flatMap((spec) => {
+    const path = SCRIPT_PATH.exec(spec)?.[1];
+    if (path === undefined || existsSync(path)) return [];
+    const place = origin("eventHandlers", spec);
+    return [`Warning: the handler's script '${path}' does not exist on this machine${place}`];
+  });
+}
