@@ -1,13 +1,14 @@
 /**
- * The tags of an agent's own member. They come from three sources, which last for different times:
+ * The tags of an agent's own member. They come from four sources, which last for different times:
  *
  * | source                          | after a reload      | after a restart                    |
  * | ------------------------------- | ------------------- | ---------------------------------- |
  * | the configuration, `serf tags`  | the configuration's | the configuration's                |
  * | a drain                         | kept                | kept in a file beside the snapshot |
+ * | `serf check`                    | kept                | set again by it                    |
  * | the checks, which overrule both | kept                | checked again, never stored        |
  *
- * With a tags file, the first two are kept in it instead.
+ * With a tags file, the first three are kept in it instead.
  */
 import { isDeepStrictEqual } from "node:util";
 import type { QueryEvent, Tags } from "@x/serf";
@@ -20,6 +21,7 @@ import type { AgentNetwork } from "../agent-network.ts";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { CHECK_QUERY } from "../services/check-query.ts";
+import { listedTags } from "../services/checks/checked-list.ts";
 import type * as Checks from "../services/checks/index.ts";
 import { drainFilePath, readDrainFile, writeDrainFile } from "./drain-file.ts";
 import { readTagsFile, writeTagsFile } from "./tags-file.ts";
@@ -161,7 +163,7 @@ export class OwnTags {
     const before = serf.localMember.tags;
     const lasting = isInFile
       ? this.#withoutChecks(before)
-      : { ...config.tags, ...this.#runTimeDrains(before) };
+      : { ...config.tags, ...this.#keptByReload(before) };
     await this.#applyServices(config, lasting, () => serf.localMember.endpoint.address);
     const { set, deleted } = isInFile
       ? { set: {}, deleted: [] }
@@ -214,10 +216,10 @@ export class OwnTags {
     });
   }
 
-  /** The change from the present tags to configured ones. It leaves drains alone. */
+  /** The change from the present tags to configured ones. */
   #changeTo(configured: Tags, present: Tags, onWarning?: (text: string) => void): TagChange {
-    const drains = Object.keys(this.#runTimeDrains(present));
-    const others = without(present, drains);
+    const kept = Object.keys(this.#keptByReload(present));
+    const others = without(present, kept);
     const discarded = Object.entries(this.#withoutChecks(others))
       .filter(([tag, value]) => value !== this.#config.tags[tag] && value !== configured[tag])
       .map((tag) => JSON.stringify(tag.join("=")));
@@ -227,7 +229,11 @@ export class OwnTags {
       this.#log("WARN", text);
       onWarning?.(text);
     }
-    return { set: without(configured, drains), deleted: Object.keys(others) };
+    return { set: without(configured, kept), deleted: Object.keys(others) };
+  }
+
+  #keptByReload(tags: Tags): Tags {
+    return { ...this.#runTimeDrains(tags), ...this.#withoutChecks(listedTags(tags)) };
   }
 
   #withoutChecks(tags: Tags): Tags {

@@ -116,6 +116,21 @@ describe("a reload", () => {
     expect(await reload()).toEqual({});
   });
 
+  it("keeps the services of `serf check`, without a warning", async () => {
+    const { agent, log } = await agents.start("a", { tags: { az: "a" } });
+    const checked = {
+      "serf.check": "api,db",
+      "service.api": "80:passing",
+      "service.db": "1:critical",
+    };
+    await agent.backend.updateTags({ set: { ...checked, "service.x": "2:passing" }, deleted: [] });
+
+    await agent.reload({ ...agent.config, tags: { az: "b" } });
+
+    expect(tagsOf(agent)).toEqual({ ...checked, az: "b" });
+    expect(log()).toContain('Reload discards tags set at run time: "service.x=2:passing".');
+  });
+
   it("keeps drains, and names the other tags that it discards", async () => {
     const tags = { redis: "replica", old: "1", "serf.drain.db": "configured" };
     const { agent, log } = await agents.start("a", { tags });

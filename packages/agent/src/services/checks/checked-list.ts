@@ -60,6 +60,12 @@ export async function findAbandoned(
   return names.filter((_, index) => checked[index] === false).map(serviceTagName);
 }
 
+/** The list, and the tags of the services in it. */
+export function listedTags(tags: Tags): Tags {
+  const names = new Set([LIST_TAG, ...listedIn(tags).map(serviceTagName)]);
+  return Object.fromEntries(Object.entries(tags).filter(([tag]) => names.has(tag)));
+}
+
 function listedIn(tags: Tags): readonly string[] {
   return (tags[LIST_TAG] ?? "").split(",").filter((name) => serviceTagName(name) in tags);
 }
