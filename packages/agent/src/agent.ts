@@ -95,6 +95,7 @@ export class Agent {
       completeTags: (next) => tags.withChecks(next),
       agentStats: () => tags.drainStats(),
       onJoined: () => this.#retries?.noteJoined(),
+      onJoinOutcomes: (outcomes) => this.#readiness.noteAnswers(outcomes),
       readiness: () => this.readiness,
       operator: operatorCommands(this, parts),
       leave: () => this.leave(),

@@ -106,6 +106,17 @@ export class ReadinessWatch {
     if (this.#isInDoubt() !== this.#wasInDoubt) this.#tell();
   }
 
+  /** Takes in any join, such as one by hand. An address that has answered has failed no longer. */
+  noteAnswers(outcomes: readonly AddressOutcome[]): void {
+    for (const known of this.#outcomes.values()) {
+      for (const { address, kind, message } of outcomes.filter(hasAnswered)) {
+        const earlier = known.get(address);
+        if (earlier !== undefined) known.set(address, { ...earlier, kind, message });
+      }
+    }
+    if (this.#isInDoubt() !== this.#wasInDoubt) this.#tell();
+  }
+
   /** Reports are used since events wait for others to be coalesced with. */
   handleReport(report: SerfReport | SwimReport): void {
     if (report.kind === "member-suspected") {

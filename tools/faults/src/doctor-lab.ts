@@ -252,8 +252,9 @@ export class DoctorLab {
         : ["every member", machine.name, machine.address, machine.endpoint].includes(place),
     );
     if (places.length === 0) throw new Error(`no machine is meant by '${fix}'`);
-    const flags = /^serf agent (.*)\.\.\.$/.exec(command)?.[1];
+    const [, first, flags] = /^(?:(.*) && )?serf agent (.*)\.\.\.$/.exec(command) ?? [];
     for (const machine of places) {
+      if (first !== undefined) await machine.shell(first);
       if (flags === undefined) await machine.shell(command);
       else
         await machine.start(

@@ -155,6 +155,21 @@ export const scenes: Readonly<Record<string, Scene>> = {
       );
     },
   },
+  "IPv4 announced to IPv6": {
+    async cause(lab) {
+      const { other, seed, sick } = lab;
+      for (const machine of lab.machines) {
+        machine.address = machine.address.replace("10.77.0.", "fd77::");
+        await machine.shell(`ip address add ${machine.address}/64 dev eth0 nodad`);
+        machine.flags = ["-retry-interval=1s", `-retry-join=${seed.endpoint}`];
+      }
+      await seed.shell("ip -4 address flush dev eth0");
+      other.flags.push(`-advertise=${other.endpoint}`);
+      await lab.start([seed, other]);
+      await sick.start();
+      await seed.prints(`EventMemberJoin: ${sick.name}`);
+    },
+  },
   "loopback address": {
     async cause(lab) {
       await lab.start([lab.seed, lab.other]);

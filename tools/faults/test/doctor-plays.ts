@@ -37,6 +37,10 @@ export const expected: Readonly<Record<string, Found>> = {
   // A seed without addresses of its own cannot know that it had a cluster. It says that it is alone.
   "seed restarted": { sick: ["split seed"], seed: [] },
   "wrong address": both("unreachable-address sick"),
+  "IPv4 announced to IPv6": {
+    sick: ["unreachable-address sick"],
+    seed: ["unreachable-address seed"],
+  },
   "loopback address": { sick: ["unreachable-address sick"], seed: ["private-address sick"] },
   "vanished address": both("unreachable-address sick"),
   "agent killed": { seed: ["unreachable-address sick"] },

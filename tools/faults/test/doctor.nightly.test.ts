@@ -6,15 +6,13 @@ import { canPlay, expected, play, PLAY_LIMIT_MS } from "./doctor-plays.ts";
 
 /** From there, a remedy cannot know the firewall, keyring file or new address of the sick host. */
 const ONLY_BY_SICK = new Set(["wrong keyring", "vanished address", "cut off"]);
-/** The sick agent cannot tell a cluster without a key from one with another. Its remedy names both. */
-const ONLY_BY_SEED = new Set(["needless key"]);
 
 /** The scene, and each host whose remedy is typed. */
 function plays(names: readonly string[]): (readonly [string, Play["by"]])[] {
   return names.flatMap((scene) =>
     (["sick", "seed"] as const)
       .filter((by) => (scene === "healthy" ? by === "sick" : expected[scene]?.[by]?.length))
-      .filter((by) => !(by === "sick" ? ONLY_BY_SEED : ONLY_BY_SICK).has(scene))
+      .filter((by) => by === "sick" || !ONLY_BY_SICK.has(scene))
       .map((by) => [scene, by] as const),
   );
 }

@@ -4,6 +4,7 @@
  */
 import { servicesOf } from "@x/serf/services";
 import type { Examination } from "./examination.ts";
+import { familyFault } from "./family-finding.ts";
 import type { Diagnosis, Finding } from "./finding.ts";
 import type { HostFindings } from "./host-findings.ts";
 import { logFindings } from "./log-findings.ts";
@@ -47,10 +48,20 @@ export function diagnosisOf(
 }
 
 function clusterFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
+  const family = familyFault(examination, serf);
+  if (family !== undefined) {
+    // Joins at addresses of the other family fail for the same cause.
+    const paths = examination.paths.filter((path) => !family.paths.includes(path));
+    return [family.finding, ...pathFindings({ ...examination, paths }, serf)];
+  }
   const own = ownFault(examination, serf);
   if (own !== undefined) return [own];
-  const findings = [
-    ...joinFindings(examination, serf),
+  const findings = [...joinFindings(examination, serf), ...pathFindings(examination, serf)];
+  return findings.length > 0 ? findings : healthFindings(examination);
+}
+
+function pathFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
+  return [
     ...ownNetworkFindings(examination),
     ...[...symptomsOf(examination)].flatMap(([symptom, paths]) =>
       paths.length === 0
@@ -62,5 +73,4 @@ function clusterFindings(examination: Examination, serf: AgentCommand): readonly
     ),
     ...logFindings(examination),
   ];
-  return findings.length > 0 ? findings : healthFindings(examination);
 }

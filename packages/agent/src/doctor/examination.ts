@@ -28,6 +28,8 @@ export interface UdpPath {
   readonly delayMs?: number;
   /** A program is there, but it does not accept this agent. */
   readonly refusal?: "key" | "label";
+  /** It refuses because of the key, and has none itself. */
+  readonly hasNoKey?: boolean;
   /** Set if larger datagrams are sent on this path, and are lost. */
   readonly passingBytes?: number;
 }

@@ -74,6 +74,13 @@ export function frequentCallers(log: readonly LogLine[]): readonly string[] {
 export const KEY_ERRORS: string =
   "No installed keys could decrypt the message|Encryption is configured but remote state is not encrypted|Remote state is encrypted and encryption is not configured";
 
+/** Whether the failure of an exchange that this agent began shows that the other side has no key. */
+export function isPlainAnswer(failure: string): boolean {
+  return /remote[ -]error: /.test(failure)
+    ? failure.includes("encryption is not configured")
+    : failure.includes("remote state is not encrypted");
+}
+
 /** A line about a message that could not be decrypted, after its level. The group is the sender. */
 export const UNDECRYPTED: string = `memberlist: (?:failed to receive: (?:${KEY_ERRORS})|Decrypt packet failed: .*) from=${ENDPOINT}`;
 

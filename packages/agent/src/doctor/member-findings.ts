@@ -47,7 +47,7 @@ export function memberFindings(
     const places = someNames(group.paths.map((path) => at(path.member)));
     if (symptom === "other-key") {
       const problem = `The encryption key of ${names} is not that of this cluster.`;
-      const evidence = `An agent answers at ${places}, but its messages and ours cannot be decrypted by the other.`;
+      const evidence = `An agent answers at ${places}, but it and this agent have no key in common.`;
       return [{ kind: "other-key", member, problem, evidence, fix: giveKey(names, examination) }];
     }
     if (symptom === "other-label") {

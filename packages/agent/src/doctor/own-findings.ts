@@ -4,6 +4,7 @@
  */
 import { type Examination, isLiving, type JoinAttempt } from "./examination.ts";
 import type { Finding } from "./finding.ts";
+import { isPlainAnswer } from "./log-lines.ts";
 import { ownNetworkOf } from "./own-networks.ts";
 import { type AgentCommand, remedy, restartWith, takeKey } from "./remedies.ts";
 import { at, quoted, shown, someNames } from "./wording.ts";
@@ -55,7 +56,8 @@ function addressFault(examination: Examination): Finding | undefined {
   };
 }
 
-function addressFlags({ self, settings }: Examination, address: string): readonly string[] {
+/** The flags with which the examined agent announces another address. */
+export function addressFlags({ self, settings }: Examination, address: string): readonly string[] {
   const endpoint = at({ address, port: self.port });
   const isWildcard = /^(?:0\.0\.0\.0|\[::\]|)(?::\d*)?$/.test(settings?.bind ?? "unknown");
   return [...(isWildcard ? [] : [`-bind=${endpoint}`]), `-advertise=${endpoint}`];
@@ -75,6 +77,18 @@ function refusalFault(examination: Examination, serf: AgentCommand): Finding | u
     return members.length === 1 ? [] : attempts.map(placeOf);
   };
   const [otherKey, otherLabel] = [refusing("key", "wrong-key"), refusing("label", "other-label")];
+  if (otherKey.length > 0 && isEncrypted && isClusterPlain(examination)) {
+    return {
+      kind: "other-key",
+      member: self.name,
+      problem: "This agent has an encryption key, and the cluster has none.",
+      evidence: `The answers of ${someNames(otherKey)} are not encrypted.`,
+      fix: remedy(
+        restartWith(),
+        "here, without -encrypt, encrypt_key and keyring_file; or give this key to all other members",
+      ),
+    };
+  }
   if (otherKey.length > 0) {
     const hasKeyringFile = settings !== undefined && settings.keyringFile !== "";
     return {
@@ -83,10 +97,10 @@ function refusalFault(examination: Examination, serf: AgentCommand): Finding | u
       problem: isEncrypted
         ? "This agent does not have the encryption key of the cluster."
         : "The cluster is encrypted, and this agent has no key.",
-      evidence: `Messages between this agent and ${someNames(otherKey)} cannot be decrypted.`,
+      evidence: `This agent cannot decrypt the answers of ${someNames(otherKey)}.`,
       fix: remedy(
         takeKey(serf, { hasKeyringFile }),
-        "here, with the KEY that 'serf keys -list' shows there; if there is none, start this agent without a key",
+        "here. To get the KEY, run 'serf keys -list' on a member of the cluster",
       ),
     };
   }
@@ -101,6 +115,16 @@ function refusalFault(examination: Examination, serf: AgentCommand): Finding | u
       "here, with the label that 'serf config' shows there; if that is no agent, correct the address",
     ),
   };
+}
+
+/** Whether all who refuse this agent because of its key have answered without encryption. */
+function isClusterPlain({ joinAttempts, paths }: Examination): boolean {
+  const members = paths.filter(
+    ({ member, refusal }) => refusal === "key" && member.status !== "left",
+  );
+  // The tests of the paths are newer than the joins.
+  if (members.length > 0) return members.every(({ hasNoKey }) => hasNoKey === true);
+  return joinAttempts.every(({ kind, message }) => kind !== "wrong-key" || isPlainAnswer(message));
 }
 
 const JOIN_FAULTS: readonly (readonly [JoinAttempt["kind"], what: string, first: string])[] = [
@@ -122,6 +146,7 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
   ];
   const left = new Set(paths.filter(({ udp }) => udp === "works").map(({ member }) => at(member)));
   const back = attempts
+    .filter(({ kind }) => kind === "refused" || kind === "unanswered")
     .map(placeOf)
     .filter((address) => answeringAddresses.has(address) && !left.has(address));
   if (back.length > 0) {

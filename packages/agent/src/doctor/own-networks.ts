@@ -13,6 +13,12 @@ export function ownNetworkOf(address: string): string | undefined {
   return OWN_NETWORKS.find(([, addresses]) => addresses.test(address))?.[0];
 }
 
+/** Whether machines have such an address even without a network of its family. */
+export function isOnEveryMachine(address: string): boolean {
+  // The others are also used for real networks.
+  return OWN_NETWORKS.slice(0, 3).some(([, addresses]) => addresses.test(address));
+}
+
 /** Whether only this machine can be reached at an IP address. */
 export function isLoopback(address: string): boolean {
   return ownNetworkOf(address) === OWN_NETWORKS[0]?.[0];

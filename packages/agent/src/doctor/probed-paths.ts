@@ -4,7 +4,7 @@
  */
 import type { Ask } from "./ask.ts";
 import { isLiving, type PathTests, type UdpPath, type UdpState } from "./examination.ts";
-import { KEY_ERRORS } from "./log-lines.ts";
+import { isPlainAnswer, KEY_ERRORS } from "./log-lines.ts";
 import { fetchPrograms, type MemberProgram } from "./member-programs.ts";
 import { findPassingSizes } from "./packet-sizes.ts";
 import type { PathTestInput } from "./patient.ts";
@@ -74,8 +74,9 @@ export async function probePaths(
         ...(passingBytes !== undefined && { passingBytes }),
       };
     }
-    const refusal = refusalOf(handshakes.get(name)?.failure);
-    if (refusal !== undefined) return { udp: "lost", refusal };
+    const failure = handshakes.get(name)?.failure ?? "";
+    const refusal = refusalOf(failure);
+    if (refusal !== undefined) return { udp: "lost", refusal, hasNoKey: isPlainAnswer(failure) };
     // Without datagrams from there, an ack of the gossiped query came over TCP. One of our members
     // sends that after the agent has asked it again, in a datagram.
     const isReached = relayed.has(name) || (gossiped.has(name) && !inward.has(name));
@@ -118,7 +119,7 @@ function stateOf({ outward, inward }: Record<"outward" | "inward", boolean>): Ud
   return inward ? "outward-lost" : "lost";
 }
 
-function refusalOf(failure = ""): UdpPath["refusal"] {
+function refusalOf(failure: string): UdpPath["refusal"] {
   if (KEY_FAILURE.test(failure)) return "key";
   // A member hangs up without a word if the label is not its own.
   return /^(?:closed|reset): /.test(failure) ? "label" : undefined;

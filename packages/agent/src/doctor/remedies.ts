@@ -29,7 +29,7 @@ export function remedy(commands: string | readonly string[], comment: string): s
 
 /** Starts an agent with other flags. */
 export function restartWith(...flags: readonly string[]): string {
-  return `serf agent ${flags.map(shellWord).join(" ")} ...`;
+  return ["serf agent", ...flags.map(shellWord), "..."].join(" ");
 }
 
 /** Writes a command for the examined agent. */
@@ -82,11 +82,11 @@ export function takeKey(
 export function giveKey(place: string, { isEncrypted }: { readonly isEncrypted: boolean }): string {
   if (!isEncrypted) {
     const comment = `on ${place}: without encrypt_key and keyring_file, since this cluster has no key`;
-    return remedy("serf agent ...", comment);
+    return remedy(restartWith(), comment);
   }
   const withFile = takeKey(agentCommand(), { hasKeyringFile: true }).join(" && ");
   return remedy(
     restartWith("-encrypt=KEY"),
-    `on ${place}, with the KEY that 'serf keys -list' shows here. If that agent has a keyring file, instead: ${withFile}`,
+    `on ${place}; to get the KEY, run 'serf keys -list' here. If that agent has a keyring file, instead: ${withFile}`,
   );
 }

@@ -203,6 +203,62 @@ describe("findings about addresses", () => {
   });
 });
 
+describe("findings about IPv4 and IPv6", () => {
+  const onIpv6 = (to: SeenMember): SeenMember => ({ ...to, address: `fd00::${to.name}` });
+  const having = (...addresses: string[]): Examination["network"] => ({
+    ...network,
+    interfaces: new Map(["127.0.0.1", "fe80::1", ...addresses].map((each) => [each, "ens5"])),
+    sourceAddress: addresses[0],
+  });
+
+  it("are one on a machine with both, whose address some members cannot reach", () => {
+    const failed = { ...onIpv6(d), status: "failed" };
+    const paths = [path(b), path(onIpv6(c), { udp: "lost" }), path(failed, { udp: "lost" })];
+
+    expect(brief({ paths, network: having("10.0.0.1", "fd00::a") })).toEqual([
+      "unreachable-address a: serf leave && serf agent '-advertise=[fd00::a]:7946' ...",
+    ]);
+  });
+
+  it("are one on a machine that lacks a family, and hide no other fault", () => {
+    const silent = { udp: "lost", tcp: "unanswered" } as const;
+    const stopped = path(onIpv6(d), { udp: "lost", tcp: "refused" });
+    const found = find({
+      self: onIpv6(self),
+      network: having("fd00::a", "172.17.0.1"),
+      paths: [
+        path(b, { ...silent, udp: "inward-lost" }),
+        path({ ...c, status: "failed" }, silent),
+        stopped,
+      ],
+    });
+
+    expect(found.map(({ problem }) => problem)).toEqual([
+      "This machine has no IPv4, so it cannot reach the members that announce an IPv4 address: b, c.",
+      "d is down: the machine runs, but no agent.",
+    ]);
+    expect(found[0]?.fix).toMatch(
+      /^serf leave && serf agent -advertise=ADDRESS .* on b, c, with the IPv6 /,
+    );
+  });
+
+  it("are none if a firewall here drops the datagrams of both", () => {
+    const paths = [b, onIpv6(c)].map((to) => path(to, { udp: "inward-lost" }));
+
+    expect(find({ paths, network: having("10.0.0.1", "fd00::a") })).toMatchObject([
+      { kind: "udp-blocked", member: "a" },
+    ]);
+  });
+
+  it("are none where both families work, also if a member is down", () => {
+    const paths = [path(onIpv6(b)), path(onIpv6(c), { udp: "lost", tcp: "unanswered" }), path(d)];
+
+    expect(brief({ paths, network: having("10.0.0.1", "fd00::a") })).toEqual([
+      "unreachable-address c: serf force-leave c",
+    ]);
+  });
+});
+
 describe("findings about joins", () => {
   const attempt = (kind: JoinAttempt["kind"]): JoinAttempt => ({
     text: "seed",
@@ -224,6 +280,27 @@ describe("findings about joins", () => {
     expect(brief({ paths: [], joinAttempts, settings })).toEqual([
       "other-key a: serf keys -install=KEY && serf keys -use=KEY",
     ]);
+  });
+
+  it("take the key away from an agent whose cluster has none", () => {
+    const failing = (message: string): string[] =>
+      brief({ paths: [], joinAttempts: [{ ...attempt("wrong-key"), message }] });
+    const plain = "Encryption is configured but remote state is not encrypted";
+    const [without, withKey] = ["serf agent ...", "serf agent -encrypt=KEY ..."];
+
+    expect([
+      ...failing(plain),
+      ...failing("remote error: Remote state is encrypted and encryption is not configured"),
+      ...brief({ paths: all({ udp: "lost", refusal: "key", hasNoKey: true }) }),
+      ...failing(`remote error: ${plain}`),
+    ]).toEqual([without, without, without, withKey].map((fix) => `other-key a: ${fix}`));
+  });
+
+  it("are none for a seed that was joined at a second address", () => {
+    const address = "[fd00::2]:7946";
+    const joinAttempts = [{ ...attempt("joined"), address }];
+
+    expect(brief({ joinAttempts, answeringAddresses: new Set([address]) })).toEqual([]);
   });
 
   it("are none for an agent that is alone, which says that it could check nothing with others", () => {

@@ -62,6 +62,25 @@ describe("the readiness of an agent", () => {
     expect(changes).toEqual([true]);
   });
 
+  it("forgets a failure at a second address of a seed when a join by hand succeeds there", async () => {
+    const port = await freePort();
+    const address = `127.0.0.1:${port}`;
+    const { agent } = await agents.start(WEB, { retryJoin: [address], retryIntervalMs: 3_600_000 });
+    await until("an attempt", () => agent.readiness.joinAddresses.length > 0);
+    const seed = await agents.start("seed");
+    const proxy = createServer((socket) => {
+      const onward = connect(seed.port, "127.0.0.1");
+      socket.on("error", () => onward.destroy()).pipe(onward);
+      onward.on("error", () => socket.destroy()).pipe(socket);
+    });
+    onTestFinished(() => void proxy.close());
+    await once(proxy.listen(port, "127.0.0.1"), "listening");
+
+    await agent.backend.join([address], { ignoreOldEvents: true });
+
+    expect(agent.readiness.joinAddresses).toMatchObject([{ address, kind: "joined" }]);
+  });
+
   it("is unknown to a client of an older agent, and the client keeps its connection", async () => {
     const { agent } = await agents.start("older");
     await agent.startRpc("");

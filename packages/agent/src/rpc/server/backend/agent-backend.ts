@@ -53,6 +53,8 @@ export interface AgentBackendParts {
   readonly agentStats?: () => Tags | undefined;
   /** Called when a join has reached at least one member. */
   readonly onJoined?: () => void;
+  /** Gets the outcome at each address of every join. */
+  readonly onJoinOutcomes?: JoinOptions["onOutcomes"];
   readonly readiness?: () => Readiness;
   readonly operator?: OperatorCommands;
   readonly leave: () => Promise<void>;
@@ -114,7 +116,13 @@ export class AgentBackend implements RpcBackend {
     this.#log("INFO", `joining: [${addresses.join(" ")}] replay: ${replay}`);
     if (addresses.length === 0) return 0;
     try {
-      const count = await this.#parts.serf.join(addresses, options);
+      const count = await this.#parts.serf.join(addresses, {
+        ...options,
+        onOutcomes: (outcomes) => {
+          options.onOutcomes?.(outcomes);
+          this.#parts.onJoinOutcomes?.(outcomes);
+        },
+      });
       this.#log("INFO", `joined: ${count} nodes`);
       if (count > 0) this.#parts.onJoined?.();
       return count;
