@@ -15,7 +15,12 @@
  * - `too-large` – it was never queued, because it is longer than `maxPayloadBytes`.
  */
 export type FinishReason =
-  "transmitted" | "overheard" | "invalidated" | "pruned" | "reset" | "too-large";
+  | "transmitted"
+  | "overheard"
+  | "invalidated"
+  | "pruned"
+  | "reset"
+  | "too-large";
 
 /**
  * One rumour. There are three kinds:

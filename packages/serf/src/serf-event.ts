@@ -7,7 +7,11 @@ export type LamportTime = bigint;
 
 /** What can happen to members. `member-reap`: the member was forgotten after a long absence. */
 export type MemberEventKind =
-  "member-join" | "member-leave" | "member-failed" | "member-update" | "member-reap";
+  | "member-join"
+  | "member-leave"
+  | "member-failed"
+  | "member-update"
+  | "member-reap";
 
 /** Something happened to one or more members. */
 export interface MemberEvent {

@@ -133,7 +133,11 @@ export type SerfReport = Readonly<
       from: string;
       lamportTime: LamportTime;
       reason:
-        "unknown-query" | "duplicate-ack" | "duplicate-response" | "limit-reached" | "ack-unwanted";
+        | "unknown-query"
+        | "duplicate-ack"
+        | "duplicate-response"
+        | "limit-reached"
+        | "ack-unwanted";
     }
   /** Members were asked again because their answer did not come. */
   | { kind: "query-reasked"; name: string; memberCount: number }

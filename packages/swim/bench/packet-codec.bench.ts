@@ -77,7 +77,6 @@ for (const compress of [false, true]) {
     bench("encode", () => void encodeStream(pushPull, settings, { role: "dialler", compress }));
     bench("decode", () => new StreamReader(settings, "acceptor").push(bytes));
     bench("unwrap and decode the first 1,000, as one slice", () =>
-      new StreamReader(settings, "acceptor").push(bytes, 1000),
-    );
+      new StreamReader(settings, "acceptor").push(bytes, 1000));
   });
 }

@@ -26,10 +26,8 @@ for (const size of [60, 1400]) {
   const packet = sealPacket([part], settings, options);
   describe(`AES-256-GCM, ${size} bytes`, () => {
     bench("seal a packet", () => void sealPacket([part], settings, options));
-    bench(
-      "seal a packet, each nonce asked from the system",
-      () => void sealPacket([part], unpooled, options),
-    );
+    bench("seal a packet, each nonce asked from the system", () =>
+      void sealPacket([part], unpooled, options));
     bench("open a packet", () => openPacket(packet, settings, sink));
   });
 

@@ -17,11 +17,15 @@
  * Source: coordinates specification §4 step 1, §10 numbers 1 to 3.
  */
 export type RejectionReason =
-  "dimension-mismatch" | "not-finite" | "out-of-bounds" | "rtt-out-of-range";
+  | "dimension-mismatch"
+  | "not-finite"
+  | "out-of-bounds"
+  | "rtt-out-of-range";
 
 /** Whether an input was accepted. A refused one changes nothing. */
 export type Outcome =
-  { readonly kind: "accepted" } | { readonly kind: "rejected"; readonly reason: RejectionReason };
+  | { readonly kind: "accepted" }
+  | { readonly kind: "rejected"; readonly reason: RejectionReason };
 
 /** One frozen value for all accepted inputs, because there may be hundreds of thousands per second. */
 export const ACCEPTED: Outcome = Object.freeze({ kind: "accepted" });

@@ -8,7 +8,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { cpus, totalmem } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { format, resolveConfig } from "prettier";
+import { format } from "oxfmt";
 
 /** The folder of the repository. */
 export const root = fileURLToPath(new URL("../../../", import.meta.url));
@@ -41,7 +41,7 @@ export function withBlocks(page: string, blocks: Blocks): string {
 export async function filledPage(path: string, blocks: Blocks): Promise<string> {
   const filepath = join(root, path);
   const text = withBlocks(readFileSync(filepath, "utf8"), blocks);
-  return format(text, { ...(await resolveConfig(filepath)), filepath });
+  return (await format(filepath, text)).code;
 }
 
 /** @param path - from the root of the repository. */

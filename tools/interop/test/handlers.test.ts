@@ -270,38 +270,35 @@ describe("answers and accidents", () => {
     }
   });
 
-  it.concurrent(
-    "stop neither our agent nor its other scripts, though one hangs and one is killed",
-    async () => {
-      const group = new AgentGroup();
-      const stop = join(folder, "stop");
-      const heard = join(folder, "heard");
-      try {
-        const agent = await group.start(ours, {
-          node: "foo",
-          flags: [
-            `-event-handler=user=while [ ! -e ${stop} ]; do sleep 0.2; done`,
-            "-event-handler=user=kill -9 $$",
-            "-event-handler=user=exec <&-; exit 1",
-            `-event-handler=user=cat >> ${heard}`,
-          ],
-        });
-        await using recorder = await EventRecorder.listen(agent);
-        for (const payload of ["1", "2", "3"]) {
-          await recorder.client.userEvent("go", Buffer.from(payload));
-        }
-
-        await until("the last script has run three times", () => {
-          return existsSync(heard) && readFileSync(heard, "utf8") === "1\n2\n3\n";
-        });
-
-        await agent.sees("slow, execution exceeding 1s");
-        await agent.sees("signal: killed");
-        expect((await recorder.client.members()).length).toBe(1);
-      } finally {
-        writeFileSync(stop, "");
-        await group.close();
+  it.concurrent("stop neither our agent nor its other scripts, though one hangs and one is killed", async () => {
+    const group = new AgentGroup();
+    const stop = join(folder, "stop");
+    const heard = join(folder, "heard");
+    try {
+      const agent = await group.start(ours, {
+        node: "foo",
+        flags: [
+          `-event-handler=user=while [ ! -e ${stop} ]; do sleep 0.2; done`,
+          "-event-handler=user=kill -9 $$",
+          "-event-handler=user=exec <&-; exit 1",
+          `-event-handler=user=cat >> ${heard}`,
+        ],
+      });
+      await using recorder = await EventRecorder.listen(agent);
+      for (const payload of ["1", "2", "3"]) {
+        await recorder.client.userEvent("go", Buffer.from(payload));
       }
-    },
-  );
+
+      await until("the last script has run three times", () => {
+        return existsSync(heard) && readFileSync(heard, "utf8") === "1\n2\n3\n";
+      });
+
+      await agent.sees("slow, execution exceeding 1s");
+      await agent.sees("signal: killed");
+      expect((await recorder.client.members()).length).toBe(1);
+    } finally {
+      writeFileSync(stop, "");
+      await group.close();
+    }
+  });
 });

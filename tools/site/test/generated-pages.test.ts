@@ -1,7 +1,7 @@
 import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { format } from "prettier";
+import { format } from "oxfmt";
 import { describe, expect, it } from "vitest";
 import { configKeys } from "../../../packages/agent/src/config/config-keys.ts";
 import site from "../../../docs/.vitepress/config.ts";
@@ -14,8 +14,8 @@ import { settingsPage } from "../src/settings-page.ts";
 const docs = fileURLToPath(new URL("../../../docs/", import.meta.url));
 
 /** As `npm run format` leaves it. */
-function formatted(markdown: string): Promise<string> {
-  return format(markdown, { parser: "markdown", printWidth: 100 });
+async function formatted(markdown: string): Promise<string> {
+  return (await format("page.md", markdown)).code;
 }
 
 describe("pages made from the code", () => {

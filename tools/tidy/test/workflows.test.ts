@@ -10,7 +10,7 @@ const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"))
   readonly scripts: Readonly<Record<string, string>>;
 };
 
-/** Prettier, which checks the format, parses them: here is what only we know. */
+/** The check of the format parses them: here is what only we know. */
 describe("workflows", () => {
   it("are those of a change, of the night, and of a release", () => {
     expect(names).toEqual(["ci.yml", "nightly.yml", "release.yml"]);

@@ -11,7 +11,13 @@ const SAMPLE_LIMIT = 2_000;
 const RATE_WINDOW_MS = 60_000;
 
 export type FigureName =
-  "alive" | "failed" | "health" | "intentQueue" | "eventQueue" | "queryQueue" | "messagesPerMinute";
+  | "alive"
+  | "failed"
+  | "health"
+  | "intentQueue"
+  | "eventQueue"
+  | "queryQueue"
+  | "messagesPerMinute";
 
 const NAMES: readonly FigureName[] = [
   "alive",

@@ -3,4 +3,5 @@ export type PanelKind = "event" | "query" | "keys" | "doctor" | "log" | "help";
 
 /** The content of the side panel. */
 export type Side =
-  { readonly kind: "member"; readonly name: string } | { readonly kind: PanelKind };
+  | { readonly kind: "member"; readonly name: string }
+  | { readonly kind: PanelKind };

@@ -16,7 +16,13 @@ import { decodeTags } from "../wire/tag-codec.ts";
 
 /** The result for a member's status; `ignored` and `time-only` leave it unchanged. */
 export type Transition =
-  "joined" | "failed" | "left" | "leaving" | "recovered" | "time-only" | "ignored";
+  | "joined"
+  | "failed"
+  | "left"
+  | "leaving"
+  | "recovered"
+  | "time-only"
+  | "ignored";
 
 /** One member of the table. Only the registry changes it. */
 export class RegistryEntry {

@@ -10,7 +10,12 @@
 
 /** A value in a JSON text. */
 export type JsonValue =
-  null | boolean | number | string | readonly JsonValue[] | { readonly [key: string]: JsonValue };
+  | null
+  | boolean
+  | number
+  | string
+  | readonly JsonValue[]
+  | { readonly [key: string]: JsonValue };
 
 /** The text is not JSON. The message names the position. */
 export class JsonError extends Error {

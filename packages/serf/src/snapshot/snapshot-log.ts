@@ -20,7 +20,8 @@ import type { SnapshotState } from "./snapshot-state.ts";
 
 /** What a snapshot records. User events and queries may be passed as they are. */
 export type SnapshotEvent =
-  MemberEvent | { readonly kind: "user" | "query"; readonly lamportTime: LamportTime };
+  | MemberEvent
+  | { readonly kind: "user" | "query"; readonly lamportTime: LamportTime };
 
 /** Options of a `SnapshotLog`. */
 export interface SnapshotLogOptions {

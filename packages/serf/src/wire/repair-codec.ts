@@ -70,7 +70,10 @@ export interface WithheldMessage {
 
 /** Every message of a comparison. */
 export type RepairMessage =
-  SummaryMessage | InventoryMessage | MissingEventsMessage | WithheldMessage;
+  | SummaryMessage
+  | InventoryMessage
+  | MissingEventsMessage
+  | WithheldMessage;
 
 /** The first and last time of each range, in one list. */
 const ranges: Format<readonly TimeRange[]> = {

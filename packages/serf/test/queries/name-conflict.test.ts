@@ -13,7 +13,9 @@ const NO_ADDRESS = new Uint8Array([1, 2, 3, 4, 5]);
 
 /** A vote for an address, and for a port unless it is the usual one. */
 type Ballot =
-  Uint8Array | undefined | { readonly address: Uint8Array | undefined; readonly port: number };
+  | Uint8Array
+  | undefined
+  | { readonly address: Uint8Array | undefined; readonly port: number };
 
 class Vote {
   readonly parts: SerfParts;

@@ -40,7 +40,8 @@ type Settled = (failure: ExchangeFailure | undefined, nowMs: number) => void;
 
 /** Whether a received state can be merged, and which records to skip; or why not. */
 type CheckedState =
-  Extract<VersionAgreement, { kind: "agreed" }> | ({ readonly kind: "refused" } & ExchangeFailure);
+  | Extract<VersionAgreement, { kind: "agreed" }>
+  | ({ readonly kind: "refused" } & ExchangeFailure);
 
 /** The member to exchange state with. */
 export interface ExchangePartner {

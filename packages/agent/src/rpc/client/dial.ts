@@ -55,7 +55,8 @@ export function dial(address: string, options: DialOptions): Promise<Socket> {
 
 /** A port, or a socket file. */
 export type DialTarget =
-  { readonly host: string; readonly port: number } | { readonly path: string };
+  | { readonly host: string; readonly port: number }
+  | { readonly path: string };
 
 /** `tcp 127.0.0.1:7373` or `unix /run/serf.sock`. */
 function placeText(target: DialTarget): string {

@@ -65,7 +65,8 @@ export class RpcClient implements AsyncDisposable {
   readonly #session: RpcSession;
   readonly #membersBody = new RepeatedBody(commandCodecs.members.response);
   #lastMembers:
-    { readonly body: MembersResponse; readonly members: readonly RpcMember[] } | undefined;
+    | { readonly body: MembersResponse; readonly members: readonly RpcMember[] }
+    | undefined;
 
   readonly #connectAgain: ((options: Cancellable) => Promise<RpcSession>) | undefined;
   /** For the commands that not every agent has: whether this one has them. */

@@ -5,7 +5,9 @@ import type { RunningQuery } from "../running-serf.ts";
 
 /** An event. A query has a key, with which the program answers it. */
 export type SentEvent =
-  MemberEvent | UserEvent | (Omit<QueryEvent, "respond"> & { readonly key: number });
+  | MemberEvent
+  | UserEvent
+  | (Omit<QueryEvent, "respond"> & { readonly key: number });
 
 /** A query that the program has begun. */
 export interface BegunQuery extends Pick<RunningQuery, "id" | "lamportTime" | "expected"> {
