@@ -71,7 +71,7 @@ export default defineConfig({
     setupFiles: ["tools/run/property-seed.ts"],
     ...(process.env["TURBO_HASH"] && { reporters: ["minimal", ["json", report]] }),
     // Simulations run with a hundred seeds under CI, and with a thousand every night.
-    env: process.env["CI"] ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "10" },
+    env: process.env["CI"] ? {} : { SIM_SEEDS: process.env["SIM_SEEDS"] ?? "3" },
     pool: "forks",
     maxWorkers: 2,
     testTimeout: 60_000,
