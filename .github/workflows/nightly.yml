@@ -33,6 +33,8 @@ jobs:
             run: npm run sim -- fuzz --cases 20000000 --seed $GITHUB_RUN_NUMBER
           - what: stories from a thousand seeds
             run: SIM_SEEDS=1000 npx vitest run packages/swim/test/simulation packages/serf/test/simulation tools/simulate/test/every-fault.sim.test.ts --testTimeout=3600000
+          - what: the promise about events from 200 seeds
+            run: npx vitest run event-promise.sim.nightly
           - what: a day of churn
             run: npx vitest run day.nightly
           - what: plain joins from a hundred seeds
