@@ -167,25 +167,30 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     await until("both use five servers", all("web-1,web-2,web-3,web-4,web-5"));
     expect(readFileSync(reloads, "utf8").trim().split("\n").sort()).toEqual(["haproxy", "nginx"]);
 
+    // Retries hide a dead server, so the answers do not show that it has left the list. Several dead
+    // ones in one list could use up the retries of a request.
+    const only = (names: string) => async (): Promise<boolean> => {
+      const counts = ["haproxy.cfg", "upstream.conf"].map(
+        (file) => readFileSync(join(folder, file), "utf8").match(/^ {2}server /gm)?.length,
+      );
+      return counts.every((count) => count === names.split(",").length) && all(names)();
+    };
     await agents[1]?.command(ours, ["leave"]);
     stopWeb("web-2");
+    await until("both drop the one that has left", only("web-1,web-3,web-4,web-5"));
+
     await added[0]?.kill();
     stopWeb("web-4");
-    await until("both use the three that are left", all("web-1,web-3,web-5"));
+    await until("both drop the one that has died", only("web-1,web-3,web-5"));
 
     await agents[2]?.command(ours, ["drain", "-wait=0s"]);
     stopWeb("web-5");
-    await until("both use the one that is neither drained nor broken", async () => {
-      const files = ["haproxy.cfg", "upstream.conf"].map((file) =>
-        readFileSync(join(folder, file), "utf8"),
-      );
-      return files.every((text) => text.match(/^ {2}server /gm)?.length === 1) && all("web-1")();
-    });
+    await until("both use the one that is neither drained nor broken", only("web-1"));
 
     isOver = true;
     await asking;
     expect(failures).toEqual([]);
-  });
+  }, 120_000);
 
   it("never get the result of a broken template", async () => {
     const target = join(folder, "kept.cfg");
