@@ -131,6 +131,7 @@ export default {
           { text: "Tour", link: "/docs/tour" },
           { text: "A load balancer", link: "/examples/recipes/haproxy/" },
           { text: "Install", link: "/docs/install" },
+          { text: "Upgrading", link: "/docs/upgrading" },
           { text: "Commands", link: "/docs/commands" },
           { text: "Configuration", link: "/docs/configuration" },
           { text: "Services, checks and drain", link: "/docs/services" },
