@@ -5,15 +5,14 @@
 import type { RunningSerf } from "@x/serf/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { Readiness } from "../readiness.ts";
-import type { Ask } from "./ask.ts";
-import { diagnosisOf } from "./diagnosis.ts";
-import type { Examination } from "./examination.ts";
-import { examine } from "./examine.ts";
-import type { Diagnosis } from "./finding.ts";
-import { type HostFindings, watchHost } from "./host-findings.ts";
-import type { Patient } from "./patient.ts";
-import { probePaths } from "./probed-paths.ts";
-import { proberOf } from "./prober.ts";
+import type { Ask } from "./collect/gossiped-pings.ts";
+import { diagnosisOf } from "./rules/diagnosis.ts";
+import type { Examination } from "./facts/examination.ts";
+import { examine } from "./collect/examine.ts";
+import type { Diagnosis } from "./rules/finding.ts";
+import type { Patient } from "./collect/patient.ts";
+import { probePaths } from "./collect/probed-paths.ts";
+import { proberOf } from "./collect/prober.ts";
 
 /** What the doctor uses of its agent. */
 export interface ExaminedAgent {
@@ -30,7 +29,7 @@ export interface ExaminedAgent {
 /** Examines one agent. A failure is the caller's error, and does not touch the agent. */
 export class AgentDoctor {
   readonly #agent: ExaminedAgent;
-  #running: Promise<readonly [Examination, HostFindings]> | undefined;
+  #running: Promise<Examination> | undefined;
 
   constructor(agent: ExaminedAgent) {
     this.#agent = agent;
@@ -42,20 +41,8 @@ export class AgentDoctor {
    * @param rpcAddress - where the operator reaches the agent.
    */
   async diagnose(rpcAddress?: string): Promise<Diagnosis> {
-    this.#running ??= this.#examine().finally(() => (this.#running = undefined));
-    const [examination, host] = await this.#running;
-    return diagnosisOf(examination, host, rpcAddress);
-  }
-
-  async #examine(): Promise<readonly [Examination, HostFindings]> {
-    const { config } = this.#agent;
-    const checkHost = await watchHost({
-      pid: process.pid,
-      userId: process.geteuid?.() ?? 0,
-      config,
-    });
-    const examination = await examine(patientOf(this.#agent));
-    return [examination, await checkHost(examination)];
+    this.#running ??= examine(patientOf(this.#agent)).finally(() => (this.#running = undefined));
+    return diagnosisOf(await this.#running, rpcAddress);
   }
 }
 
@@ -64,9 +51,10 @@ function patientOf(agent: ExaminedAgent): Patient {
   const ask: Ask = ({ name, payload, ...options }) => serf.query(name, payload, options);
   // The log keeps only its last lines, and the tests write many.
   const earlier = readMarkedLog(backend);
+  const isLinux = process.platform === "linux";
   return {
     isHere: true,
-    settings: config,
+    process: { isLinux, pid: process.pid, userId: process.geteuid?.() ?? 0, config },
     ask,
     members: () =>
       Promise.resolve(

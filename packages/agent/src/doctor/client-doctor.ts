@@ -1,13 +1,12 @@
 /** The doctor beside an agent that cannot examine itself: HashiCorp's, or an older one of ours. */
 import type { RpcClient } from "../rpc/client/rpc-client.ts";
-import { findAgentProcess } from "./agent-process.ts";
-import { diagnosisOf } from "./diagnosis.ts";
-import { examine, ownAddresses } from "./examine.ts";
-import type { Diagnosis } from "./finding.ts";
-import { type HostFindings, watchHost } from "./host-findings.ts";
-import { isLoopback } from "./own-networks.ts";
-import type { Patient } from "./patient.ts";
-import { queryPaths } from "./queried-paths.ts";
+import { findAgentProcess } from "./collect/agent-process.ts";
+import { diagnosisOf } from "./rules/diagnosis.ts";
+import { examine, ownAddresses } from "./collect/examine.ts";
+import type { Diagnosis } from "./rules/finding.ts";
+import { isLoopback } from "./facts/own-networks.ts";
+import type { Patient } from "./collect/patient.ts";
+import { queryPaths } from "./collect/queried-paths.ts";
 
 /** Options of `diagnose`. */
 export interface DiagnoseOptions {
@@ -21,13 +20,6 @@ export interface DiagnoseOptions {
 
 const LOG_LINE_LIMIT = 8_192;
 
-const HOST_UNCHECKED: HostFindings = {
-  findings: [],
-  unchecked: [
-    "The agent's files and system limits: run serf doctor on its machine (Linux), as root or as its user.",
-  ],
-};
-
 /** @throws the client's error if the agent does not answer. */
 export async function diagnoseOverRpc(
   client: RpcClient,
@@ -35,7 +27,6 @@ export async function diagnoseOverRpc(
 ): Promise<Diagnosis> {
   const cancellable = signal === undefined ? {} : { signal };
   const agent = rpcAddress === undefined ? undefined : await findAgentProcess(rpcAddress);
-  const checkHost = agent && (await watchHost(agent));
   const { agent: about } = await client.stats(cancellable);
   const self = (await client.members(cancellable)).find(({ name }) => name === about?.["name"]);
   const address = self?.address ?? "";
@@ -49,7 +40,7 @@ export async function diagnoseOverRpc(
   reading.catch(() => undefined);
   const patient: Patient = {
     isHere: agent !== undefined || isLoopback(address) || ownAddresses().has(address),
-    settings: agent?.config,
+    process: agent,
     ask: (query) => client.query(query, cancellable),
     members: () => client.members(cancellable),
     stats: () => client.stats(cancellable),
@@ -59,8 +50,7 @@ export async function diagnoseOverRpc(
   };
   try {
     await monitor.ready;
-    const examination = await examine(patient);
-    return diagnosisOf(examination, (await checkHost?.(examination)) ?? HOST_UNCHECKED, rpcAddress);
+    return diagnosisOf(await examine(patient), rpcAddress);
   } finally {
     monitor.close();
     // One more call, so that all earlier data of the agent has been read. Otherwise the agent would

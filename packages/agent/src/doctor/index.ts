@@ -1,19 +1,19 @@
 /**
  * Finds problems of a cluster, as plain data for `serf doctor`, the dashboard and other programs.
  *
- * Read `finding.ts` (the result), `examination.ts` (the facts), `examine.ts` (how they are collected),
- * and `diagnosis.ts`, which applies the rules of the `*-findings.ts` files.
+ * `collect/` talks to the network and the system, and decides nothing. It fills in
+ * `facts/examination.ts`. `rules/` reads only those facts, and makes findings: start at `diagnosis.ts`.
  *
  * @packageDocumentation
  */
 import type { RpcClient } from "../rpc/client/rpc-client.ts";
 import { type DiagnoseOptions, diagnoseOverRpc } from "./client-doctor.ts";
-import type { Diagnosis } from "./finding.ts";
+import type { Diagnosis } from "./rules/finding.ts";
 
 export type { DiagnoseOptions } from "./client-doctor.ts";
-export type { Diagnosis, Finding, FindingKind, ServiceCount } from "./finding.ts";
-export { fetchPrograms } from "./member-programs.ts";
-export type { AckedQuery, MemberProgram } from "./member-programs.ts";
+export type { Diagnosis, Finding, FindingKind, ServiceCount } from "./rules/finding.ts";
+export { fetchPrograms } from "./collect/member-programs.ts";
+export type { AckedQuery, MemberProgram } from "./collect/member-programs.ts";
 
 /**
  * Examines the cluster, which takes some seconds if something is wrong. Our agent does that itself.

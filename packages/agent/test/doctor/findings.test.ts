@@ -1,10 +1,15 @@
 import { instancesOf } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
-import { diagnosisOf } from "../../src/doctor/diagnosis.ts";
-import type { Examination, JoinAttempt, Path, SeenMember } from "../../src/doctor/examination.ts";
-import type { Diagnosis, Finding } from "../../src/doctor/finding.ts";
-import { parseChains } from "../../src/doctor/firewall-chains.ts";
-import { failedPings, loggedJoinAttempts, readLog } from "../../src/doctor/log-lines.ts";
+import { diagnosisOf } from "../../src/doctor/rules/diagnosis.ts";
+import type {
+  Examination,
+  JoinAttempt,
+  Path,
+  SeenMember,
+} from "../../src/doctor/facts/examination.ts";
+import type { Diagnosis, Finding } from "../../src/doctor/rules/finding.ts";
+import { parseChains } from "../../src/doctor/collect/firewall-chains.ts";
+import { failedPings, loggedJoinAttempts, readLog } from "../../src/doctor/facts/log-lines.ts";
 
 function member(name: string, number: number, change: Partial<SeenMember> = {}): SeenMember {
   return { name, address: `10.0.0.${number}`, port: 7946, status: "alive", tags: {}, ...change };
@@ -43,13 +48,14 @@ function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string): Diag
     answeringAddresses: new Set(),
     callers: [],
     network,
+    host: { isLinux: true, pid: 1, userId: 0, unwritable: [], unchecked: [] },
     settings: { bind: "0.0.0.0", advertise: "", keyringFile: "" },
     log: [],
     instances: [],
     unchecked: [],
     ...change,
   };
-  return diagnosisOf(examination, { findings: [], unchecked: [] }, rpcAddress);
+  return diagnosisOf(examination, rpcAddress);
 }
 
 function find(change?: Partial<Examination>, rpcAddress?: string): readonly Finding[] {

@@ -5,9 +5,11 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { findAgentProcess } from "../../src/doctor/agent-process.ts";
-import type { SeenMember } from "../../src/doctor/examination.ts";
-import { dropFinding, watchHost } from "../../src/doctor/host-findings.ts";
+import { defaultAgentConfig } from "../../src/config/config-keys.ts";
+import { findAgentProcess } from "../../src/doctor/collect/agent-process.ts";
+import type { SeenMember } from "../../src/doctor/facts/examination.ts";
+import { type AgentProcess, watchHost } from "../../src/doctor/collect/host.ts";
+import { hostFindings } from "../../src/doctor/rules/host-findings.ts";
 
 let folder = "";
 const children: ChildProcess[] = [];
@@ -47,6 +49,15 @@ async function processAt(rpcPort: number) {
   return found;
 }
 
+/** @returns a function that ends the examination. */
+async function watch(agent: AgentProcess) {
+  const read = await watchHost(agent);
+  return async (cluster: Parameters<typeof read>[0]) => {
+    const host = await read(cluster);
+    return { findings: hostFindings({ ...cluster, host }), unchecked: host.unchecked };
+  };
+}
+
 describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
   it("is found only at an address of this machine on which it listens, and not behind a tunnel", async () => {
     const [agent, tunnel] = await Promise.all([start("agent"), start("ssh")]);
@@ -66,7 +77,7 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
     );
     const agent = await processAt(rpcPort);
 
-    const { findings, unchecked } = await (await watchHost(agent))(cluster);
+    const { findings, unchecked } = await (await watch(agent))(cluster);
 
     expect(unchecked).toEqual([]);
     expect(findings).toMatchObject([
@@ -79,7 +90,7 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
 
   it("has the drops at its own socket counted, and what cannot be read is named", async () => {
     const { child, rpcPort, cluster } = await start("agent");
-    const check = await watchHost(await processAt(rpcPort));
+    const check = await watch(await processAt(rpcPort));
     const socket = createSocket("udp4");
     for (let count = 0; count < 50; count += 1) {
       await new Promise((resolve) =>
@@ -97,9 +108,27 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
   });
 });
 
-describe("dropped packets", () => {
-  it("ask for rmem_max, unless that is large enough", () => {
-    expect(dropFinding(5, 212_992).fix).toMatch(/^sysctl -w net\.core\.rmem_max=2097152 /);
-    expect(dropFinding(5, 4_194_304).fix).toMatch(/^top /);
+describe("the machine of an agent", () => {
+  const self = { name: "a", address: "10.0.0.1", port: 7946, status: "alive", tags: {} };
+  const cluster = { self, members: [self] };
+
+  it("needs a larger rmem_max if it drops packets, unless that is large enough", () => {
+    const host = { isLinux: true, pid: 1, userId: 0, unwritable: [], unchecked: [] };
+    const fixAt = (receiveBufferBytes: number) =>
+      hostFindings({ ...cluster, host: { ...host, droppedCount: 5, receiveBufferBytes } })[0]?.fix;
+
+    expect(fixAt(212_992)).toMatch(/^sysctl -w net\.core\.rmem_max=2097152 /);
+    expect(fixAt(4_194_304)).toMatch(/^top /);
+  });
+
+  it("has its files checked on Windows and macOS, without a word about /proc", async () => {
+    const config = { ...defaultAgentConfig, tagsFile: join(folder, "gone", "tags") };
+    // No process has this number, so reading /proc would fail on Linux too.
+    const check = await watch({ isLinux: false, pid: 0, userId: 501, config });
+
+    const result = await check(cluster);
+
+    expect(result).toMatchObject({ findings: [{ kind: "file-not-writable" }], unchecked: [] });
+    expect(JSON.stringify(result)).not.toContain("/proc");
   });
 });

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { findPassingSizes } from "../../src/doctor/packet-sizes.ts";
-import type { Prober } from "../../src/doctor/prober.ts";
+import { findPassingSizes } from "../../src/doctor/collect/packet-sizes.ts";
+import type { Prober } from "../../src/doctor/collect/prober.ts";
 
 /** A request over TCP is this much longer than the datagram that it asks for. */
 const REQUEST_BYTES = 130;

@@ -1,7 +1,7 @@
 /** The RPC commands for operators that the reference does not have. */
 import type { ReloadOutcome } from "../../../config/running-config.ts";
 import type { ShownConfig } from "../../../config/shown-config.ts";
-import type { Diagnosis } from "../../../doctor/finding.ts";
+import type { Diagnosis } from "../../../doctor/rules/finding.ts";
 import { type Request, type ResponseBody, UNSUPPORTED_COMMAND } from "../../codec/command.ts";
 
 /** What an agent does for these commands. */

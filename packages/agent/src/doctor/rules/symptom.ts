@@ -1,6 +1,6 @@
 /** Decides what is wrong with the path to one member. Each path has at most one symptom. */
-import { type Examination, isLiving, type Path } from "./examination.ts";
-import { at } from "./wording.ts";
+import { type Examination, isLiving, type Path } from "../facts/examination.ts";
+import { at } from "../facts/wording.ts";
 
 /** In the order of the findings: what explains more comes first. */
 export const SYMPTOMS = [

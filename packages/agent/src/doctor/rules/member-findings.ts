@@ -1,10 +1,10 @@
 /** Findings about members that are not there, or not as members of this cluster. */
-import type { Examination, Path } from "./examination.ts";
+import type { Examination, Path } from "../facts/examination.ts";
 import type { Finding } from "./finding.ts";
-import { ownNetworkOf } from "./own-networks.ts";
+import { ownNetworkOf } from "../facts/own-networks.ts";
 import { type AgentCommand, giveKey, remedy, restartWith } from "./remedies.ts";
 import type { Symptom } from "./symptom.ts";
-import { at, shown, someNames } from "./wording.ts";
+import { at, shown, someNames } from "../facts/wording.ts";
 
 /** Some paths with the same symptom, which make one finding. */
 export interface Group {

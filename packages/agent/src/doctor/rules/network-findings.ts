@@ -4,14 +4,14 @@
  * If the same is lost with all of several members, the cause is on this machine, and there is one
  * finding about it.
  */
-import { PACKET_BYTES } from "../config/config-keys.ts";
-import { type Examination, isLiving, type Path } from "./examination.ts";
+import { PACKET_BYTES } from "../../config/config-keys.ts";
+import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import type { Finding, FindingKind } from "./finding.ts";
-import { isSendingForbidden } from "./log-lines.ts";
+import { isSendingForbidden } from "../facts/log-lines.ts";
 import { type Group, groupOf, groupsOf } from "./member-findings.ts";
 import { openFirewall, type Opening, remedy, restartWith } from "./remedies.ts";
 import type { Symptom } from "./symptom.ts";
-import { shellWord } from "./wording.ts";
+import { shellWord } from "../facts/wording.ts";
 
 /** A firewall's rule for a member's own port, or for that of the others. */
 type Rule = Omit<Opening, "port"> & { readonly isOwnPort: boolean };

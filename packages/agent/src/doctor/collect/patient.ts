@@ -1,9 +1,8 @@
 /** What the doctor needs of an agent, whether it runs inside it or talks to it over RPC. */
-import type { Readiness } from "../readiness.ts";
-import type { Ask } from "./ask.ts";
-import type { Contact } from "./contact.ts";
-import type { KnownSettings, PathTests, SeenMember } from "./examination.ts";
-import type { Acks } from "./gossiped-pings.ts";
+import type { Readiness } from "../../readiness.ts";
+import type { Contact, PathTests, SeenMember } from "../facts/examination.ts";
+import type { Acks, Ask } from "./gossiped-pings.ts";
+import type { AgentProcess } from "./host.ts";
 
 /** What a test of the paths starts from. */
 export interface PathTestInput {
@@ -21,7 +20,8 @@ export interface PathTestInput {
 export interface Patient {
   /** Whether the doctor sees the same network as the agent. */
   readonly isHere: boolean;
-  readonly settings: KnownSettings | undefined;
+  /** Absent if it was not found on this machine. */
+  readonly process: AgentProcess | undefined;
   readonly ask: Ask;
   members(): Promise<readonly SeenMember[]>;
   stats(): Promise<Readonly<Record<string, Readonly<Record<string, string>>>>>;

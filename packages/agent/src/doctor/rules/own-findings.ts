@@ -2,12 +2,12 @@
  * Finds the faults of the agent itself that keep it from the whole cluster: its address, its key, and
  * joins that fail. Each of them also breaks the paths to all members, so it is looked for first.
  */
-import { type Examination, isLiving, type JoinAttempt } from "./examination.ts";
+import { type Examination, isLiving, type JoinAttempt } from "../facts/examination.ts";
 import type { Finding } from "./finding.ts";
-import { isPlainAnswer } from "./log-lines.ts";
-import { ownNetworkOf } from "./own-networks.ts";
+import { isPlainAnswer } from "../facts/log-lines.ts";
+import { ownNetworkOf } from "../facts/own-networks.ts";
 import { type AgentCommand, remedy, restartWith, takeKey } from "./remedies.ts";
-import { at, quoted, shown, someNames } from "./wording.ts";
+import { at, quoted, shown, someNames } from "../facts/wording.ts";
 
 /** @returns the one fault that explains every broken path, if there is one. */
 export function ownFault(examination: Examination, serf: AgentCommand): Finding | undefined {

@@ -1,5 +1,5 @@
 /** Finds the paths on which large datagrams are lost, and the largest size that passes. */
-import { defaultAgentConfig } from "../config/config-keys.ts";
+import { defaultAgentConfig } from "../../config/config-keys.ts";
 import type { MemberProgram } from "./member-programs.ts";
 import type { Prober } from "./prober.ts";
 

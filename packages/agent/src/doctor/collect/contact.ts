@@ -1,13 +1,6 @@
 /** Tests whether a program accepts TCP connections at an address. */
 import { connect } from "node:net";
-
-/**
- * - `refused`: the machine is there, but nothing listens.
- * - `unanswered`: no answer, or no route.
- * - `silent`: the system accepted the connection, but the program did not.
- * - `untried`: this machine could not try it.
- */
-export type Contact = "answers" | "refused" | "unanswered" | "silent" | "untried";
+import type { Contact } from "../facts/examination.ts";
 
 /** Time limit for the connection, and then for the program that accepts it. */
 const DIAL_TIMEOUT_MS = 2_000;

@@ -7,14 +7,14 @@
 import { readdirSync, readFileSync, readlinkSync, type Stats } from "node:fs";
 import { lookupHost } from "@x/swim/node";
 import { addressBytes } from "@x/swim/wire";
-import { readAgentFlags } from "../config/agent-flags.ts";
-import { readConfigFiles } from "../config/config-file.ts";
-import { defaultAgentConfig } from "../config/config-keys.ts";
-import { mergeConfig } from "../config/config-merge.ts";
-import { parsePort, splitHostPort } from "../go-text/host-port.ts";
+import { readAgentFlags } from "../../config/agent-flags.ts";
+import { readConfigFiles } from "../../config/config-file.ts";
+import { defaultAgentConfig } from "../../config/config-keys.ts";
+import { mergeConfig } from "../../config/config-merge.ts";
+import { parsePort, splitHostPort } from "../../go-text/host-port.ts";
 import { ownAddresses } from "./examine.ts";
-import type { AgentProcess } from "./host-findings.ts";
-import { isLoopback } from "./own-networks.ts";
+import type { AgentProcess } from "./host.ts";
+import { isLoopback } from "../facts/own-networks.ts";
 
 const LISTENING = "0A";
 
@@ -100,6 +100,7 @@ function describe(pid: number): AgentProcess | undefined {
     return (mode & (groupIds.includes(gid) ? 0o020 : 0o002)) !== 0;
   };
   return {
+    isLinux: true,
     pid,
     userId,
     config: parts.reduce(mergeConfig, defaultAgentConfig),

@@ -4,14 +4,7 @@
  * Source: nft(8). A packet must be accepted by every base chain of its hook.
  */
 import { execFile } from "node:child_process";
-
-/** A base chain that filters packets for or from this machine. */
-export interface FirewallChain {
-  readonly family: string;
-  readonly table: string;
-  readonly name: string;
-  readonly hook: "input" | "output";
-}
+import type { FirewallChain } from "../facts/examination.ts";
 
 const TIMEOUT_MS = 2_000;
 

@@ -2,14 +2,14 @@
  * Tests the paths to other members from inside one of our agents: each direction by itself, with small
  * and with the largest packets. The other members may be HashiCorp's.
  */
-import type { Ask } from "./ask.ts";
-import { isLiving, type PathTests, type UdpPath, type UdpState } from "./examination.ts";
-import { isPlainAnswer, KEY_ERRORS } from "./log-lines.ts";
+import { isLiving, type PathTests, type UdpPath, type UdpState } from "../facts/examination.ts";
+import { isPlainAnswer, KEY_ERRORS } from "../facts/log-lines.ts";
+import type { Ask } from "./gossiped-pings.ts";
 import { fetchPrograms, type MemberProgram } from "./member-programs.ts";
 import { findPassingSizes } from "./packet-sizes.ts";
 import type { PathTestInput } from "./patient.ts";
 import { PROBE_TIMEOUTS_MS, type Prober } from "./prober.ts";
-import { someNames } from "./wording.ts";
+import { someNames } from "../facts/wording.ts";
 
 /** The parts of the agent that send. */
 export interface ProbeParts {

@@ -3,10 +3,10 @@
  * first.
  */
 import { servicesOf } from "@x/serf/services";
-import type { Examination } from "./examination.ts";
+import type { Examination } from "../facts/examination.ts";
 import { familyFault } from "./family-finding.ts";
 import type { Diagnosis, Finding } from "./finding.ts";
-import type { HostFindings } from "./host-findings.ts";
+import { hostFindings } from "./host-findings.ts";
 import { logFindings } from "./log-findings.ts";
 import { memberFindings } from "./member-findings.ts";
 import { healthFindings, networkFindings, ownNetworkFindings } from "./network-findings.ts";
@@ -15,13 +15,12 @@ import { type AgentCommand, agentCommand } from "./remedies.ts";
 import { serviceFindings } from "./service-findings.ts";
 import { symptomsOf } from "./symptom.ts";
 
+const HOST_UNCHECKED =
+  "The agent's files and system limits: run serf doctor on its machine (Linux), as root or as its user.";
+
 /** @param rpcAddress - where the operator reaches the agent. */
-export function diagnosisOf(
-  examination: Examination,
-  host: HostFindings,
-  rpcAddress?: string,
-): Diagnosis {
-  const { members, self } = examination;
+export function diagnosisOf(examination: Examination, rpcAddress?: string): Diagnosis {
+  const { host, members, self } = examination;
   const serf = agentCommand(rpcAddress);
   const cluster = clusterFindings(examination, serf);
   return {
@@ -30,7 +29,7 @@ export function diagnosisOf(
       ...cluster.filter(({ member }) => member === self.name),
       ...serviceFindings(examination, serf),
       ...cluster.filter(({ member }) => member !== self.name),
-      ...host.findings,
+      ...hostFindings(examination),
     ],
     memberCount: members.length,
     services: servicesOf(members).map(({ name, instances, usableCount }) => ({
@@ -42,7 +41,7 @@ export function diagnosisOf(
       // A finding about a failed join says more.
       ...(cluster.some(({ member }) => member === self.name) ? [] : aloneNotes(examination, serf)),
       ...examination.unchecked,
-      ...host.unchecked,
+      ...(host?.unchecked ?? [HOST_UNCHECKED]),
     ],
   };
 }

@@ -1,6 +1,19 @@
 /** Asks all members for an acknowledgement, with the query of `serf reachability`. */
-import type { Ask, AskedQuery } from "./ask.ts";
+import type { RpcAnswer } from "../../rpc/client/client-records.ts";
 import { queryTimeoutMs } from "./member-programs.ts";
+
+/** A query to the cluster. */
+export interface AskedQuery {
+  readonly name: string;
+  readonly payload?: Uint8Array;
+  readonly ack?: boolean;
+  readonly relayFactor?: number;
+  readonly filterTags?: Readonly<Record<string, string>>;
+  readonly timeoutMs: number;
+}
+
+/** Sends a query. Its answers come until its deadline, or until they are no longer read. */
+export type Ask = (query: AskedQuery) => AsyncIterable<RpcAnswer> & { close(): unknown };
 
 /** The members that acknowledged a query. */
 export type Acks = ReadonlyMap<string, Ack>;

@@ -4,8 +4,8 @@
  * Any member can choose its name and the output of its checks, and operators paste the commands of
  * findings into a shell. So such text is quoted unless it is harmless, and never has a line break.
  */
-import { joinHostPort } from "../go-text/host-port.ts";
-import { shortened } from "../log/log-line.ts";
+import { joinHostPort } from "../../go-text/host-port.ts";
+import { shortened } from "../../log/log-line.ts";
 
 const PLAIN_WORD = /^[\w@%+=:,./-]+$/;
 /** Control characters, those that change the direction of text, and bytes that are not text. */

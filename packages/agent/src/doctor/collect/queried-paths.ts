@@ -2,10 +2,10 @@
  * Tests the paths to other members with what every agent offers over RPC: gossiped queries, and its
  * log. `probed-paths.ts` can tell more, but needs to run inside one of our agents.
  */
-import { RpcError } from "../rpc/client/rpc-error.ts";
-import { isLiving, type PathTests, type UdpPath } from "./examination.ts";
+import { RpcError } from "../../rpc/client/rpc-error.ts";
+import { isLiving, type PathTests, type UdpPath } from "../facts/examination.ts";
 import { type Acks, isPrompt, pingAll, type PingOptions } from "./gossiped-pings.ts";
-import { failedPings, isSendingForbidden, otherKeyAddresses, readLog } from "./log-lines.ts";
+import { failedPings, isSendingForbidden, otherKeyAddresses, readLog } from "../facts/log-lines.ts";
 import type { PathTestInput, Patient } from "./patient.ts";
 
 const RELAY_FACTOR = 3;

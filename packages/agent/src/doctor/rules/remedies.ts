@@ -4,9 +4,9 @@
  * A remedy is a command for a shell, and a comment that says where to run it. `serf agent FLAGS ...`
  * means: start that agent again with these flags after its usual ones.
  */
-import { defaultRpcAddress } from "../config/config-keys.ts";
-import type { FirewallChain } from "./firewall-chains.ts";
-import { shellWord } from "./wording.ts";
+import { defaultRpcAddress } from "../../config/config-keys.ts";
+import type { FirewallChain } from "../facts/examination.ts";
+import { shellWord } from "../facts/wording.ts";
 
 /** Packets that a firewall should let through. */
 export interface Opening {

@@ -2,10 +2,11 @@
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { instancesOf } from "@x/serf/services";
-import { splitHostPort } from "../go-text/host-port.ts";
-import { fetchCheckOutputs } from "../services/check-query.ts";
-import { type Contact, contact, contactAll, type ContactTarget } from "./contact.ts";
+import { splitHostPort } from "../../go-text/host-port.ts";
+import { fetchCheckOutputs } from "../../services/check-query.ts";
+import { contact, contactAll, type ContactTarget } from "./contact.ts";
 import {
+  type Contact,
   type Examination,
   isLiving,
   type JoinAttempt,
@@ -13,13 +14,14 @@ import {
   type Path,
   type PathTests,
   type SeenMember,
-} from "./examination.ts";
+} from "../facts/examination.ts";
 import { readFirewallChains } from "./firewall-chains.ts";
 import { isPrompt, pingAll } from "./gossiped-pings.ts";
-import { frequentCallers, loggedJoinAttempts, readLog } from "./log-lines.ts";
-import { isLoopback } from "./own-networks.ts";
+import { watchHost } from "./host.ts";
+import { frequentCallers, loggedJoinAttempts, readLog } from "../facts/log-lines.ts";
+import { isLoopback } from "../facts/own-networks.ts";
 import type { Patient } from "./patient.ts";
-import { at, someNames } from "./wording.ts";
+import { at, someNames } from "../facts/wording.ts";
 
 /** The paths to at most this many members are tested. */
 const TARGET_LIMIT = 256;
@@ -41,6 +43,7 @@ export async function examine(patient: Patient): Promise<Examination> {
 async function examineOnce(
   patient: Patient,
 ): Promise<{ readonly examination: Examination; readonly returned: readonly string[] }> {
+  const readHost = patient.process && (await watchHost(patient.process));
   const [before, figures] = await Promise.all([patient.members(), patient.stats()]);
   const self = before.find(({ name }) => name === figures["agent"]?.["name"]);
   if (self === undefined) throw new Error("the agent is not among its own members");
@@ -79,7 +82,8 @@ async function examineOnce(
     ),
     callers,
     network: own && { interfaces: ownAddresses(), tcp: own.tcp, sourceAddress, chains },
-    settings: patient.settings,
+    host: await readHost?.({ self, members }),
+    settings: patient.process?.config,
     log,
     instances,
     unchecked,

@@ -1,8 +1,7 @@
 /** The facts that an examination collects. The rules read nothing else. */
 import type { ServiceInstance } from "@x/serf/services";
-import type { Readiness } from "../readiness.ts";
-import type { Contact } from "./contact.ts";
-import type { FirewallChain } from "./firewall-chains.ts";
+import type { WriteFault } from "../../config/written-file.ts";
+import type { Readiness } from "../../readiness.ts";
 import type { LogLine } from "./log-lines.ts";
 
 /** A member, as far as the doctor needs it. */
@@ -14,6 +13,16 @@ export interface SeenMember {
   readonly status: string;
   readonly tags: Readonly<Record<string, string>>;
 }
+
+/**
+ * What became of a TCP connection.
+ *
+ * - `refused`: the machine is there, but nothing listens.
+ * - `unanswered`: no answer, or no route.
+ * - `silent`: the system accepted the connection, but the program did not.
+ * - `untried`: this machine could not try it.
+ */
+export type Contact = "answers" | "refused" | "unanswered" | "silent" | "untried";
 
 /** Which datagrams between the agent and a member are lost. `lost`: both directions, or it is not known which. */
 export type UdpState = "works" | "outward-lost" | "inward-lost" | "lost";
@@ -53,6 +62,14 @@ export interface PathTests {
   readonly unchecked: readonly string[];
 }
 
+/** A base chain of nftables that filters packets for or from this machine. */
+export interface FirewallChain {
+  readonly family: string;
+  readonly table: string;
+  readonly name: string;
+  readonly hook: "input" | "output";
+}
+
 /** The network of the agent's machine. */
 export interface OwnNetwork {
   /** The addresses of all interfaces that work, each with the name of its interface. */
@@ -63,6 +80,22 @@ export interface OwnNetwork {
   readonly sourceAddress: string | undefined;
   /** Empty if they cannot be read. */
   readonly chains: readonly FirewallChain[];
+}
+
+/** The files and limits of the agent's process. Only Linux shows the limits. */
+export interface Host {
+  readonly isLinux: boolean;
+  readonly pid: number;
+  readonly userId: number;
+  readonly unwritable: readonly (WriteFault & { readonly path: string })[];
+  readonly openFiles?: { readonly count: number; readonly limit: number } | undefined;
+  /** Datagrams that the system has dropped at the agent's socket during the examination. */
+  readonly droppedCount?: number;
+  /** `net.core.rmem_max`. */
+  readonly receiveBufferBytes?: number | undefined;
+  /** The setting that limits the table of neighbours. */
+  readonly neighbours?: { readonly name: string; readonly limit: number } | undefined;
+  readonly unchecked: readonly string[];
 }
 
 /** The settings that remedies depend on. */
@@ -93,6 +126,8 @@ export interface Examination extends Omit<PathTests, "paths"> {
   readonly callers: readonly string[];
   /** Absent if the doctor does not run on the agent's machine. */
   readonly network: OwnNetwork | undefined;
+  /** Absent, like `settings`, if the agent's process was not found. */
+  readonly host: Host | undefined;
   readonly settings: KnownSettings | undefined;
   /** From level DEBUG: the last few hundred lines, and those written meanwhile. */
   readonly log: readonly LogLine[];

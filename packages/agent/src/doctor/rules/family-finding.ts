@@ -4,13 +4,13 @@
  * Such members can join, since a name or a second address of a seed leads to it. Afterwards every
  * datagram goes to the announced address, which looks like a firewall or a split network.
  */
-import { type Examination, isLiving, type Path } from "./examination.ts";
+import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import type { Finding } from "./finding.ts";
 import { groupOf } from "./member-findings.ts";
 import { addressFlags } from "./own-findings.ts";
-import { isOnEveryMachine } from "./own-networks.ts";
+import { isOnEveryMachine } from "../facts/own-networks.ts";
 import { type AgentCommand, agentCommand, remedy, restartWith } from "./remedies.ts";
-import { at, someNames } from "./wording.ts";
+import { at, someNames } from "../facts/wording.ts";
 
 type Family = "IPv4" | "IPv6";
 

@@ -1,9 +1,9 @@
 /** Findings about services on alive members. A member that is down has its own finding. */
 import { isDrained, servicesOf } from "@x/serf/services";
-import type { Examination } from "./examination.ts";
+import type { Examination } from "../facts/examination.ts";
 import type { Finding } from "./finding.ts";
 import { type AgentCommand, agentCommand, remedy } from "./remedies.ts";
-import { quoted, shown, someNames } from "./wording.ts";
+import { quoted, shown, someNames } from "../facts/wording.ts";
 
 /** Other members decide how many services there are. */
 const FINDING_LIMIT = 32;

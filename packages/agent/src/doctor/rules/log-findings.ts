@@ -2,11 +2,11 @@
  * Finds problems that only the agent's log shows. The patterns match the reference's sentences, which
  * our agent uses too. `log-lines.ts` says why each must match a whole line.
  */
-import { type Examination, isLiving } from "./examination.ts";
+import { type Examination, isLiving } from "../facts/examination.ts";
 import type { Finding } from "./finding.ts";
-import { ENDPOINT, type LogLine, RECENT_SECONDS, UNDECRYPTED } from "./log-lines.ts";
+import { ENDPOINT, type LogLine, RECENT_SECONDS, UNDECRYPTED } from "../facts/log-lines.ts";
 import { giveKey, remedy, restartWith } from "./remedies.ts";
-import { at, quoted, shown } from "./wording.ts";
+import { at, quoted, shown } from "../facts/wording.ts";
 
 /** The last line that a rule has matched about one subject. */
 interface Sighting {

@@ -1,0 +1,81 @@
+/** Findings about the files and limits of the agent's process. */
+import type { WriteFault } from "../../config/written-file.ts";
+import type { Examination, Host } from "../facts/examination.ts";
+import { shellWord, shown } from "../facts/wording.ts";
+import type { Finding } from "./finding.ts";
+import { remedy } from "./remedies.ts";
+
+/** The fraction of allowed open files above which a problem is reported. */
+const OPEN_FILES_SHARE = 0.8;
+/** With a lower limit, there is no room for the connections of a busy cluster. */
+const LEAST_OPEN_FILES = 256;
+/** Both programs ask for this buffer, and get at most `rmem_max`. Source: behaviour specification §14. */
+const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
+
+/** @returns nothing if the agent's process was not found. */
+export function hostFindings({
+  host,
+  members,
+  self,
+}: Pick<Examination, "host" | "members" | "self">): readonly Finding[] {
+  if (host === undefined) return [];
+  const { droppedCount = 0, neighbours, openFiles, pid, receiveBufferBytes = 0, userId } = host;
+  const findings = host.unwritable.map((fault): Finding => ({
+    kind: "file-not-writable",
+    member: self.name,
+    problem: `The agent cannot write ${shown(fault.path)}.`,
+    evidence: `For user ${userId} and ${shown(fault.place)}, the system says: ${fault.text}.`,
+    fix: fileRemedy(host, fault),
+  }));
+  const add = (problem: string, evidence: string, fix: string): void =>
+    void findings.push({ kind: "system-limit", member: self.name, problem, evidence, fix });
+  const { count = 0, limit = Infinity } = openFiles ?? {};
+  if (limit < LEAST_OPEN_FILES || count > limit * OPEN_FILES_SHARE) {
+    const wanted = Math.max(4_096, 4 * limit);
+    const unit = `and LimitNOFILE=${wanted} in its systemd unit`;
+    add(
+      "The agent may open too few files: each connection is one.",
+      `${count} are open, and ${limit} are allowed.`,
+      remedy(`prlimit --pid ${pid} --nofile=${wanted}`, `here; ${unit}`),
+    );
+  }
+  if (droppedCount > 0) {
+    const raise = `sysctl -w net.core.rmem_max=${RECEIVE_BUFFER_BYTES}`;
+    const late = "if rmem_max was raised after the agent's start, restart it";
+    add(
+      "The system drops UDP packets, since the agent does not read them in time.",
+      `${droppedCount} were dropped at its socket during this examination.`,
+      receiveBufferBytes < RECEIVE_BUFFER_BYTES
+        ? remedy(raise, "here, then restart the agent")
+        : remedy("top", `here: look for a busy processor; ${late}`),
+    );
+  }
+  if (neighbours !== undefined && neighbours.limit < members.length) {
+    add(
+      "The system remembers fewer machines of its network than the cluster has members.",
+      `gc_thresh3 is ${neighbours.limit}, and the cluster has ${members.length} members.`,
+      remedy(`sysctl -w ${neighbours.name}=${members.length * 4}`, "here"),
+    );
+  }
+  return findings;
+}
+
+function fileRemedy({ isLinux, pid, userId }: Host, { kind, place }: WriteFault): string {
+  // The agent may have mounts of its own. This way to its files works from outside of them too.
+  const path = shellWord(isLinux ? `/proc/${pid}/root${place}` : place);
+  switch (kind) {
+    case "no-folder":
+      return remedy(`install -d -o ${userId} ${path}`, "here");
+    case "denied":
+      return remedy([`chown ${userId} ${path}`, `chmod u+w ${path}`], "here");
+    case "no-file":
+      return remedy(`ls -ld ${path}`, "here: remove it, or give the agent another path");
+    case "full":
+      return remedy(`df -h ${path}`, "here: make room on that disk");
+    case "read-only":
+      return remedy(
+        isLinux ? `findmnt --task ${pid} --target ${shellWord(place)}` : "mount",
+        "here: mount it writable, or add it to ReadWritePaths of the systemd unit",
+      );
+  }
+}
