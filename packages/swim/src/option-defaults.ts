@@ -67,6 +67,7 @@ const LABEL_LIMIT_BYTES = 255;
 
 const OTHERS = {
   nameSource: true,
+  mappedAddress: false,
   meta: new Uint8Array(0),
   strictAnswerSource: false,
   disableStreamPings: false,

@@ -19,6 +19,11 @@ export interface SwimOptions {
   readonly name: string;
   /** Where others reach this member. Port 1 to 65535. */
   readonly advertiseEndpoint: Endpoint;
+  /**
+   * Begin by announcing an IPv4 address in 16 bytes, as the reference does when it has chosen the address
+   * itself. If the cluster knows this member in the other form, that one is used.
+   */
+  readonly mappedAddress?: boolean;
   /** The port of the sockets. Port 0 in a message also means this port. Default: the advertised port. */
   readonly bindPort: number;
   /**

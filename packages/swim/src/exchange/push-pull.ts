@@ -64,6 +64,7 @@ export function scaledPushPullMs(intervalMs: number, memberCount: number): numbe
 /** Both sides of the exchange. */
 export class PushPull {
   readonly #context: CoreContext;
+  readonly #membership: Membership;
   readonly #streams: StreamTable;
   readonly #spread: SpreadPolicy;
   readonly #merges: MergeQueue;
@@ -91,6 +92,7 @@ export class PushPull {
       }
     });
     this.#context = context;
+    this.#membership = membership;
     this.#streams = streams;
     this.#merges = new MergeQueue(context, membership);
   }
@@ -152,6 +154,7 @@ export class PushPull {
         }
         const checked = this.#check(reply, endpoint);
         if (checked.kind === "refused") return failed(checked, repliedMs);
+        this.#membership.adoptAddressForm(reply.nodes, repliedMs);
         const mustCatchUp =
           purpose !== "regular" && this.#catchUp.end(isJoin || this.#hasNewMembers(reply));
         const merged = (mergedMs: number): void => {
@@ -189,6 +192,7 @@ export class PushPull {
     }
     const checked = this.#check(request, remote);
     if (checked.kind === "refused") return { kind: "error", error: checked.message };
+    this.#membership.adoptAddressForm(request.nodes, nowMs);
     const reply = isStateAlone(request) ? this.#briefState() : this.#localState(request.isJoin);
     this.#merges.add({ message: request, endpoint: remote, ...checked, merged: () => {} }, nowMs);
     return reply;

@@ -12,14 +12,22 @@ import { addressBytes, canonicalAddress, type AliveMessage } from "../wire/index
 export const PROTOCOL_MIN = 1;
 export const PROTOCOL_MAX = 5;
 
-/**
- * What this member announces about itself. An IPv4 address always has its 4-byte form: for members of the
- * reference the other form would be a conflict.
- */
-export function describeSelf(options: SwimOptions, meta: Uint8Array): MemberDescription {
+/** The bytes of its address that this member begins with. */
+export function firstOwnAddress({ advertiseEndpoint, mappedAddress }: SwimOptions): Uint8Array {
+  const bytes = canonicalAddress(addressBytes(advertiseEndpoint.address));
+  const isMapped = mappedAddress === true && bytes.length === 4;
+  return isMapped ? addressBytes(`::ffff:${bytes.join(".")}`) : bytes;
+}
+
+/** What this member announces about itself. */
+export function describeSelf(
+  options: SwimOptions,
+  meta: Uint8Array,
+  address: Uint8Array = firstOwnAddress(options),
+): MemberDescription {
   const { advertiseEndpoint, protocolVersion } = options;
   return {
-    address: canonicalAddress(addressBytes(advertiseEndpoint.address)),
+    address,
     port: advertiseEndpoint.port,
     meta,
     versions: Uint8Array.of(

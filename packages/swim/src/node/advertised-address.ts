@@ -1,13 +1,9 @@
 /**
  * The address that this member announces to the others.
  *
- * An IPv4 address is always announced as 4 bytes. Members of the reference compare raw bytes, so for them the
- * 16-byte form would be another address.
- *
- * Deviation: if the reference is bound to `0.0.0.0`, it announces its private address as 16 bytes; ours has
- * 4. Deviation: if the reference is bound to `::`, it advertises `::`, which cannot be reached; ours
- * chooses a private address, as for `0.0.0.0`. Deviation: without a private address the reference refuses to
- * start; ours takes a public one if all traffic is encrypted.
+ * Deviation: if the reference is bound to `::`, it advertises `::`, which cannot be reached; ours chooses a
+ * private address, as for `0.0.0.0`. Deviation: without a private address the reference refuses to start; ours
+ * takes a public one if all traffic is encrypted.
  *
  * Source: behaviour specification §17.
  */
@@ -103,6 +99,7 @@ export interface WhereFound {
   readonly bindPort: number;
   readonly advertiseEndpoint: Endpoint;
   readonly nameSource: boolean;
+  readonly mappedAddress?: boolean;
 }
 
 /**
@@ -129,7 +126,9 @@ export function whereFound(found: {
     ...(wanted && { advertiseAddress: wanted.address, advertisePort: wanted.port }),
   });
   const nameSource = isForeign || mustNameSource(bound, advertiseEndpoint);
-  return { bindPort: bound.port, advertiseEndpoint, nameSource };
+  const isChosen = wanted === undefined && isUnspecified(bound.address);
+  const form = isChosen && { mappedAddress: true };
+  return { bindPort: bound.port, advertiseEndpoint, nameSource, ...form };
 }
 
 function isUnspecified(address: string): boolean {

@@ -1,0 +1,68 @@
+/** An IPv4 address has two forms on the wire, and members of the reference take them for two addresses. */
+import { WireState, addressBytes } from "@x/swim/wire";
+import { describe, expect, it } from "vitest";
+import { answerJoin, joined, state } from "./support/exchanges.ts";
+import { entryOf, LoneCore } from "./support/lone-core.ts";
+
+const SHORT = addressBytes("10.0.0.1");
+const MAPPED = addressBytes("::ffff:10.0.0.1");
+const other = entryOf("other", 2);
+
+const formOf = (core: LoneCore): Uint8Array => core.swim.localMember.addressBytes;
+
+describe("the form of a member's own address", () => {
+  it.each([
+    [false, SHORT],
+    [true, MAPPED],
+  ])("with mappedAddress %s stays as it is in a cluster that does not know it", (isSet, form) => {
+    expect(formOf(joined(3, { mappedAddress: isSet }))).toEqual(form);
+  });
+
+  describe.each([
+    [false, MAPPED],
+    [true, SHORT],
+  ])("with mappedAddress %s", (mappedAddress, address) => {
+    it.each([
+      ["alive", 1],
+      ["alive", 7],
+      ["suspect", 7],
+      ["dead", 7],
+      ["left", 7],
+    ] as const)("becomes that of its old record: %s, incarnation %i", (was, incarnation) => {
+      const core = new LoneCore({ mappedAddress });
+
+      answerJoin(core, [
+        other,
+        entryOf("self", 1, { address, incarnation, state: WireState[was] }),
+      ]);
+
+      expect(formOf(core)).toEqual(address);
+      expect(core.swim.localMember.incarnation).toBeGreaterThan(incarnation);
+    });
+
+    it("is already right in the answer to a member that makes the contact", () => {
+      const core = new LoneCore({ mappedAddress });
+
+      const { reply } = core.dialWith(state([other, entryOf("self", 1, { address })]));
+
+      expect(reply).toMatchObject({ nodes: [{ name: "self", address }] });
+    });
+
+    it("follows a live record later too, but not a dead one", () => {
+      const core = joined(3, { mappedAddress });
+
+      core.dialWith(state([entryOf("self", 1, { address, state: WireState.dead })]));
+      expect(formOf(core)).not.toEqual(address);
+      core.dialWith(state([entryOf("self", 1, { address })]));
+      expect(formOf(core)).toEqual(address);
+    });
+  });
+
+  it("does not follow a namesake at another address", () => {
+    const core = new LoneCore();
+
+    answerJoin(core, [other, entryOf("self", 1, { address: addressBytes("::ffff:10.0.0.9") })]);
+
+    expect(formOf(core)).toEqual(SHORT);
+  });
+});
