@@ -249,6 +249,8 @@ export class ClusterModel implements SourceObserver {
     ) {
       return;
     }
+    // The list has overtaken the events, so the last one no longer dates anything.
+    if (isExact && last?.condition !== condition) this.#lastChanges.delete(name);
     const isKnown = before?.condition === condition;
     const since =
       last?.condition === condition
@@ -274,7 +276,8 @@ export class ClusterModel implements SourceObserver {
     if (member === undefined) return;
     if (!isPast && (isNew || member.condition !== condition)) {
       this.#put(this.#placed({ ...member, condition, sinceMs: atMs, isSinceExact: true }));
-    } else if (isPast && member.condition === condition && !member.isSinceExact) {
+    } else if (isPast && isNew && member.condition === condition) {
+      // The past comes oldest first, so the last change to this condition stays.
       this.#put({ ...member, sinceMs: atMs, isSinceExact: true });
     }
   }

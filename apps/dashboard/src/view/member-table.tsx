@@ -1,8 +1,9 @@
 /**
  * The list of all members, with search, sorting and copying.
  *
- * Only visible rows are in the document, so thousands of members are as fast as thirty. Rows do not
- * move while the pointer or the focus is on them.
+ * A short list shows all tags, in as many lines as they need. In a long one each row has one line,
+ * and only visible rows are in the document, so thousands of members are as fast as thirty. Rows do
+ * not move while the pointer or the focus is on them.
  */
 import type { ComponentChild } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
@@ -17,6 +18,9 @@ import { TimeAgo } from "./time-ago.tsx";
 
 const ROW_PX = 36;
 const SPARE_ROWS = 8;
+const SHORT_LIST_LIMIT = 100;
+/** A member may have hundreds. Its panel shows them all. */
+const INSTANCE_LIMIT = 12;
 
 const COLUMNS: readonly { readonly key: SortKey | undefined; readonly title: string }[] = [
   { key: "name", title: "Name" },
@@ -45,6 +49,7 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
   const box = useRef<HTMLDivElement>(null);
   const last = useRef<{ names: readonly string[]; order: Order }>({ names: [], order });
 
+  const isShort = members.length <= SHORT_LIST_LIMIT;
   const isSameOrder = last.current.order === order;
   const sorted =
     isRead && isSameOrder ? inOldOrder(members, last.current.names) : inOrder(members, order);
@@ -63,26 +68,24 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
     const row = box.current?.querySelector<HTMLElement>(`[data-row="${wantsFocus.current}"]`);
     if (row === null || row === undefined) return;
     wantsFocus.current = undefined;
-    row.focus({ preventScroll: true });
+    row.focus({ preventScroll: !isShort });
   };
   useEffect(() => {
     measure();
     focusWanted();
   });
 
-  const firstIndex = Math.min(range.first, Math.max(0, sorted.length - range.count));
-  const shown = sorted.slice(firstIndex, firstIndex + range.count);
+  const firstIndex = isShort ? 0 : Math.min(range.first, Math.max(0, sorted.length - range.count));
+  const shown = isShort ? sorted : sorted.slice(firstIndex, firstIndex + range.count);
   const rest = sorted.length - firstIndex - shown.length;
   const goTo = (index: number): void => {
     const next = Math.min(sorted.length - 1, Math.max(0, index));
     setActive(next);
     const element = box.current;
-    if (element === null) return;
-    const top = next * ROW_PX;
-    const head = ROW_PX;
-    if (top < element.scrollTop) element.scrollTop = top;
-    else if (top + 2 * head > element.scrollTop + element.clientHeight) {
-      element.scrollTop = top + 2 * head - element.clientHeight;
+    if (element !== null && !isShort) {
+      const top = next * ROW_PX;
+      const leastTop = top + 2 * ROW_PX - element.clientHeight;
+      element.scrollTop = Math.min(top, Math.max(leastTop, element.scrollTop));
     }
     wantsFocus.current = next;
     focusWanted();
@@ -107,7 +110,7 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
   return (
     <div
       ref={box}
-      class="table-box"
+      class={isShort ? "table-box table-short" : "table-box"}
       onScroll={measure}
       onKeyDown={handleKey}
       onPointerEnter={() => setRead(true)}
@@ -219,6 +222,8 @@ interface RowProps {
 function Row(props: RowProps): ComponentChild {
   const { member, nowMs, index, isActive, isChosen, isOwn, open, focused } = props;
   const { address, condition, isSinceExact, name, rttMs, sinceMs } = member;
+  const instances = instancesOn(member);
+  const moreCount = instances.length - INSTANCE_LIMIT;
   return (
     <tr
       class={isChosen ? "chosen" : undefined}
@@ -252,11 +257,12 @@ function Row(props: RowProps): ComponentChild {
       </td>
       <td class="column-tags">
         {isOwn && <span class="tag own">this agent</span>}
-        {instancesOn(member).map((instance) => (
+        {instances.slice(0, INSTANCE_LIMIT).map((instance) => (
           <span class="tag tag-service" key={`service ${instance.service}`}>
             <InstanceState instance={instance} label={instance.service} />
           </span>
         ))}
+        {moreCount > 0 && <span class="tag">and {moreCount} more</span>}
         {plainTags(member).map(([key, value]) => (
           <span class="tag" key={key}>
             <bdi>

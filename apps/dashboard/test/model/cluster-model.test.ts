@@ -43,6 +43,27 @@ describe("ClusterModel", () => {
     expect(model.members.get("a")?.condition).toBe("alive");
   });
 
+  it("dates a second failure by itself, if both came before the page was opened", () => {
+    const model = new ClusterModel();
+    model.membersListed([record("a"), record("b", { status: "failed" })], 60_000);
+
+    model.happened({ kind: "member-failed", atMs: 20_000, names: ["b"] }, true);
+    model.happened({ kind: "member-join", atMs: 30_000, names: ["b"] }, true);
+    model.happened({ kind: "member-failed", atMs: 50_000, names: ["b"] }, true);
+
+    expect(model.members.get("b")?.sinceMs).toBe(50_000);
+  });
+
+  it("dates a second failure by itself, if only lists have told of the return and of it", () => {
+    const model = loaded(2);
+    model.happened({ kind: "member-failed", atMs: 20_000, names: ["m1"] }, false);
+
+    model.membersListed(records(2), 30_000);
+    model.membersListed([record("m0"), record("m1", { status: "failed" })], 50_000);
+
+    expect(model.members.get("m1")?.sinceMs).toBe(50_000);
+  });
+
   it("finds what failed members have in common, and what came before", () => {
     const model = new ClusterModel();
     const members = records(9).map((each, index) => ({
