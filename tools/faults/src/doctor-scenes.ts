@@ -1,5 +1,5 @@
 /** The faults that `serf doctor` is tested with. `doctor-play.ts` plays one. */
-import { CLUSTER_KEY, CLUSTER_LABEL, type DoctorLab, until } from "./doctor-lab.ts";
+import { CLUSTER_KEY, CLUSTER_LABEL, type DoctorLab, type Machine, until } from "./doctor-lab.ts";
 
 /** One fault. */
 export interface Scene {
@@ -10,6 +10,11 @@ export interface Scene {
 }
 
 const OTHER_KEY = Buffer.alloc(32, 2).toString("base64");
+
+/** Matches the packets of a machine in a rule of nftables. */
+function from({ address }: Machine): string {
+  return `${address.includes(":") ? "ip6" : "ip"} saddr ${address}`;
+}
 
 /** A fault that comes to a healthy cluster. */
 function afterStart(fault: (lab: DoctorLab) => Promise<unknown>): Scene {
@@ -85,11 +90,15 @@ export const scenes: Readonly<Record<string, Scene>> = {
     sick.drop("input", "udp dport 7946", "firewall"),
   ),
   "no UDP from the seed": afterStart(({ seed, sick }) =>
-    sick.drop(
-      "input",
-      `${seed.address.includes(":") ? "ip6" : "ip"} saddr ${seed.address} meta l4proto udp`,
-    ),
+    sick.drop("input", `${from(seed)} meta l4proto udp`),
   ),
+  "nothing from the seed": afterStart(({ seed, sick }) => sick.drop("input", from(seed))),
+  "nothing to or from the seed": {
+    ...afterStart(({ seed, sick }) =>
+      Promise.all([sick.drop("input", from(seed)), seed.drop("input", from(sick))]),
+    ),
+    repair: async ({ seed }) => void (await seed.shell("nft flush ruleset")),
+  },
   "no TCP in": afterStart(({ sick }) => sick.drop("input", "tcp dport 7946")),
   "MTU 1100": smallMtu(1_100),
   "MTU 1280": smallMtu(1_280),

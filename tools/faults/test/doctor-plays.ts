@@ -17,6 +17,8 @@ export const expected: Readonly<Record<string, Found>> = {
   "no UDP out": both("udp-blocked sick"),
   "no UDP in, in another table": { sick: ["udp-blocked sick"] },
   "no UDP from the seed": { sick: ["not-heard seed"], seed: ["cannot-reach sick"] },
+  "nothing from the seed": { sick: ["not-heard seed"], seed: ["cannot-reach sick"] },
+  "nothing to or from the seed": { sick: ["cannot-reach seed"], seed: ["cannot-reach sick"] },
   "no TCP in": both("tcp-blocked sick"),
   "MTU 900": both("large-packets-lost sick"),
   "MTU 1100": both("large-packets-lost sick"),

@@ -9,6 +9,7 @@ describe.skipIf(!canPlay())("serf doctor", () => {
     ["large packets dropped", "sick", { isIpv6: true }],
     ["no UDP out", "sick", {}],
     ["no UDP in", "seed", { theirs: ["other", "sick"] }],
+    ["nothing from the seed", "seed", {}],
     ["no TCP in", "sick", {}],
     ["wrong keyring", "sick", {}],
     ["back with a wrong key", "seed", {}],

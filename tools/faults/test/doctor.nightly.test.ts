@@ -5,7 +5,12 @@ import { scenes } from "../src/doctor-scenes.ts";
 import { canPlay, expected, play, PLAY_LIMIT_MS } from "./doctor-plays.ts";
 
 /** From there, a remedy cannot know the firewall, keyring file or new address of the sick host. */
-const ONLY_BY_SICK = new Set(["wrong keyring", "vanished address", "cut off"]);
+const ONLY_BY_SICK = new Set([
+  "wrong keyring",
+  "vanished address",
+  "cut off",
+  "nothing to or from the seed",
+]);
 
 /** The scene, and each host whose remedy is typed. */
 function plays(names: readonly string[]): (readonly [string, Play["by"]])[] {

@@ -111,6 +111,22 @@ describe("findings about paths", () => {
     ]);
   });
 
+  it("name the direction in which all packets are lost, and call no living member down", () => {
+    const cut = (udp: "inward-lost" | "outward-lost" | "lost") =>
+      find({ paths: onlyB({ udp, tcp: "unanswered", worksWithOthers: true }) }).flatMap(
+        ({ problem, fix }) => [problem, fix.split(/[;,]/)[0]],
+      );
+
+    expect([...cut("inward-lost"), ...cut("outward-lost"), ...cut("lost")]).toEqual([
+      "Packets from b reach others, but not this agent.",
+      "nft insert rule inet filter input ip saddr 10.0.0.2 accept    # here",
+      "Packets from this agent do not reach b, though those of others do.",
+      "nft insert rule inet filter input ip saddr 10.0.0.1 accept    # on b",
+      "Packets between this agent and b are lost both ways, though others reach both.",
+      "nft insert rule inet filter input ip saddr 10.0.0.2 accept    # here",
+    ]);
+  });
+
   it("name the chains that this machine's firewall has, and use iptables for its own", () => {
     const chains = parseChains(
       "table ip filter {\n\tchain INPUT {\n\t\ttype filter hook input priority filter; policy drop;\n\t}\n" +

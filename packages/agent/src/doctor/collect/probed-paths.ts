@@ -4,7 +4,7 @@
  */
 import { isLiving, type PathTests, type UdpPath, type UdpState } from "../facts/examination.ts";
 import { isPlainAnswer, KEY_ERRORS } from "../facts/log-lines.ts";
-import type { Ask } from "./gossiped-pings.ts";
+import { type Ask, pingAll } from "./gossiped-pings.ts";
 import { fetchPrograms, type MemberProgram } from "./member-programs.ts";
 import { findPassingSizes } from "./packet-sizes.ts";
 import type { PathTestInput } from "./patient.ts";
@@ -46,9 +46,12 @@ export async function probePaths(
     .filter(answers);
   const silent = living.filter((name) => !acked.has(name));
   const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
-  const [inward, relayed, returned, handshakes] = await Promise.all([
+  const cut = silent.filter((name) => tcp.get(name) === "unanswered");
+  const [inward, relayed, roundabout, returned, handshakes] = await Promise.all([
     probe(living.filter(answers), { path: "inward" }),
-    probe(silent.filter(answers), { path: "outward", relayFactor }),
+    probe([...silent.filter(answers), ...cut], { path: "outward", relayFactor }),
+    // Others carry both the query and its ack.
+    pingAll(ask, alive, { relayFactor, only: cut }),
     probe(absent, { path: "outward" }),
     probe([...silent.filter(answers), ...absent], {
       path: "handshake",
@@ -77,6 +80,12 @@ export async function probePaths(
     const failure = handshakes.get(name)?.failure ?? "";
     const refusal = refusalOf(failure);
     if (refusal !== undefined) return { udp: "lost", refusal, hasNoKey: isPlainAnswer(failure) };
+    if (cut.includes(name)) {
+      // A gossiped query finds a way there, and its ack comes back directly.
+      const [outward, isHeard] = [relayed.has(name), !relayed.has(name) && gossiped.has(name)];
+      const worksWithOthers = outward || isHeard || roundabout.has(name);
+      return { udp: stateOf({ outward, inward: isHeard }), worksWithOthers };
+    }
     // Without datagrams from there, an ack of the gossiped query came over TCP. One of our members
     // sends that after the agent has asked it again, in a datagram.
     const isReached = relayed.has(name) || (gossiped.has(name) && !inward.has(name));

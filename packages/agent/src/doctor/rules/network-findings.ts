@@ -9,12 +9,15 @@ import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import type { Finding, FindingKind } from "./finding.ts";
 import { isSendingForbidden } from "../facts/log-lines.ts";
 import { type Group, groupOf, groupsOf } from "./member-findings.ts";
-import { openFirewall, type Opening, remedy, restartWith } from "./remedies.ts";
+import { openFirewall, type PortMatch, remedy, restartWith } from "./remedies.ts";
 import type { Symptom } from "./symptom.ts";
 import { shellWord } from "../facts/wording.ts";
 
 /** A firewall's rule for a member's own port, or for that of the others. */
-type Rule = Omit<Opening, "port"> & { readonly isOwnPort: boolean };
+type Rule = Omit<PortMatch, "port"> & {
+  readonly hook: "input" | "output";
+  readonly isOwnPort: boolean;
+};
 
 const UDP_IN: Rule = { hook: "input", protocol: "udp", side: "dport", isOwnPort: true };
 const UDP_OUT: Rule = { hook: "output", protocol: "udp", side: "sport", isOwnPort: true };
@@ -57,7 +60,7 @@ const NO_TCP_OUT: Loss = {
 
 /** For each symptom: the loss if its cause is here, the loss if it is there, and what was seen. */
 const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidence: string]>> = {
-  lost: [NO_UDP, NO_UDP, "TCP connections were answered, but no datagram by"],
+  lost: [NO_UDP, NO_UDP, "No datagram was answered directly by"],
   "outward-lost": [NO_UDP_OUT, NO_UDP_IN, "Datagrams from here were not answered by"],
   "inward-lost": [NO_UDP_IN, NO_UDP_OUT, "Datagrams from here arrive, but none came directly from"],
   "tcp-lost": [NO_TCP_OUT, NO_TCP_IN, "Datagrams were answered, but no TCP connection by"],
@@ -175,15 +178,35 @@ function pathFinding(
   symptom: Symptom,
   evidence: string,
 ): Finding {
-  const { member, names } = group;
-  if (symptom === "outward-lost") {
-    const problem = `UDP packets from this agent do not reach ${names}, though those of others do.`;
-    const fix = remedy(openThere(group, [UDP_IN]), `on ${names}; ${ELSEWHERE}`);
-    return { kind: "cannot-reach", member, problem, evidence, fix };
+  const { member, names, paths } = group;
+  const isThere = symptom === "outward-lost";
+  // If TCP is lost too, the rule that drops the packets is not about a port.
+  const isAll = paths.every(({ tcp }) => tcp === "unanswered");
+  const sources = isThere ? [examination.self] : paths.slice(0, 3).map((path) => path.member);
+  const commands = isAll
+    ? openFirewall(
+        sources.map(({ address }) => ({ hook: "input", source: address })),
+        isThere ? [] : examination.network?.chains,
+      )
+    : isThere
+      ? openThere(group, [UDP_IN])
+      : openHere(examination, [UDP_IN]);
+  const packets = isAll ? "Packets" : "UDP packets";
+  let [place, problem] = ["here", `${packets} from ${names} reach others, but not this agent.`];
+  if (isThere) {
+    place = `on ${names}`;
+    problem = `${packets} from this agent do not reach ${names}, though those of others do.`;
+  } else if (symptom === "lost") {
+    place = "here, and the same for this machine's address there";
+    problem = `Packets between this agent and ${names} are lost both ways, though others reach both.`;
   }
-  const problem = `UDP packets from ${names} reach others, but not this agent.`;
-  const fix = remedy(openHere(examination, [UDP_IN]), `here; ${ELSEWHERE}`);
-  return { kind: "not-heard", member, problem, evidence, fix };
+  return {
+    kind: symptom === "inward-lost" ? "not-heard" : "cannot-reach",
+    member,
+    problem,
+    evidence: isAll ? `${evidence} TCP connections fail too.` : evidence,
+    fix: remedy(commands, `${place}; ${ELSEWHERE}`),
+  };
 }
 
 function largeFinding(

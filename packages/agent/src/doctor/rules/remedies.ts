@@ -8,9 +8,11 @@ import { defaultRpcAddress } from "../../config/config-keys.ts";
 import type { FirewallChain } from "../facts/examination.ts";
 import { shellWord } from "../facts/wording.ts";
 
-/** Packets that a firewall should let through. */
-export interface Opening {
-  readonly hook: FirewallChain["hook"];
+/** Packets that a firewall should let through: those of a port, or all from an IP address. */
+export type Opening = Pick<FirewallChain, "hook"> & (PortMatch | { readonly source: string });
+
+/** Packets from or to a port. */
+export interface PortMatch {
   readonly protocol: "udp" | "tcp";
   readonly side: "sport" | "dport";
   readonly port: number;
@@ -51,18 +53,28 @@ export function openFirewall(
   chains: readonly FirewallChain[] = [],
 ): readonly string[] {
   const isKnown = chains.some((chain) => openings.some(({ hook }) => hook === chain.hook));
-  return openings.flatMap(({ hook, protocol, side, port }) =>
-    (isKnown ? chains : USUAL_CHAINS)
-      .filter((chain) => chain.hook === hook)
-      .map(({ family, table, name }) => {
-        // iptables keeps its rules in these chains, and cannot read all that nft writes.
-        if (name === hook.toUpperCase() && family !== "inet") {
-          const program = family === "ip6" ? "ip6tables" : "iptables";
-          return `${program} -t ${shellWord(table)} -I ${name} -p ${protocol} --${side} ${port} -j ACCEPT`;
-        }
-        return `nft insert rule ${family} ${shellWord(table)} ${shellWord(name)} ${protocol} ${side} ${port} accept`;
-      }),
-  );
+  return openings.flatMap((opening) => {
+    const { hook } = opening;
+    const isIpv6 = "source" in opening && opening.source.includes(":");
+    const [forIptables, forNft] =
+      "source" in opening
+        ? [`-s ${opening.source}`, `${isIpv6 ? "ip6" : "ip"} saddr ${opening.source}`]
+        : [
+            `-p ${opening.protocol} --${opening.side} ${opening.port}`,
+            `${opening.protocol} ${opening.side} ${opening.port}`,
+          ];
+    // A table for one family refuses an address of the other.
+    const unfit = "source" in opening && (isIpv6 ? "ip" : "ip6");
+    const fits = (chain: FirewallChain): boolean => chain.hook === hook && chain.family !== unfit;
+    return (isKnown ? chains : USUAL_CHAINS).filter(fits).map(({ family, table, name }) => {
+      // iptables keeps its rules in these chains, and cannot read all that nft writes.
+      if (name === hook.toUpperCase() && family !== "inet") {
+        const program = family === "ip6" ? "ip6tables" : "iptables";
+        return `${program} -t ${shellWord(table)} -I ${name} ${forIptables} -j ACCEPT`;
+      }
+      return `nft insert rule ${family} ${shellWord(table)} ${shellWord(name)} ${forNft} accept`;
+    });
+  });
 }
 
 /**

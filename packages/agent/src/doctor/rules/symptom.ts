@@ -45,6 +45,8 @@ export function symptomsOf(examination: Examination): ReadonlyMap<Symptom, reado
     }
     if (member.status === "leaving") return undefined;
     if (refusal !== undefined) return `other-${refusal}`;
+    // What answers through others is not down.
+    if (udp === "lost" && path.worksWithOthers === true) return "lost";
     if (!isLiving(member) || udp === "lost") {
       if (tcp === "answers") return isLiving(member) ? "lost" : "apart";
       if (tcp === "refused") return "stopped";
