@@ -318,6 +318,14 @@ describe("findings about joins", () => {
     ]).toEqual([without, without, without, withKey].map((fix) => `other-key a: ${fix}`));
   });
 
+  it("keep a command of retry_join and its errors out of what every reader may see", () => {
+    const failed = { text: "exec:seeds --token=s3cret", address: "", message: "bad s3cret" };
+    const [finding] = find({ paths: [], joinAttempts: [{ ...failed, kind: "unresolved" }] });
+
+    expect(finding).toMatchObject({ quotesLog: true, evidence: expect.stringContaining("seeds") });
+    expect(JSON.stringify({ ...finding, evidence: "" })).not.toContain("s3cret");
+  });
+
   it("are none for a seed that was joined at a second address", () => {
     const address = "[fd00::2]:7946";
     const joinAttempts = [{ ...attempt("joined"), address }];

@@ -141,8 +141,10 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
     paths.filter(({ member }) => member.status !== "left").map(({ member }) => at(member)),
   );
   const attempts = joinAttempts.filter(({ address }) => !known.has(address));
+  // A command may hold credentials, and so may what it has printed. Only the evidence shows them.
+  const secret = attempts.some(isCommand) && ({ quotesLog: true } as const);
   const make = (problem: string, evidence: string, fix: string): Finding[] => [
-    { kind: "split", member: self.name, problem, evidence, fix },
+    { kind: "split", member: self.name, problem, evidence, fix, ...secret },
   ];
   const left = new Set(paths.filter(({ udp }) => udp === "works").map(({ member }) => at(member)));
   const back = attempts
@@ -168,9 +170,9 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
     const place = placeOf(attempt);
     return make(
       `This agent cannot join its cluster${notReady}: ${what} ${someNames(failed.map(placeOf))}.`,
-      `The last attempt at ${shown(place)} has ended with ${quoted(attempt.message)}.`,
+      `The last attempt at ${shown(isCommand(attempt) ? attempt.text : place)} has ended with ${quoted(attempt.message)}.`,
       // `serf join` takes no files, commands or SRV names.
-      /^(?:file:|exec:|_)/.test(place)
+      isCommand(attempt) || /^(?:file:|_)/.test(place)
         ? remedy(
             serf("join", [], "ADDRESS"),
             `here, with the address of a member; and repair ${shown(place)}, which each attempt reads again`,
@@ -201,6 +203,10 @@ export function aloneNotes({ members, self }: Examination, serf: AgentCommand): 
   ];
 }
 
-function placeOf({ address, text }: JoinAttempt): string {
-  return address === "" ? text : address;
+function placeOf(attempt: JoinAttempt): string {
+  return isCommand(attempt) ? "the command in retry_join" : attempt.address || attempt.text;
+}
+
+function isCommand({ address, text }: JoinAttempt): boolean {
+  return address === "" && text.startsWith("exec:");
 }
