@@ -9,8 +9,10 @@ import { SerfError } from "./errors.ts";
 import type { EventChain } from "./events/event-chain.ts";
 import { KEY_QUERIES, type KeyOperation, type KeyResponder } from "./keys/key-responder.ts";
 import type { RegistryEntry } from "./members/member-registry.ts";
-import type { DeliveredQuery, QueryResponder } from "./queries/query-responder.ts";
+import { isDirect } from "./queries/direct-query.ts";
+import type { DeliveredQuery } from "./queries/query-responder.ts";
 import type { SerfContext } from "./serf-context.ts";
+import type { QueryEvent } from "./serf-event.ts";
 import { type MemberRecord, WireStatus } from "./wire/message.ts";
 import { encodeSerfMessage } from "./wire/message-codec.ts";
 
@@ -32,13 +34,16 @@ export class InternalQueries {
   }
 
   /** Receives every delivered query. */
-  receive(query: DeliveredQuery, responder: QueryResponder, nowMs: number): void {
+  receive(query: DeliveredQuery, nowMs: number): void {
     const { name, lamportTime } = query.message;
+    // A direct query has not used its time up, so the snapshot must not hear of it.
+    const isRecorded = !isDirect(query.message);
     if (!name.startsWith(INTERNAL_QUERY_PREFIX)) {
-      this.#chain.raise(responder.eventOf(query, nowMs), nowMs);
+      if (isRecorded) this.#chain.raise(eventOf(query, nowMs), nowMs);
+      else this.#context.outbox.emit(eventOf(query, nowMs));
       return;
     }
-    this.#chain.recordQuery(lamportTime);
+    if (isRecorded) this.#chain.recordQuery(lamportTime);
     try {
       this.#answer(query, nowMs);
     } catch (error) {
@@ -65,8 +70,15 @@ export class InternalQueries {
     this.#context.report({ kind: "conflict-query-received", name: disputed });
     const entry = this.#context.registry.find(disputed);
     const member = entry === undefined ? undefined : memberRecord(entry);
-    query.answer(encodeSerfMessage({ kind: "conflict-response", member }), nowMs);
+    query.reply.answer(encodeSerfMessage({ kind: "conflict-response", member }), nowMs);
   }
+}
+
+function eventOf({ message, payload, reply }: DeliveredQuery, nowMs: number): QueryEvent {
+  const { lamportTime, id, name, sourceNode } = message;
+  const { respond, deadlineMs } = reply;
+  const timeoutMs = deadlineMs - nowMs;
+  return { kind: "query", lamportTime, id, name, payload, sourceNode, timeoutMs, respond };
 }
 
 function memberRecord(entry: RegistryEntry): MemberRecord {

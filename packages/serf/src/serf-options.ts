@@ -69,9 +69,9 @@ export interface SerfOptions {
   readonly queryBufferLimit: number;
   /** Limit for name and payload together, and for the encoded event. Default 512, at most 9,216. */
   readonly userEventSizeLimit: number;
-  /** Limit for an encoded query. Default 1024. */
+  /** Limit for an encoded query. Default 1024. One that names up to 8 members may have 96 KiB. */
   readonly querySizeLimit: number;
-  /** Limit for an encoded answer. Default 1024. */
+  /** Limit for an encoded answer. Default 1024; 96 KiB for such a query. */
   readonly queryResponseSizeLimit: number;
   /** Limit for all answers to one query, including the senders' names, in bytes. Default 64 MiB. */
   readonly answerBytesLimit: number;
@@ -83,7 +83,7 @@ export interface SerfOptions {
   readonly reaskAt: readonly number[];
   /** How many members are asked again at each of these times; 0 = none. Default 64. */
   readonly reaskMemberLimit: number;
-  /** Own answers kept in case the asker repeats its query. Default 256. */
+  /** Own answers kept in case the asker repeats its query, within 8 MiB. Default 16,384. */
   readonly recentAnswerLimit: number;
   /** Relayed answers, and answers to askers that are no members, per second. Default 512. */
   readonly relaysPerSecond: number;
@@ -178,7 +178,7 @@ const NUMBERS = {
   queryTimeoutMultiplier: [16, 1, 1 << 20],
   outstandingQueryLimit: [4_096, 1, 1 << 20],
   reaskMemberLimit: [64, 0, 1 << 20],
-  recentAnswerLimit: [256, 0, 1 << 20],
+  recentAnswerLimit: [16_384, 0, 1 << 20],
   relaysPerSecond: [512, 0, 1 << 20],
   reapIntervalMs: [15_000, 1, Infinity],
   reconnectTimeoutMs: [86_400_000, 0, Infinity],

@@ -109,7 +109,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     );
     const internal = new InternalQueries(context, chain, new KeyResponder(context));
     this.#responder = new QueryResponder(context, courier, (query, nowMs) =>
-      internal.receive(query, this.#responder, nowMs),
+      internal.receive(query, nowMs),
     );
     this.#joins = new Joins(context, membership);
     this.#departure = new Departure(context, membership);

@@ -86,7 +86,7 @@ export class KeyResponder {
       bytesLimit,
     });
     this.#context.report({ kind: "key-operation", operation: "list" });
-    if (encoded !== undefined) query.answerEncoded(encoded, nowMs, bytesLimit);
+    if (encoded !== undefined) query.reply.answerEncoded(encoded, nowMs, bytesLimit);
   }
 
   #change(
@@ -143,7 +143,7 @@ export class KeyResponder {
       primaryKey: "",
     });
     try {
-      query.answer(answer, nowMs);
+      query.reply.answer(answer, nowMs);
     } catch (error) {
       // The disk took longer than the query waits. The change is done, but the answer is too late.
       if (!(error instanceof SerfError)) throw error;

@@ -15,7 +15,7 @@
  *
  * Source: Serf specification §10.3, §10.4, §3.10; its weaknesses 16 and 21.
  */
-import { SwimError, TokenBucket, type Endpoint, type Recipient } from "@x/swim";
+import { TokenBucket, type Endpoint, type Recipient } from "@x/swim";
 import { addressText, sameAddress, WireError } from "@x/swim/wire";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -26,12 +26,10 @@ import {
   decodeSerfMessage,
   encodeSerfMessage,
 } from "../wire/message-codec.ts";
+import { fitsDatagram, sendToMember, type Sending } from "./send-to-member.ts";
 
 /** Members with this SWIM version understand relays. Source: Serf specification §10.4. */
 const RELAY_SWIM_MIN = 5;
-
-/** The type byte of a user message that is sent alone in a datagram. */
-const USER_TYPE_BYTES = 1;
 
 /** Handles an answer that is for this member itself. */
 export type SelfDelivery = (message: QueryResponseMessage, nowMs: number) => void;
@@ -85,8 +83,8 @@ export class AnswerCourier {
     if (this.#isSelf(asker)) return;
     if (!this.#mayAnswer(asker, nowMs)) return this.#refuse("rate-limited");
     const recipient = recipientOf(asker.name, asker.endpoint);
-    if (this.#fitsDatagram(encoded)) this.#transmit(recipient, encoded, { nowMs });
-    this.#transmit(recipient, encoded, { isReliable: true, nowMs });
+    if (fitsDatagram(this.#context, encoded)) this.#transmit(recipient, encoded, { nowMs });
+    this.#transmit(recipient, encoded, { path: "stream", nowMs });
   }
 
   /** Another member asks this one to relay an answer. */
@@ -129,34 +127,16 @@ export class AnswerCourier {
     }
   }
 
-  /** The address comes from a foreign message, so SWIM may refuse to send to it. */
   #transmit(
     recipient: Recipient,
     payload: Uint8Array,
-    { nowMs, isReliable = false }: { readonly nowMs: number; readonly isReliable?: boolean },
+    { nowMs, path = "any" }: { readonly nowMs: number; readonly path?: Sending["path"] },
   ): void {
-    const { swim } = this.#context;
-    const fail = (message: string): void => {
+    const failed = (message: string): void => {
       const asker = recipient.endpoint;
       this.#context.report({ kind: "answer-failed", query: "", asker, message });
     };
-    try {
-      if (this.#fitsDatagram(payload) && !isReliable) {
-        swim.sendBestEffort(recipient, payload, nowMs);
-        return;
-      }
-      swim.sendReliable(recipient, payload, nowMs, ({ failure }) => {
-        if (failure !== undefined) fail(failure.message);
-      });
-    } catch (error) {
-      if (!(error instanceof SwimError)) throw error;
-      fail(error.message);
-    }
-  }
-
-  /** A single message needs two bytes less than a part of a compound, so this is safe. */
-  #fitsDatagram(payload: Uint8Array): boolean {
-    return payload.length + USER_TYPE_BYTES <= this.#context.queues.payloadBytesLimit;
+    sendToMember(this.#context, recipient, payload, { path, nowMs, failed });
   }
 
   #isSelf(asker: Asker): boolean {

@@ -10,24 +10,28 @@
 import type { NewsVerdict } from "@x/swim";
 import { type AnswerCourier, askerOf, type Asker } from "./answer-courier.ts";
 import { NOT_FORWARDED } from "../broadcast-queues.ts";
-import { payloadBytes, type Payload } from "../core/arguments.ts";
 import { setBounded } from "../core/bounded-map.ts";
 import { DedupWindow } from "../core/dedup-window.ts";
-import { SerfError } from "../errors.ts";
 import { ownedBytes } from "../core/owned-bytes.ts";
+import { NAME_BYTES_LIMIT } from "../members/name-rules.ts";
+import { DeadlineMap } from "./deadline-map.ts";
+import { isDirect } from "./direct-query.ts";
 import { FILTER_WORK_PER_SECOND, FilterBudget, FilterBudgetSpent } from "./filter-budget.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
+import { Reply, type SendReply } from "./reply.ts";
 import type { SerfContext } from "../serf-context.ts";
-import type { LamportTime, QueryEvent } from "../serf-event.ts";
+import type { LamportTime } from "../serf-event.ts";
 import { decodeTags } from "../wire/tag-codec.ts";
-import { QueryFlag, QueryResponseFlag, type QueryMessage } from "../wire/message.ts";
-import { encodeSerfMessage } from "../wire/message-codec.ts";
+import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 
 /** How often the answer to one query is sent again. */
 export const REPEAT_LIMIT = 3;
 
-/** The reference's words for a refused answer. Source: RPC specification §5.1, respond. */
-export const REFUSAL = "failed to respond to key query:";
+/** The most bytes of answers that are kept for this. */
+const RECENT_BYTES_LIMIT = 8 * 1_048_576;
+
+/** A direct query is remembered this much longer than its timeout, since a copy may be slow. */
+const LATE_COPY_MS = 2_000;
 
 /** How many queries get another try after the budget for filters did not allow a decision. */
 const UNDECIDED_LIMIT = 256;
@@ -37,67 +41,16 @@ const NO_PAYLOAD = new Uint8Array(0);
 /** The ack and answer to one query, kept while the asker may ask again. */
 interface RecentAnswer {
   readonly asker: Asker;
-  readonly deadlineMs: number;
   ack: Uint8Array | undefined;
   answer: Uint8Array | undefined;
   repeatsLeft: number;
 }
 
 /** A query that this member received and that passed its filters. */
-export class DeliveredQuery {
+export interface DeliveredQuery {
   readonly message: QueryMessage;
-  readonly deadlineMs: number;
-  readonly #answer: (encoded: Uint8Array, nowMs: number) => void;
-  readonly #limits: { readonly from: string; readonly responseSizeLimit: number };
-  #isAnswered = false;
-
-  constructor(
-    message: QueryMessage,
-    deadlineMs: number,
-    limits: { readonly from: string; readonly responseSizeLimit: number },
-    answer: (encoded: Uint8Array, nowMs: number) => void,
-  ) {
-    this.message = message;
-    this.deadlineMs = deadlineMs;
-    this.#limits = limits;
-    this.#answer = answer;
-  }
-
-  get payload(): Uint8Array {
-    return this.message.payload ?? NO_PAYLOAD;
-  }
-
-  /** @throws {SerfError} `response-too-large`, `response-already-sent` or `past-deadline`. */
-  answer(payload: Uint8Array, nowMs: number): void {
-    const { lamportTime, id } = this.message;
-    const { from } = this.#limits;
-    this.answerEncoded(
-      encodeSerfMessage({ kind: "query-response", lamportTime, id, from, flags: 0, payload }),
-      nowMs,
-    );
-  }
-
-  /** As `answer`, with a complete encoded response. */
-  answerEncoded(
-    encoded: Uint8Array,
-    nowMs: number,
-    bytesLimit: number = this.#limits.responseSizeLimit,
-  ): void {
-    if (encoded.length > bytesLimit) {
-      throw new SerfError(
-        "response-too-large",
-        `${REFUSAL} response exceeds limit of ${bytesLimit} bytes`,
-      );
-    }
-    if (this.#isAnswered) {
-      throw new SerfError("response-already-sent", `${REFUSAL} response already sent`);
-    }
-    if (nowMs > this.deadlineMs) {
-      throw new SerfError("past-deadline", `${REFUSAL} response is past the deadline`);
-    }
-    this.#isAnswered = true;
-    this.#answer(encoded, nowMs);
-  }
+  readonly payload: Uint8Array;
+  readonly reply: Reply;
 }
 
 /** Receives a query that this member should answer. */
@@ -113,14 +66,17 @@ export class QueryResponder {
   readonly #budget = new FilterBudget(FILTER_WORK_PER_SECOND);
   /** Queries that are handled as new when the asker sends them again, oldest first. */
   readonly #undecided = new Map<string, true>();
-  /** Oldest first. */
-  readonly #recent = new Map<string, RecentAnswer>();
+  /** The direct queries that were handled. They have no place in the window of times. */
+  readonly #seenDirect: DeadlineMap<string, true>;
+  readonly #recent: DeadlineMap<string, RecentAnswer>;
 
   constructor(context: SerfContext, courier: AnswerCourier, receiver: QueryReceiver) {
     this.#context = context;
     this.#courier = courier;
     this.#receiver = receiver;
-    const { queryBufferLimit, queryBufferSlots } = context.options;
+    const { queryBufferLimit, queryBufferSlots, recentAnswerLimit } = context.options;
+    this.#seenDirect = new DeadlineMap({ count: queryBufferLimit });
+    this.#recent = new DeadlineMap({ count: recentAnswerLimit, bytes: RECENT_BYTES_LIMIT });
     const limits = { slotCount: queryBufferSlots, weightLimit: queryBufferLimit };
     this.#window = new DedupWindow(
       limits,
@@ -137,74 +93,64 @@ export class QueryResponder {
   /** @param encoded - as received. It is passed on unchanged, so that unknown fields survive. */
   handle(message: QueryMessage, encoded: Uint8Array, nowMs: number): NewsVerdict {
     const { queues } = this.#context;
-    const verdict = this.#context.admit("query", this.#window, message, message.id);
-    const isGossip = (message.flags & QueryFlag.noBroadcast) === 0;
     const key = keyOf(message);
+    const verdict = isDirect(message)
+      ? this.#admitDirect(message, key, nowMs)
+      : this.#context.admit("query", this.#window, message, message.id);
+    const isGossip = (message.flags & QueryFlag.noBroadcast) === 0;
     if (verdict === "duplicate" && !isGossip) {
-      if (!this.#undecided.delete(key)) this.#repeat(message, nowMs);
-      else if (this.#isMeant(message, nowMs)) this.#accept(message, nowMs);
+      if (!this.#undecided.delete(key)) this.#repeat(message, key, nowMs);
+      else if (this.#isMeant(message, nowMs)) this.#accept(message, key, nowMs);
       return NOT_FORWARDED;
     }
     if (verdict === "duplicate") return queues.overhear("query", key);
     if (verdict !== "new") return NOT_FORWARDED;
     this.#context.measure("query", 1, message.name);
     const forwarding = isGossip ? queues.forward("query", encoded, key) : NOT_FORWARDED;
-    if (this.#isMeant(message, nowMs)) this.#accept(message, nowMs);
+    if (this.#isMeant(message, nowMs)) this.#accept(message, key, nowMs);
     return forwarding;
   }
 
-  /** Creates the event for the user. */
-  eventOf(query: DeliveredQuery, nowMs: number): QueryEvent {
-    const { message, deadlineMs, payload } = query;
-    const { environment } = this.#context;
-    const context = this.#context;
-    return {
-      kind: "query",
-      lamportTime: message.lamportTime,
-      id: message.id,
-      name: message.name,
-      payload,
-      sourceNode: message.sourceNode,
-      timeoutMs: deadlineMs - nowMs,
-      respond(answer: Payload): void {
-        const copy = payloadBytes(answer)?.slice() ?? NO_PAYLOAD;
-        if (environment.enter === undefined) query.answer(copy, context.nowMs);
-        else environment.enter((atMs) => query.answer(copy, atMs));
-      },
-    };
+  #admitDirect(message: QueryMessage, key: string, nowMs: number): "new" | "duplicate" {
+    if (this.#seenDirect.find(key, nowMs) === true) return "duplicate";
+    this.#seenDirect.add(key, true, deadlineOf(message, nowMs) + LATE_COPY_MS, nowMs);
+    return "new";
   }
 
-  #accept(received: QueryMessage, nowMs: number): void {
-    const asker = askerOf(received);
-    const payload = received.payload === undefined ? undefined : ownedBytes(received.payload);
-    const message: QueryMessage = { ...received, payload, filters: undefined };
-    const deadlineMs = nowMs + Number(message.timeoutNs) / 1_000_000;
-    const { options, name } = this.#context;
-    const kept = asker === undefined ? undefined : this.#keep(message, asker, deadlineMs, nowMs);
-    if ((message.flags & QueryFlag.ack) !== 0 && kept !== undefined) {
-      const { lamportTime, id, relayFactor } = message;
-      const flags = QueryResponseFlag.ack;
-      kept.ack = encodeSerfMessage({
-        kind: "query-response",
-        lamportTime,
-        id,
-        from: name,
-        flags,
-        payload: undefined,
-      });
-      this.#courier.send(kept.asker, kept.ack, relayFactor, nowMs);
-    }
-    const query = new DeliveredQuery(
-      message,
-      deadlineMs,
-      { from: name, responseSizeLimit: options.queryResponseSizeLimit },
-      (encoded, atMs) => {
-        if (kept === undefined) return this.#reportUnreachable(message);
-        kept.answer = encoded;
-        this.#courier.send(kept.asker, encoded, message.relayFactor, atMs);
-      },
-    );
-    this.#receiver(query, nowMs);
+  #accept(message: QueryMessage, key: string, nowMs: number): void {
+    const deadlineMs = deadlineOf(message, nowMs);
+    const asker = this.#keptAsker(message);
+    const kept = asker && { asker, ack: undefined, answer: undefined, repeatsLeft: REPEAT_LIMIT };
+    if (kept !== undefined) this.#recent.add(key, kept, deadlineMs, nowMs);
+    const send = this.#sender(key, asker, message.relayFactor);
+    const reply = new Reply(this.#context, message, deadlineMs, send);
+    if ((message.flags & QueryFlag.ack) !== 0 && asker !== undefined) reply.ack(nowMs);
+    const payload = message.payload === undefined ? NO_PAYLOAD : ownedBytes(message.payload);
+    this.#receiver({ message, payload, reply }, nowMs);
+  }
+
+  /** Keeps nothing of the message: a stranger's name may be as long as a query, and an answer needs none. */
+  #keptAsker(message: QueryMessage): Asker | undefined {
+    const asker = askerOf(message);
+    if (asker === undefined) return undefined;
+    const known = this.#context.registry.find(asker.name)?.name;
+    const name = known ?? (asker.name.length <= NAME_BYTES_LIMIT ? asker.name : "");
+    return { name, address: ownedBytes(asker.address), endpoint: asker.endpoint };
+  }
+
+  #sender(key: string, asker: Asker | undefined, relayFactor: number): SendReply {
+    return (kind, encoded, nowMs) => {
+      if (asker === undefined) {
+        const message = "the query names no address to answer to";
+        return this.#context.report({ kind: "answer-failed", query: "", asker, message });
+      }
+      const kept = this.#recent.find(key, nowMs);
+      if (kept !== undefined) {
+        kept[kind] = encoded;
+        this.#recent.addBytes(key, encoded.length);
+      }
+      this.#courier.send(asker, encoded, relayFactor, nowMs);
+    };
   }
 
   /** Reads the tags from SWIM's metadata, so that a changed tag counts at once. */
@@ -230,26 +176,9 @@ export class QueryResponder {
     }
   }
 
-  #keep(message: QueryMessage, asker: Asker, deadlineMs: number, nowMs: number): RecentAnswer {
-    const kept: RecentAnswer = {
-      asker,
-      deadlineMs,
-      ack: undefined,
-      answer: undefined,
-      repeatsLeft: REPEAT_LIMIT,
-    };
-    const { recentAnswerLimit } = this.#context.options;
-    for (const [key, { deadlineMs: endMs }] of this.#recent) {
-      if (this.#recent.size < recentAnswerLimit && endMs >= nowMs) break;
-      this.#recent.delete(key);
-    }
-    if (recentAnswerLimit > 0) this.#recent.set(keyOf(message), kept);
-    return kept;
-  }
-
-  #repeat(message: QueryMessage, nowMs: number): void {
-    const kept = this.#recent.get(keyOf(message));
-    if (kept === undefined || nowMs > kept.deadlineMs || kept.repeatsLeft === 0) return;
+  #repeat(message: QueryMessage, key: string, nowMs: number): void {
+    const kept = this.#recent.find(key, nowMs);
+    if (kept === undefined || kept.repeatsLeft === 0) return;
     const ack = (message.flags & QueryFlag.ack) === 0 ? undefined : kept.ack;
     if (ack === undefined && kept.answer === undefined) return;
     kept.repeatsLeft -= 1;
@@ -258,17 +187,14 @@ export class QueryResponder {
     if (kept.answer !== undefined) this.#courier.sendAgain(kept.asker, kept.answer, nowMs);
     this.#context.report({ kind: "answer-repeated", id: message.id });
   }
-
-  #reportUnreachable(message: QueryMessage): void {
-    this.#context.report({
-      kind: "answer-failed",
-      query: message.name,
-      asker: undefined,
-      message: "the query names no address to answer to",
-    });
-  }
 }
 
+function deadlineOf(message: QueryMessage, nowMs: number): number {
+  return nowMs + Number(message.timeoutNs) / 1_000_000;
+}
+
+/** Each asker counts its direct queries for itself. */
 function keyOf(message: QueryMessage): string {
-  return `${message.lamportTime}:${message.id}`;
+  if (!isDirect(message)) return `${message.lamportTime}:${message.id}`;
+  return `${message.address?.subarray(0, 16).join(".")} ${message.port} ${message.id}`;
 }

@@ -6,6 +6,8 @@
  * directly after a part of the timeout. A member that has received the query before ignores the
  * copy (same time, same number), or sends its lost answer again (`query-responder.ts`).
  *
+ * A query that names a few members is not gossiped at all (`direct-query.ts`).
+ *
  * Deviation: answers are matched by time *and* number. In the reference, two queries with the same
  * time overwrite each other.
  *
@@ -22,15 +24,24 @@ import {
   type Payload,
 } from "../core/arguments.ts";
 import { ownedBytes } from "../core/owned-bytes.ts";
+import {
+  DIRECT_FLAGS,
+  DirectQueries,
+  isDirect,
+  isPresent,
+  QUERY_ID_LIMIT,
+} from "./direct-query.ts";
 import { FilterBudget, FilterBudgetSpent } from "./filter-budget.ts";
 import { sendProbe } from "./path-probe.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
 import { checkParameters, nanoseconds, type QueryParameters } from "./query-parameters.ts";
+import { fitsDatagram } from "./send-to-member.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
 import { encodeFilters } from "../wire/filter-codec.ts";
 import {
+  DIRECT_BYTES_LIMIT,
   QueryFlag,
   QueryResponseFlag,
   type QueryMessage,
@@ -47,7 +58,7 @@ const PING_QUERY = "_serf_ping";
 /** The member that this query is about does not answer it. */
 const CONFLICT_QUERY = "_serf_conflict";
 
-/** Why a query has ended. */
+/** Why a query has ended. `all-answered` also ends a direct query whose silent members are all gone. */
 export type QueryEnd = "deadline" | "all-answered" | "closed" | "shut-down";
 
 /** Receives the answers. It is called inside the core and must not throw. */
@@ -101,12 +112,14 @@ const NO_PAYLOAD = new Uint8Array(0);
 export class Queries {
   readonly #context: SerfContext;
   readonly #deliverLocally: LocalDelivery;
+  readonly #direct: DirectQueries;
   readonly #matcher = new QueryFilterMatcher();
   readonly #outstanding = new Map<string, OutstandingQuery>();
 
   constructor(context: SerfContext, deliverLocally: LocalDelivery) {
     this.#context = context;
     this.#deliverLocally = deliverLocally;
+    this.#direct = new DirectQueries(context);
   }
 
   /** How many queries wait for answers. */
@@ -129,7 +142,7 @@ export class Queries {
     listener: QueryListener,
     nowMs: number,
   ): QueryHandle {
-    const { options, queues, state } = this.#context;
+    const { options, state } = this.#context;
     if (state === "shutdown") {
       throw new SerfError("not-alive", "query after shutdown: start a new member");
     }
@@ -146,17 +159,10 @@ export class Queries {
     checkParameters(parameters);
     const message = this.#message(name, payloadBytes(payload), parameters);
     const encoded = encodeSerfMessage(message);
-    if (encoded.length > options.querySizeLimit) {
-      throw tooLarge(`query exceeds limit of ${options.querySizeLimit} bytes`);
-    }
-    // Deviation: the reference accepts a query that fits into no packet, and never sends it.
-    if (encoded.length > queues.payloadBytesLimit) {
-      throw tooLarge(
-        `query of ${encoded.length} bytes does not fit into a packet: at most ${queues.payloadBytesLimit} bytes do`,
-      );
-    }
+    this.#checkSize(message, encoded.length);
     const query = this.#register(message, parameters, listener, nowMs);
-    this.#deliverLocally(message, encoded, nowMs);
+    if (isDirect(message)) this.#sendDirect(query, new Set(parameters.filterNodes), encoded, nowMs);
+    else this.#deliverLocally(message, encoded, nowMs);
     if (parameters.probe !== undefined) {
       const answered = (answer: QueryResponseMessage): void =>
         this.handleResponse(answer, this.#context.nowMs);
@@ -171,6 +177,9 @@ export class Queries {
     if (query === undefined) return this.#drop(message, "unknown-query");
     // The timer may be late.
     if (nowMs > query.deadlineMs) return this.#end(query, "deadline");
+    if (isDirect(query.message) && (message.flags & QueryResponseFlag.direct) === 0) {
+      this.#direct.noteUsedTime(message.lamportTime, nowMs);
+    }
     const isAck = (message.flags & QueryResponseFlag.ack) !== 0;
     if (isAck && (query.message.flags & QueryFlag.ack) === 0) {
       return this.#drop(message, "ack-unwanted");
@@ -211,10 +220,11 @@ export class Queries {
     const timeoutMs = parameters.timeoutMs || this.defaultTimeoutMs();
     const { swim, clocks } = this.#context;
     const { addressBytes, endpoint } = swim.localMember;
+    const goesDirect = this.#direct.suits(parameters);
     return {
       kind: "query",
       lamportTime: clocks.query.time,
-      id: Math.floor(this.#context.random() * 0x8000_0000),
+      id: goesDirect ? this.#direct.nextId() : Math.floor(this.#context.random() * QUERY_ID_LIMIT),
       address: addressBytes,
       port: endpoint.port,
       sourceNode: this.#context.name,
@@ -224,12 +234,63 @@ export class Queries {
       }),
       flags:
         (parameters.ack === true ? QueryFlag.ack : 0) |
+        (goesDirect ? DIRECT_FLAGS : 0) |
         (parameters.probe === undefined ? 0 : QueryFlag.noBroadcast),
       relayFactor,
       timeoutNs: nanoseconds(timeoutMs),
       name,
       payload: payload && new Uint8Array(payload),
     };
+  }
+
+  #checkSize(message: QueryMessage, bytes: number): void {
+    const { options, queues } = this.#context;
+    const bytesLimit = isDirect(message) ? DIRECT_BYTES_LIMIT : options.querySizeLimit;
+    if (bytes > bytesLimit) throw tooLarge(`query exceeds limit of ${bytesLimit} bytes`);
+    // Deviation: the reference accepts a query that fits into no packet, and never sends it.
+    if (!isDirect(message) && bytes > queues.payloadBytesLimit) {
+      throw tooLarge(
+        `query of ${bytes} bytes does not fit into a packet: at most ${queues.payloadBytesLimit} bytes do`,
+      );
+    }
+  }
+
+  /**
+   * No gossip makes up for a lost datagram, so the query is repeated soon: after 1, 2, 4, 8, … gossip
+   * intervals, and the third time over TCP as well.
+   */
+  #sendDirect(
+    query: OutstandingQuery,
+    names: ReadonlySet<string>,
+    encoded: Uint8Array,
+    nowMs: number,
+  ): void {
+    const { name, options, registry, timers } = this.#context;
+    if (names.has(name)) this.#deliverLocally(query.message, encoded, nowMs);
+    this.#direct.send(names, encoded, "any", nowMs);
+    const stepMs = Math.min(
+      options.swim.gossipIntervalMs || Infinity,
+      (query.deadlineMs - nowMs) / 5,
+    );
+    let steps = 0;
+    const timer = timers.set(nowMs + stepMs, (atMs) => {
+      const silent = [...query.expected].filter(
+        (member) => !hasDone(query, member) && isPresent(registry.find(member)),
+      );
+      if (silent.length === 0) {
+        if (query.endsEarly && query.expected.size > 0) this.#end(query, "all-answered");
+        return;
+      }
+      steps += 1;
+      timers.move(timer, atMs + stepMs);
+      if (!Number.isInteger(Math.log2(steps)) || options.reaskMemberLimit === 0) return;
+      this.#direct.send(silent, encoded, "any", atMs);
+      if (steps === 4 && fitsDatagram(this.#context, encoded)) {
+        this.#direct.send(silent, encoded, "stream", atMs);
+      }
+      this.#reportReask(query, silent.length);
+    });
+    query.timers.push(timer);
   }
 
   #register(
@@ -252,7 +313,7 @@ export class Queries {
       timers: [],
     };
     query.timers.push(timers.set(query.deadlineMs, () => this.#end(query, "deadline")));
-    if (options.reaskMemberLimit > 0 && parameters.probe === undefined) {
+    if (options.reaskMemberLimit > 0 && (message.flags & QueryFlag.noBroadcast) === 0) {
       for (const part of options.reaskAt) {
         const reask = (atMs: number): void => this.#reask(query, atMs);
         query.timers.push(timers.set(nowMs + part * timeoutMs, reask));
@@ -285,7 +346,7 @@ export class Queries {
         : filterNodes.map((name) => registry.find(name));
     const expected = new Set<string>();
     for (const entry of candidates) {
-      if (entry?.status !== "alive" && entry?.status !== "leaving") continue;
+      if (!isPresent(entry)) continue;
       // The member that this query is about does not answer it.
       if (queryName === CONFLICT_QUERY && entry.name === self) continue;
       const { name, member } = entry;
@@ -316,11 +377,11 @@ export class Queries {
       const recipient = { name: target, endpoint: swimMember.endpoint };
       swim.sendBestEffort(recipient, acked.has(target) ? withoutAck : copy, nowMs);
     }
-    this.#context.report({
-      kind: "query-reasked",
-      name: message.name,
-      memberCount: silent.length,
-    });
+    this.#reportReask(query, silent.length);
+  }
+
+  #reportReask({ message }: OutstandingQuery, memberCount: number): void {
+    this.#context.report({ kind: "query-reasked", name: message.name, memberCount });
   }
 
   #handle(query: OutstandingQuery): QueryHandle {

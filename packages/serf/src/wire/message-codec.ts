@@ -41,6 +41,7 @@ import type {
   SerfMessage,
   UserEventMessage,
 } from "./message.ts";
+import { DIRECT_BYTES_LIMIT } from "./message.ts";
 import { pushPullState } from "./push-pull-codec.ts";
 
 /**
@@ -183,7 +184,7 @@ export function attempt<Result>(decode: () => Result): Result | WireError {
 export type ArrivingMessage = Exclude<SerfMessage, { readonly kind: (typeof INNER_KINDS)[number] }>;
 
 /**
- * Longest message accepted, in bytes, except answers to queries. No datagram holds more, and gossip
+ * Longest message accepted, in bytes, except queries and answers. No datagram holds more, and gossip
  * spreads by datagrams only, so a longer message from a stream could not be passed on.
  */
 const GOSSIP_BYTES_LIMIT = 65_536;
@@ -210,7 +211,8 @@ export function decodeArrivingMessage(encoded: Uint8Array): ArrivingMessage {
   if ((INNER_KINDS as readonly string[]).includes(kind)) {
     throw new WireError("misplaced-type", `a ${kind} is no user message`);
   }
-  if (encoded.length > GOSSIP_BYTES_LIMIT && kind !== "query-response") {
+  const bytesLimit = kind === "query" ? DIRECT_BYTES_LIMIT : GOSSIP_BYTES_LIMIT;
+  if (encoded.length > bytesLimit && kind !== "query-response") {
     throw new WireError("too-large", `a message of ${encoded.length} bytes fits no datagram`);
   }
   return decodeSerfMessage(encoded) as ArrivingMessage;

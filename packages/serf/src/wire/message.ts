@@ -63,8 +63,11 @@ export interface UserEventMessage {
   readonly coalesce: boolean;
 }
 
-/** Bits of `QueryMessage.flags`. */
-export const QueryFlag = { ack: 1, noBroadcast: 2 } as const;
+/** Bits of `QueryMessage.flags`. The reference ignores `direct` (`queries/direct-query.ts`). */
+export const QueryFlag = { ack: 1, noBroadcast: 2, direct: 0x100 } as const;
+
+/** The longest direct query, and the longest answer to one: 64 KiB of content, and room for its framing. */
+export const DIRECT_BYTES_LIMIT = 98_304;
 
 export interface QueryMessage {
   readonly kind: "query";
@@ -87,8 +90,8 @@ export interface QueryMessage {
   readonly payload: Uint8Array | undefined;
 }
 
-/** Bits of `QueryResponseMessage.flags`. */
-export const QueryResponseFlag = { ack: 1 } as const;
+/** Bits of `QueryResponseMessage.flags`. `direct`: the sender has understood that bit of the query. */
+export const QueryResponseFlag = { ack: 1, direct: 0x100 } as const;
 
 export interface QueryResponseMessage {
   readonly kind: "query-response";

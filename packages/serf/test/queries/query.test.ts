@@ -489,7 +489,12 @@ describe("Queries, expectation", () => {
       const names = Array.from({ length: memberCount }, (_, index) => `m${index}`);
       const parts = new SerfParts();
       for (const name of names) parts.joined(name);
-      const question = new Question(parts, { timeoutMs: 1_000, filterNodes: names });
+      // With relays, even a query for a few members is gossiped.
+      const question = new Question(parts, {
+        timeoutMs: 1_000,
+        filterNodes: names,
+        relayFactor: 1,
+      });
       for (const name of names.slice(0, answers)) question.respond(name, "answer");
       return parts.advance(400).takeSent().length;
     };

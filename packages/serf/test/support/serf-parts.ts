@@ -80,7 +80,7 @@ export class SerfParts {
     );
     const internal = new InternalQueries(this.context, this.chain, new KeyResponder(this.context));
     this.responder = new QueryResponder(this.context, this.courier, (query, nowMs) =>
-      internal.receive(query, this.responder, nowMs),
+      internal.receive(query, nowMs),
     );
     this.intake = new MessageIntake(this.context, this);
     this.pushPull = new PushPullState(this.context, this.membership, this.userEvents);

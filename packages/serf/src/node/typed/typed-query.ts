@@ -1,6 +1,6 @@
 /** A query whose question and answers are values. */
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
-import { REFUSAL } from "../../queries/query-responder.ts";
+import { REFUSAL } from "../../queries/reply.ts";
 import type { QueryEvent } from "../../serf-event.ts";
 import type { QueryAnswer, QueryOptions, RunningQuery, RunningSerf } from "../running-serf.ts";
 import { decodeValue, encodeValue, type Parse } from "./payload-value.ts";

@@ -1,0 +1,91 @@
+/**
+ * The ack and the answer to one received query.
+ *
+ * Handlers and RPC clients keep a query for as long as its asker says. So this object has only what an
+ * answer needs, a few hundred bytes, and nothing of the query's name or payload.
+ *
+ * Source: Serf specification §10.3.
+ */
+import { payloadBytes, type Payload } from "../core/arguments.ts";
+import { SerfError } from "../errors.ts";
+import type { SerfContext } from "../serf-context.ts";
+import type { LamportTime } from "../serf-event.ts";
+import { DIRECT_BYTES_LIMIT, QueryResponseFlag, type QueryMessage } from "../wire/message.ts";
+import { encodeSerfMessage } from "../wire/message-codec.ts";
+import { isDirect } from "./direct-query.ts";
+
+/** The reference's words for a refused answer. Source: RPC specification §5.1, respond. */
+export const REFUSAL = "failed to respond to key query:";
+
+const NO_PAYLOAD = new Uint8Array(0);
+
+/** Sends an encoded ack or answer to the asker. */
+export type SendReply = (kind: "ack" | "answer", encoded: Uint8Array, nowMs: number) => void;
+
+/** Answers one query, once. */
+export class Reply {
+  readonly deadlineMs: number;
+  readonly #context: SerfContext;
+  readonly #lamportTime: LamportTime;
+  readonly #id: number;
+  readonly #isDirect: boolean;
+  readonly #send: SendReply;
+  #isAnswered = false;
+
+  constructor(context: SerfContext, query: QueryMessage, deadlineMs: number, send: SendReply) {
+    this.deadlineMs = deadlineMs;
+    this.#context = context;
+    this.#lamportTime = query.lamportTime;
+    this.#id = query.id;
+    this.#isDirect = isDirect(query);
+    this.#send = send;
+  }
+
+  /** `QueryEvent.respond`: as `answer`, for a caller outside the core. */
+  readonly respond = (payload: Payload): void => {
+    const bytes = payloadBytes(payload) ?? NO_PAYLOAD;
+    const { environment, nowMs } = this.#context;
+    if (environment.enter === undefined) this.answer(bytes, nowMs);
+    else environment.enter((atMs) => this.answer(bytes, atMs));
+  };
+
+  ack(nowMs: number): void {
+    this.#send("ack", this.#encode(QueryResponseFlag.ack, undefined), nowMs);
+  }
+
+  /** @throws {SerfError} `response-too-large`, `response-already-sent` or `past-deadline`. */
+  answer(payload: Uint8Array, nowMs: number): void {
+    const { queryResponseSizeLimit } = this.#context.options;
+    const bytesLimit = Math.max(queryResponseSizeLimit, this.#isDirect ? DIRECT_BYTES_LIMIT : 0);
+    this.answerEncoded(this.#encode(0, payload), nowMs, bytesLimit);
+  }
+
+  /** As `answer`, with a complete encoded response. */
+  answerEncoded(encoded: Uint8Array, nowMs: number, bytesLimit: number): void {
+    if (encoded.length > bytesLimit) {
+      throw new SerfError(
+        "response-too-large",
+        `${REFUSAL} response exceeds limit of ${bytesLimit} bytes`,
+      );
+    }
+    if (this.#isAnswered) {
+      throw new SerfError("response-already-sent", `${REFUSAL} response already sent`);
+    }
+    if (nowMs > this.deadlineMs) {
+      throw new SerfError("past-deadline", `${REFUSAL} response is past the deadline`);
+    }
+    this.#isAnswered = true;
+    this.#send("answer", encoded, nowMs);
+  }
+
+  #encode(flags: number, payload: Uint8Array | undefined): Uint8Array {
+    return encodeSerfMessage({
+      kind: "query-response",
+      lamportTime: this.#lamportTime,
+      id: this.#id,
+      from: this.#context.name,
+      flags: flags | (this.#isDirect ? QueryResponseFlag.direct : 0),
+      payload,
+    });
+  }
+}
