@@ -6,6 +6,7 @@
  */
 import type { Agent, AgentLog, CompleteAgentConfig, Metrics } from "@x/agent";
 import {
+  checkCertificateDates,
   checkHttpAccess,
   type DnsServer,
   type ListenAddress,
@@ -65,12 +66,19 @@ export const gatewayChecks: Readonly<
     (config: CompleteAgentConfig) => unknown
   >
 > = {
-  httpFiles: readHttpSecrets,
+  async httpFiles(config) {
+    const { tls } = await readHttpSecrets(config);
+    if (tls !== undefined) checkCertificateDates(tls);
+  },
   async httpAddress(config) {
     const listen = gatewayAddress(config, "httpAddress");
-    // `httpFiles` reports such a fault.
-    const { readToken } = await readHttpSecrets(config).catch(() => ({ readToken: "" }));
-    // Only the start reads the file of the RPC token, so its path stands for what is in it.
+    // The path of a file that is not read stands for the token in it. `httpFiles` reports a fault of
+    // the read token's file, and only the start reads that of the RPC token.
+    const { readToken } = await readHttpSecrets({
+      ...config,
+      httpCertFile: "",
+      httpKeyFile: "",
+    }).catch(() => ({ readToken: config.httpReadToken || config.httpReadTokenFile }));
     checkHttpAccess({ listen, token: config.rpcAuth || config.rpcAuthFile, readToken });
   },
   dnsAddress: (config) => gatewayAddress(config, "dnsAddress"),

@@ -45,6 +45,8 @@ describe("@x/agent", () => {
       "FlagError",
       "TagError",
       "agentFlags",
+      "certificateDates",
+      "certificateFault",
       "didYouMean",
       "eventKinds",
       "exactWords",

@@ -21,7 +21,7 @@ export { dnsLimits, startDnsServer } from "./dns/dns-server.ts";
 export type { DnsServer, DnsServerOptions } from "./dns/dns-server.ts";
 export { parseDnsDomain } from "./dns/zone.ts";
 export { httpLimits } from "./http/http-limits.ts";
-export { readHttpSecrets } from "./http/http-secrets.ts";
+export { checkCertificateDates, readHttpSecrets } from "./http/http-secrets.ts";
 export type { HttpSecrets, HttpSecretSources, TlsIdentity } from "./http/http-secrets.ts";
 export { checkHttpAccess, startHttpServer } from "./http/http-server.ts";
 export type { HttpServer, HttpServerOptions, ReloadableHttpServer } from "./http/http-server.ts";

@@ -8,6 +8,7 @@ it("exports the adapters, the servers and their limits, and templates", () => {
     "RemoteAgent",
     "TemplateJob",
     "TemplateRunner",
+    "checkCertificateDates",
     "checkHttpAccess",
     "dnsLimits",
     "httpLimits",

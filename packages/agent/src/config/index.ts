@@ -5,6 +5,8 @@
  * @packageDocumentation
  */
 export { agentFlags } from "./agent-flags.ts";
+export { certificateDates, certificateFault } from "./certificate-dates.ts";
+export type { CertificateDates } from "./certificate-dates.ts";
 export { didYouMean, flagAdvice } from "./did-you-mean.ts";
 export { exactWords } from "./exact-words.ts";
 export { flagHelp, wrapText } from "./flag-help.ts";

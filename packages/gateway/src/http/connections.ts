@@ -2,11 +2,11 @@
  * The open connections of a server, with their limits.
  *
  * Node's own limit refuses the newest connection, so strangers who send nothing could lock out
- * everybody else. Here the oldest stranger gives way.
+ * everybody else. Here the oldest stranger gives way, and the read token cannot have them all.
  */
 import type { Socket } from "node:net";
 import type { HttpClient, Role } from "./exchange.ts";
-import type { HttpLimits } from "./http-limits.ts";
+import { type HttpLimits, readersShare } from "./http-limits.ts";
 
 type ConnectionLimits = Pick<HttpLimits, "connections" | "pipelinedRequests" | "pipelinedBytes">;
 
@@ -14,21 +14,46 @@ type ConnectionLimits = Pick<HttpLimits, "connections" | "pipelinedRequests" | "
 export class Connection implements HttpClient {
   readonly address: string;
   readonly gone: AbortSignal;
-  role: Role | undefined;
   /** Whether part of an answer is written, so that nothing else may be. */
   isAnswering = false;
   readonly #socket: Socket;
   readonly #limits: ConnectionLimits;
+  readonly #hasRoomForReader: () => boolean;
+  #role: Role | undefined;
+  #hasEnded = false;
+  #isEndWatched = false;
   /** Each with the number of bytes that had arrived with it. The first one is running. */
   readonly #requests: { readonly handle: () => Promise<void>; readonly bytesRead: number }[] = [];
 
-  constructor(socket: Socket, limits: ConnectionLimits) {
+  constructor(socket: Socket, limits: ConnectionLimits, hasRoomForReader: () => boolean) {
     const closing = new AbortController();
     socket.once("close", () => closing.abort());
     this.address = socket.remoteAddress ?? "";
     this.gone = closing.signal;
     this.#socket = socket;
     this.#limits = limits;
+    this.#hasRoomForReader = hasRoomForReader;
+  }
+
+  get role(): Role | undefined {
+    return this.#role;
+  }
+
+  takeRole(role: Role): boolean {
+    if (role === "reader" && this.#role !== role && !this.#hasRoomForReader()) return false;
+    this.#role = role;
+    return true;
+  }
+
+  watchForEnd(): void {
+    this.#isEndWatched = true;
+    if (this.#hasEnded) this.destroy();
+  }
+
+  /** The client has closed its side. */
+  noteEnd(): void {
+    this.#hasEnded = true;
+    if (this.#isEndWatched) this.destroy();
   }
 
   /**
@@ -60,6 +85,7 @@ export class Connection implements HttpClient {
     while (!this.#socket.destroyed && this.#requests[0] !== undefined) {
       await this.#requests[0].handle();
       this.#requests.shift();
+      this.#isEndWatched = false;
     }
     this.#requests.length = 0;
   }
@@ -90,7 +116,7 @@ export class Connections implements Iterable<Connection> {
       socket.destroy();
       return undefined;
     }
-    const connection = new Connection(socket, this.#limits);
+    const connection = new Connection(socket, this.#limits, () => this.#hasRoomForReader());
     this.#open.set(ends, connection);
     socket.once("close", () => {
       if (this.#open.get(ends) === connection) this.#open.delete(ends);
@@ -100,6 +126,12 @@ export class Connections implements Iterable<Connection> {
 
   [Symbol.iterator](): Iterator<Connection> {
     return this.#open.values();
+  }
+
+  #hasRoomForReader(): boolean {
+    const limit = readersShare(this.#limits.connections);
+    if (this.#open.size <= limit) return true;
+    return [...this].filter(({ role }) => role === "reader").length < limit;
   }
 
   #makeRoom(): boolean {

@@ -15,6 +15,8 @@ export interface HttpRequest {
   /** Reads the body. What is not read is discarded. */
   readonly body: () => AsyncIterable<Uint8Array>;
   readonly client: HttpClient;
+  /** When the server's certificate expires, in milliseconds since 1970; absent without HTTPS. */
+  readonly certificateEndMs?: number | undefined;
 }
 
 /** The other end of a connection. */
@@ -24,7 +26,14 @@ export interface HttpClient {
   /** Aborted when the connection is closed. */
   readonly gone: AbortSignal;
   /** Set when a request on this connection has passed the check of the token. */
-  role: Role | undefined;
+  readonly role: Role | undefined;
+  /** Sets `role`, if there is room for one more connection with it. @returns whether there is. */
+  takeRole(role: Role): boolean;
+  /**
+   * Closes the connection if the client closes its own side during this request. Such a client may
+   * still wait for an answer, but one that has gone looks the same, and must not keep a stream open.
+   */
+  watchForEnd(): void;
 }
 
 /**

@@ -5,22 +5,18 @@
  * rights, the size limits, the schema.
  */
 import { jsonText } from "@x/agent/flags";
-import { setTimeout as delay } from "node:timers/promises";
-import type { GatewayAgent } from "../agent/gateway-agent.ts";
 import type { RecordSource } from "../records/record-feed.ts";
 import {
   type Answer,
   headerText,
   type HttpRequest,
   jsonHeaders,
-  type Role,
   textAnswer,
   problemAnswer,
 } from "./exchange.ts";
-import { type HttpLimits, httpLimits } from "./http-limits.ts";
+import { type Admission, HttpGate, type HttpGateOptions } from "./http-gate.ts";
 import { openApiDocument } from "./openapi.ts";
 import { plainPage } from "./plain-page.ts";
-import { agentProblem, HttpProblem } from "./problem.ts";
 import { streamFormat, streamHeaders } from "./record-stream.ts";
 import { readBody, readInput, readLastEventId } from "./request-input.ts";
 import {
@@ -41,23 +37,8 @@ import { memberRoutes } from "./routes/members.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
 import { queryRoutes } from "./routes/queries.ts";
 import { serviceRoutes } from "./routes/services.ts";
-import { ServerLog, type ServerLogOptions } from "./server-log.ts";
-import { opensPage, SiteRules } from "./site-rules.ts";
-import { StreamSlots } from "./stream-slots.ts";
-import { rightsOf, TokenRules, type Tokens } from "./token-rules.ts";
-import { Turns } from "./turns.ts";
+import { opensPage } from "./site-rules.ts";
 import { bundledUiFiles } from "./ui-files.ts";
-
-/** Who may use the API. */
-export interface AccessRules extends Tokens {
-  /** Host names that requests may use, besides `localhost` and IP addresses. */
-  readonly names: readonly string[];
-}
-
-export interface HttpAppOptions extends AccessRules, ServerLogOptions {
-  readonly agent: GatewayAgent;
-  readonly limits?: Partial<HttpLimits> | undefined;
-}
 
 /** All routes, in the order of the OpenAPI document. */
 export const apiRoutes: readonly Route[] = [
@@ -80,32 +61,14 @@ const CLOUD_HEALTH_CHECK = /^(?:ELB-HealthChecker|GoogleHC)\//;
 
 /** Answers the requests of one server. */
 export class HttpApp {
-  readonly log: ServerLog;
-  readonly limits: HttpLimits;
-  readonly #agent: GatewayAgent;
+  readonly gate: HttpGate;
   readonly #routes = new RouteTable(apiRoutes);
-  readonly #turns = new Turns();
   readonly #uiFiles = bundledUiFiles();
-  readonly #streams: StreamSlots;
-  #sites: SiteRules;
-  #tokens: TokenRules;
   /** Created at the first request, so that it does not delay the start. */
-  #document: Uint8Array | undefined;
+  #document: { readonly needsToken: boolean; readonly body: Uint8Array } | undefined;
 
-  constructor(options: HttpAppOptions) {
-    this.log = new ServerLog(options);
-    this.limits = { ...httpLimits, ...options.limits };
-    this.#agent = options.agent;
-    this.#streams = new StreamSlots(this.limits.streams);
-    this.#sites = new SiteRules(options.names);
-    this.#tokens = new TokenRules(options);
-  }
-
-  /** Applies other names and tokens to all later requests. */
-  changeRules(rules: AccessRules): void {
-    this.#sites = new SiteRules(rules.names);
-    this.#tokens = new TokenRules(rules);
-    this.#document = undefined;
+  constructor(options: HttpGateOptions) {
+    this.gate = new HttpGate(options);
   }
 
   /** Never rejects: errors become answers. */
@@ -113,57 +76,48 @@ export class HttpApp {
     try {
       const { method, headers } = request;
       const target = parseTarget(request.target);
-      this.#sites.checkHost(target.host ?? headerText(headers, "host") ?? "");
+      const { sites, tokens } = this.gate;
+      sites.checkHost(target.host ?? headerText(headers, "host") ?? "");
       const isLink = ENTRANCES.has(target.path) && opensPage(method, headers);
-      if (!isLink) this.#sites.checkCause(headers);
+      if (!isLink) sites.checkCause(headers);
       // Without a token, whoever can connect is no stranger.
-      request.client.role ??= this.#tokens.roleOfAll;
+      if (tokens.roleOfAll !== undefined) request.client.takeRole(tokens.roleOfAll);
       const isPage = /^(?:\*|\/|\/openapi\.json|\/ui(?:\/.*)?)$/.test(target.path);
       return await (isPage ? this.#page(request, target.path) : this.#call(request, target));
     } catch (error) {
-      const problem = agentProblem(error);
-      if (problem !== undefined) return problemAnswer(problem);
-      this.log.fault(error);
-      return problemAnswer(
-        new HttpProblem(500, "This is a fault of the gateway: its log tells more"),
-      );
+      return problemAnswer(this.gate.problemOf(error));
     }
   }
 
   async #call(request: HttpRequest, { path, search }: RequestTarget): Promise<Answer> {
-    const { headers, client } = request;
+    const { gate } = this;
+    const { headers, client, certificateEndMs } = request;
     const { route, params } = this.#routes.find(request.method, path);
-    const role = route.isOpen === true ? "reader" : await this.#authenticate(request);
+    const { role, rights, agent } =
+      route.isOpen === true ? gate.admission("reader") : await this.#admit(request);
     const right = route.needs ?? (route.method === "get" ? undefined : "change");
-    if (right !== undefined) this.#tokens.checkRight(role, right);
+    if (right !== undefined) gate.tokens.checkRight(role, right);
     const bodyText =
-      route.method === "get" ? undefined : await readBody(request, this.limits.bodyBytes);
+      route.method === "get" ? undefined : await readBody(request, gate.limits.bodyBytes);
     // Health requests are cheap, and must not wait behind costly ones.
-    if (route.isOpen !== true) await this.#turns.take();
+    if (route.isOpen !== true) await gate.takeTurn();
     const lastEventId = readLastEventId(headerText(headers, "last-event-id"));
     return route.answer({
       // Load balancers add parameters of their own to health requests, to get past caches.
       ...readInput(route, route.isOpen === true ? "" : search, bodyText),
-      agent: this.#agent,
+      agent,
+      certificateEndMs,
       params,
-      rights: rightsOf[role],
+      rights,
       accept: headerText(headers, "accept") ?? "",
       lastEventId,
-      hold: (open) => this.#streams.hold(open, client.gone),
+      hold: (open) => gate.hold(client, open),
       stream: (open) => this.#stream(request, open, lastEventId),
     });
   }
 
-  /** @throws {HttpProblem} 401; for a wrong token only after a delay, so that guessing is slow. */
-  async #authenticate({ headers, client }: HttpRequest): Promise<Role> {
-    const role = this.#tokens.roleOf(headerText(headers, "authorization"));
-    if (role === "wrong-token") {
-      this.log.warn(`Refused a wrong token from ${client.address}`);
-      await delay(this.limits.wrongTokenMs, undefined, { ref: false });
-    }
-    if (role === "wrong-token" || role === "no-token") throw this.#tokens.refusal(role);
-    client.role = role;
-    return role;
+  #admit({ headers, client }: HttpRequest): Promise<Admission> {
+    return this.gate.admit(client, headerText(headers, "authorization"));
   }
 
   async #stream(
@@ -174,7 +128,7 @@ export class HttpApp {
     const format = streamFormat(headerText(headers, "accept") ?? "");
     // A HEAD request does not read the stream, so the stream would never end.
     if (method === "HEAD") return { status: 200, headers: streamHeaders(format, undefined) };
-    const held = await this.#streams.hold(open, client.gone);
+    const held = await this.gate.hold(client, open);
     const body = { ...held, format, lastEventId };
     return { status: 200, headers: streamHeaders(format, held.source.caughtUpId), body };
   }
@@ -186,24 +140,23 @@ export class HttpApp {
     const isHealthCheck =
       method === "OPTIONS" || CLOUD_HEALTH_CHECK.test(headerText(headers, "user-agent") ?? "");
     if (isRoot && isHealthCheck) return textAnswer("ok\n");
-    if (method !== "GET" && method !== "HEAD") throw wrongMethod(method, path, ["GET"]);
+    if (method !== "GET" && method !== "HEAD") throw wrongMethod(method, path, ["GET", "HEAD"]);
     if (isRoot || path === "/ui") return { status: 302, headers: { location: "ui/" } };
     if (path === "/openapi.json") {
-      const needsToken = this.#tokens.roleOfAll === undefined;
-      this.#document ??= Buffer.from(`${jsonText(openApiDocument(apiRoutes, { needsToken }))}\n`);
-      return { status: 200, headers: jsonHeaders, body: this.#document };
+      const needsToken = this.gate.tokens.roleOfAll === undefined;
+      if (this.#document?.needsToken !== needsToken) {
+        const body = Buffer.from(`${jsonText(openApiDocument(apiRoutes, { needsToken }))}\n`);
+        this.#document = { needsToken, body };
+      }
+      return { status: 200, headers: jsonHeaders, body: this.#document.body };
     }
     const name = decodePath(path.slice("/ui/".length));
     // The files of the dashboard contain nothing about the cluster, so they need no token.
     const file = this.#uiFiles?.get(name);
     if (file !== undefined) return file;
     if (name !== "") throw noSuchPath(path);
-    await this.#authenticate(request);
-    await this.#turns.take();
-    return plainPage(
-      await this.#agent.members().catch(() => []),
-      this.#agent.link.fault,
-      apiRoutes,
-    );
+    const { agent } = await this.#admit(request);
+    await this.gate.takeTurn();
+    return plainPage(await agent.members().catch(() => []), agent.link.fault, apiRoutes);
   }
 }

@@ -23,6 +23,19 @@ export const httpLimits = {
   keepAliveMs: 15_000,
   /** How long the answer to a wrong token is delayed, in milliseconds. */
   wrongTokenMs: 1_000,
+  /** The time between two looks for a renewed certificate, in milliseconds. */
+  renewalMs: 5_000,
 } as const;
 
 export type HttpLimits = { readonly [Limit in keyof typeof httpLimits]: number };
+
+/**
+ * How many of the connections or streams the read token may have. The rest stays free for the full
+ * token and for health requests.
+ *
+ * @example
+ * readersShare(512); // => 448
+ */
+export function readersShare(limit: number): number {
+  return limit - Math.floor(limit / 8);
+}

@@ -1,14 +1,19 @@
 /** Reads the read token and the certificate of a server from their files. */
-import { readInputFile, readSecret } from "@x/agent/flags";
+import { certificateFault, readInputFile, readSecret } from "@x/agent/flags";
 import { decodeText } from "@x/swim/text";
 import { createPrivateKey, X509Certificate } from "node:crypto";
+import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
 
 /** A certificate chain and its private key, both in PEM. */
 export interface TlsIdentity {
   readonly cert: string;
   readonly key: string;
+  /** The files that they come from. A server takes a renewed certificate from these by itself. */
+  readonly files?: CertificateFiles;
 }
+
+type CertificateFiles = Pick<HttpSecretSources, "httpCertFile" | "httpKeyFile">;
 
 /** What a server can take from files. */
 export interface HttpSecrets {
@@ -47,6 +52,34 @@ export async function readHttpSecrets(sources: HttpSecretSources): Promise<HttpS
   throw new AggregateError(errors, errors.map(({ message }) => message).join("; "));
 }
 
+/** @throws {RangeError} if the certificate has expired, or is not valid yet. */
+export function checkCertificateDates({ cert, files }: TlsIdentity): void {
+  const fault = certificateFault(cert, Date.now());
+  if (fault === undefined) return;
+  const place = files === undefined ? "" : ` in ${files.httpCertFile}`;
+  throw new RangeError(`http_cert_file: the certificate${place} ${fault}`);
+}
+
+/**
+ * Reads the files of a certificate again.
+ *
+ * @returns `undefined` if they have nothing new.
+ * @throws the fault of what they have now.
+ */
+export async function readRenewal(served: TlsIdentity): Promise<TlsIdentity | undefined> {
+  const { files } = served;
+  if (files === undefined) return undefined;
+  for (const path of [files.httpCertFile, files.httpKeyFile]) {
+    // A pipe gives its content only once.
+    if (!(await stat(path)).isFile()) return undefined;
+  }
+  const found = await readPems(files);
+  if (found.cert === served.cert && found.key === served.key) return undefined;
+  checkIdentity(found);
+  checkCertificateDates(found);
+  return found;
+}
+
 async function readReadToken(sources: HttpSecretSources): Promise<string> {
   const { httpReadToken, httpReadTokenFile: path } = sources;
   const token =
@@ -68,8 +101,18 @@ async function readIdentity(sources: HttpSecretSources): Promise<TlsIdentity | u
       "HTTPS needs both http_cert_file (-http-cert-file) and http_key_file (-http-key-file)",
     );
   }
-  const cert = await naming("http_cert_file", readPem(certPath));
-  const key = await naming("http_key_file", readPem(keyPath));
+  const identity = await readPems({ httpCertFile: certPath, httpKeyFile: keyPath });
+  checkIdentity(identity);
+  return identity;
+}
+
+async function readPems(files: CertificateFiles): Promise<Required<TlsIdentity>> {
+  const cert = await naming("http_cert_file", readPem(files.httpCertFile));
+  return { cert, key: await naming("http_key_file", readPem(files.httpKeyFile)), files };
+}
+
+function checkIdentity({ cert, key, files }: Required<TlsIdentity>): void {
+  const { httpCertFile: certPath, httpKeyFile: keyPath } = files;
   const certificate = parsed(
     () => new X509Certificate(cert),
     `http_cert_file: ${certPath} holds no certificate in PEM ("-----BEGIN CERTIFICATE-----")`,
@@ -89,7 +132,6 @@ async function readIdentity(sources: HttpSecretSources): Promise<TlsIdentity | u
   // This finds the rest, such as a damaged chain or a key that is too short.
   const { createSecureContext } = process.getBuiltinModule("node:tls");
   parsed(() => createSecureContext({ cert, key }), `http_cert_file: ${certPath} cannot be used`);
-  return { cert, key };
 }
 
 /** OpenSSL does not read lines that were indented, as in a copy from YAML. */

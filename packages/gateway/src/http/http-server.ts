@@ -6,15 +6,25 @@ import { type AddressInfo, isIP, type Server as Listener, type Socket } from "no
 import type { Server as TlsServer } from "node:tls";
 import type { ListenAddress } from "../listen-address.ts";
 import { Connections } from "./connections.ts";
-import { type AccessRules, HttpApp, type HttpAppOptions } from "./http-app.ts";
+import type { Answer, HttpRequest } from "./exchange.ts";
+import { HttpApp } from "./http-app.ts";
+import type { AccessRules, HttpGate, HttpGateOptions } from "./http-gate.ts";
 import type { HttpLimits } from "./http-limits.ts";
-import type { HttpSecrets, TlsIdentity } from "./http-secrets.ts";
+import { checkCertificateDates, type HttpSecrets, type TlsIdentity } from "./http-secrets.ts";
 import { HttpProblem } from "./problem.ts";
 import { LINGER_MS, rawProblem, sendAnswer } from "./send-answer.ts";
+import { ServedCertificate } from "./served-certificate.ts";
 import { SET_TOKEN } from "./token-rules.ts";
 
-export interface HttpServerOptions extends HttpAppOptions, HttpSecrets {
+export interface HttpServerOptions extends HttpGateOptions, HttpSecrets {
   readonly listen: ListenAddress;
+}
+
+/** The API that a server offers. */
+export interface ServedApp {
+  readonly gate: HttpGate;
+  /** Never rejects: errors become answers. */
+  answer(request: HttpRequest): Promise<Answer>;
 }
 
 /** A running server. */
@@ -29,8 +39,8 @@ export interface ReloadableHttpServer extends HttpServer {
   /**
    * Open connections go on, except those of a read token that is no longer valid.
    *
-   * @throws {RangeError} as `checkHttpAccess`, or if HTTPS would be turned on or off. Then nothing
-   *   has changed.
+   * @throws {RangeError} as `checkHttpAccess` and `checkCertificateDates`, or if HTTPS would be
+   *   turned on or off. Then nothing has changed.
    */
   reload(settings: HttpSecrets & Pick<AccessRules, "names">): void;
 }
@@ -60,20 +70,35 @@ export function checkHttpAccess(
  * @throws the system's error if it cannot listen at the address.
  */
 export async function startHttpServer(options: HttpServerOptions): Promise<ReloadableHttpServer> {
+  return serveHttp(new HttpApp(options), options);
+}
+
+/** As `startHttpServer`, for any API. */
+export async function serveHttp(
+  app: ServedApp,
+  options: Pick<HttpServerOptions, "listen" | "token" | "readToken" | "tls" | "isRpcPrivate">,
+): Promise<ReloadableHttpServer> {
   const { listen, token, tls, isRpcPrivate = false } = options;
   let { readToken = "" } = options;
   checkHttpAccess(options);
-  const app = new HttpApp(options);
-  const connections = new Connections(app.limits);
-  const server = createNodeServer(app.limits);
-  serve(server, app, connections);
-  const tlsServer = tls && createTlsServer(server, tls, app.limits);
+  const { gate } = app;
+  const connections = new Connections(gate.limits);
+  const server = createNodeServer(gate.limits);
+  const tlsServer = tls && createTlsServer(server, tls, gate.limits);
   const listener: Listener = tlsServer ?? server;
   listener.on("connection", (socket) => connections.of(socket));
   await once(listener.listen(listen.port, listen.host), "listening");
-  listener.on("error", (error) => app.log.fault(error.message));
+  listener.on("error", (error) => gate.log.fault(error.message));
+  const certificate =
+    tls &&
+    new ServedCertificate(tls, {
+      intervalMs: gate.limits.renewalMs,
+      onChange: ({ cert, key }) => tlsServer?.setSecureContext({ cert, key }),
+      warn: (text) => gate.log.warn(text),
+    });
+  serve(server, app, connections, certificate);
   if (isRpcPrivate && token === "" && readToken === "") {
-    app.log.warn(
+    gate.log.warn(
       `${listen.text} has no token: every account of this machine can control the agent there, ` +
         `though not over RPC. Requests for keys are refused. ${SET_TOKEN}`,
     );
@@ -87,14 +112,18 @@ export async function startHttpServer(options: HttpServerOptions): Promise<Reloa
       if ((nextTls === undefined) !== (tls === undefined)) {
         throw new RangeError("turning HTTPS on or off needs a restart");
       }
-      if (nextTls !== undefined) tlsServer?.setSecureContext(nextTls);
-      app.changeRules({ names, token, readToken: nextToken, isRpcPrivate });
+      if (nextTls !== undefined) {
+        checkCertificateDates(nextTls);
+        certificate?.replace(nextTls);
+      }
+      gate.changeRules({ names, token, readToken: nextToken, isRpcPrivate });
       for (const connection of nextToken === readToken ? [] : connections) {
         if (connection.role === "reader") connection.destroy();
       }
       readToken = nextToken;
     },
     close() {
+      certificate?.close();
       const closed = closeListener(listener, connections);
       server.closeIdleConnections();
       return closed;
@@ -103,7 +132,7 @@ export async function startHttpServer(options: HttpServerOptions): Promise<Reloa
 }
 
 function createNodeServer(limits: HttpLimits): Server {
-  return createServer({
+  const server = createServer({
     maxHeaderSize: limits.headerBytes,
     requestTimeout: limits.requestMs,
     headersTimeout: limits.requestMs,
@@ -111,21 +140,32 @@ function createNodeServer(limits: HttpLimits): Server {
     keepAliveTimeout: limits.idleMs,
     requireHostHeader: false,
   });
+  // Otherwise Node hangs up on a client that closes its side after the request, as `nc -N` does,
+  // unless the answer is ready at once. It has no option for this.
+  return Object.assign(server, { httpAllowHalfOpen: true });
 }
 
 /**
  * A server that passes its connections on to `server`. That of `node:https` cannot take a new
  * certificate in Bun, which runs the program as one file.
  */
-function createTlsServer(server: Server, identity: TlsIdentity, limits: HttpLimits): TlsServer {
+function createTlsServer(
+  server: Server,
+  { cert, key }: TlsIdentity,
+  limits: HttpLimits,
+): TlsServer {
   // Loaded only if it is used, since it takes memory.
   const tlsServer = process.getBuiltinModule("node:tls").createServer({
-    ...identity,
+    cert,
+    key,
     ALPNProtocols: ["http/1.1", "http/1.0"],
     handshakeTimeout: limits.requestMs,
     noDelay: true,
   });
-  tlsServer.on("secureConnection", (socket) => server.emit("connection", socket));
+  tlsServer.on("secureConnection", (socket) => {
+    socket.allowHalfOpen = true;
+    server.emit("connection", socket);
+  });
   tlsServer.on("tlsClientError", (_, socket) => socket.destroy());
   // An HTTP server checks its time limits only between these two.
   tlsServer.once("listening", () => server.emit("listening"));
@@ -136,29 +176,47 @@ function createTlsServer(server: Server, identity: TlsIdentity, limits: HttpLimi
 /** Further headers of a request are ignored. Thousands of short ones would take 100 kB. */
 const HEADER_COUNT_LIMIT = 200;
 
-function serve(server: Server, app: HttpApp, connections: Connections): void {
+function serve(
+  server: Server,
+  app: ServedApp,
+  connections: Connections,
+  certificate: ServedCertificate | undefined,
+): void {
+  const { limits, log } = app.gate;
   const onRequest = (request: IncomingMessage, response: ServerResponse): void => {
     const client = connections.of(request.socket);
     const isTaken = client?.enqueue(async () => {
       const { method = "GET", url: target = "/", headers } = request;
       const body = (): AsyncIterable<Uint8Array> => request.iterator({ destroyOnReturn: false });
       try {
-        const answer = await app.answer({ method, target, headers, body, client });
-        await sendAnswer(answer, response, client, app.limits);
+        const certificateEndMs = certificate?.endMs;
+        const answer = await app.answer({
+          method,
+          target,
+          headers,
+          body,
+          client,
+          certificateEndMs,
+        });
+        await sendAnswer(answer, response, client, limits);
       } catch (error) {
-        if (!request.socket.destroyed) app.log.fault(error);
+        if (!request.socket.destroyed) log.fault(error);
         client.destroy();
       }
     });
     if (isTaken !== true) abandon(request.socket);
   };
   server.maxHeadersCount = HEADER_COUNT_LIMIT;
+  server.on("connection", (socket) => {
+    const connection = connections.of(socket);
+    socket.once("end", () => connection?.noteEnd());
+  });
   server.on("request", onRequest);
   // Node would answer these itself, past all limits.
   server.on("checkExpectation", onRequest);
   server.on("clientError", (error: NodeJS.ErrnoException, socket: Socket) => {
     const connection = connections.of(socket);
-    const problem = connectionProblem(error, app.limits);
+    const problem = connectionProblem(error, limits);
     if (problem === undefined || connection?.isAnswering !== false || !socket.writable) {
       socket.destroy();
       return;

@@ -1,6 +1,5 @@
 /** Reads the target of a request, and finds its route. */
 import { HttpProblem } from "./problem.ts";
-import type { Route } from "./route.ts";
 
 /** The parts of a request's target. */
 export interface RequestTarget {
@@ -34,19 +33,31 @@ export function decodePath(text: string): string {
   }
 }
 
+/** What the table must know of a route. */
+export interface RoutePlace {
+  /** In lower case. */
+  readonly method: string;
+  /** With parameters in braces: `/v1/members/{name}`. */
+  readonly path: string;
+  /** Whether it answers health requests. */
+  readonly isOpen?: boolean;
+}
+
 /** A route, and the values of the parts of its path that are in braces. */
-export interface FoundRoute {
+export interface FoundRoute<Route> {
   readonly route: Route;
   readonly params: Readonly<Record<string, string>>;
 }
 
 /** The routes by path and method. */
-export class RouteTable {
+export class RouteTable<Route extends RoutePlace> {
   readonly #strict: readonly (readonly [RegExp, Route])[];
   /** Under a sub-path nginx decodes `%2F`, so the name `web/2` arrives with a bare slash. */
   readonly #withSlashes: readonly (readonly [RegExp, Route])[];
+  readonly #notFound: (path: string) => HttpProblem;
 
-  constructor(routes: readonly Route[]) {
+  constructor(routes: readonly Route[], notFound: (path: string) => HttpProblem = noSuchPath) {
+    this.#notFound = notFound;
     const patterns = (value: string): readonly (readonly [RegExp, Route])[] =>
       routes.map((route) => [
         new RegExp(`^${route.path.replaceAll(/\{(\w+)\}/g, `(?<$1>${value})`)}$`),
@@ -57,13 +68,13 @@ export class RouteTable {
   }
 
   /** @throws {HttpProblem} 404 for an unknown path, 405 for a wrong method, 400 for a bad name. */
-  find(method: string, path: string): FoundRoute {
+  find(method: string, path: string): FoundRoute<Route> {
     let matches = this.#strict.filter(([pattern]) => pattern.test(path));
     if (matches.length === 0) matches = this.#withSlashes.filter(([pattern]) => pattern.test(path));
-    if (matches.length === 0) throw noSuchPath(path);
-    const [pattern, route] = matches.find(([, each]) => takes(each, method)) ?? [];
+    if (matches.length === 0) throw this.#notFound(path);
+    const [pattern, route] = matches.find(([, each]) => methodsOf(each).includes(method)) ?? [];
     if (pattern === undefined || route === undefined) {
-      const allowed = matches.map(([, each]) => each.method.toUpperCase());
+      const allowed = matches.flatMap(([, each]) => methodsOf(each));
       throw wrongMethod(method, path, allowed);
     }
     const values = Object.entries(pattern.exec(path)?.groups ?? {});
@@ -75,9 +86,9 @@ export class RouteTable {
 }
 
 /** HAProxy's health requests use OPTIONS unless they are told another method. */
-function takes(route: Route, method: string): boolean {
-  if (method === "OPTIONS") return route.isOpen === true;
-  return route.method === (method === "HEAD" ? "get" : method.toLowerCase());
+function methodsOf({ method, isOpen = false }: RoutePlace): readonly string[] {
+  if (method !== "get") return [method.toUpperCase()];
+  return isOpen ? ["GET", "HEAD", "OPTIONS"] : ["GET", "HEAD"];
 }
 
 export function noSuchPath(path: string): HttpProblem {
@@ -85,6 +96,6 @@ export function noSuchPath(path: string): HttpProblem {
 }
 
 export function wrongMethod(method: string, path: string, allowed: readonly string[]): HttpProblem {
-  const text = `${path} takes ${allowed.join(" and ")}, not ${method}`;
+  const text = `${path} takes ${allowed.join(", ")}, not ${method}`;
   return new HttpProblem(405, text, { headers: { allow: allowed.join(", ") } });
 }

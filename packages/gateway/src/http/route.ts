@@ -11,7 +11,10 @@ import type { Rights } from "./token-rules.ts";
 
 /** The validated input of a handler. */
 export interface Call<Query, Body> {
+  /** The agent, as far as this client may see it. */
   readonly agent: GatewayAgent;
+  /** When the server's certificate expires, in milliseconds since 1970; `undefined` without HTTPS. */
+  readonly certificateEndMs: number | undefined;
   /** The parts of the path that are in braces. */
   readonly params: Readonly<Record<string, string>>;
   readonly query: Query;

@@ -1,13 +1,23 @@
 /** Counts the open streams and queries. A client that goes gives its slot back. */
 import type { RecordSource } from "../records/record-feed.ts";
+import type { HttpClient } from "./exchange.ts";
+import { readersShare } from "./http-limits.ts";
 import { HttpProblem } from "./problem.ts";
+
+/** What a slot holds. */
+export interface Closable {
+  close(): void;
+}
 
 export class StreamSlots {
   readonly #limit: number;
+  readonly #readerLimit: number;
   #count = 0;
+  #readerCount = 0;
 
   constructor(limit: number) {
     this.#limit = limit;
+    this.#readerLimit = readersShare(limit);
   }
 
   /**
@@ -15,27 +25,35 @@ export class StreamSlots {
    *
    * @throws {HttpProblem} 503 if there is no room.
    */
-  async hold<Source extends RecordSource>(
+  async hold<Source extends Closable>(
     open: () => Source | Promise<Source>,
-    gone: AbortSignal,
+    { gone, role }: Pick<HttpClient, "gone" | "role">,
   ): Promise<HeldSource<Source>> {
     if (this.#count >= this.#limit) {
       const text = `${this.#limit} streams are open, as many as there may be: close one, or ask another agent`;
       throw new HttpProblem(503, text);
     }
-    this.#count += 1;
+    if (role === "reader" && this.#readerCount >= this.#readerLimit) {
+      const text = `The read token has ${this.#readerLimit} streams, as many as it may have: close one, or ask another agent`;
+      throw new HttpProblem(503, text);
+    }
+    const count = (change: 1 | -1): void => {
+      this.#count += change;
+      if (role === "reader") this.#readerCount += change;
+    };
+    count(1);
     let source: Source;
     try {
       source = await open();
     } catch (error) {
-      this.#count -= 1;
+      count(-1);
       throw error;
     }
     let isHeld = true;
     const release = (): void => {
       if (!isHeld) return;
       isHeld = false;
-      this.#count -= 1;
+      count(-1);
       gone.removeEventListener("abort", release);
       source.close();
     };
@@ -46,7 +64,7 @@ export class StreamSlots {
 }
 
 /** An open source. */
-export interface HeldSource<Source extends RecordSource = RecordSource> {
+export interface HeldSource<Source extends Closable = RecordSource> {
   readonly source: Source;
   /** Closes the source, and frees its slot. Further calls do nothing. */
   readonly release: () => void;

@@ -1,6 +1,7 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { RequestHeaders } from "../../src/http/exchange.ts";
-import { apiRoutes, HttpApp, type HttpAppOptions } from "../../src/http/http-app.ts";
+import { apiRoutes, HttpApp } from "../../src/http/http-app.ts";
+import type { HttpGateOptions } from "../../src/http/http-gate.ts";
 import { DescribedApi } from "../support/described-api.ts";
 import { member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
@@ -14,7 +15,7 @@ beforeEach(() => {
   warnings = [];
 });
 
-function createApi(more: Partial<HttpAppOptions> = {}): DescribedApi {
+function createApi(more: Partial<HttpGateOptions> = {}): DescribedApi {
   const app = new HttpApp({
     agent,
     token: "",

@@ -1,7 +1,8 @@
 import { RpcError } from "@x/agent/rpc-client";
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { beforeEach, describe, expect, it } from "vitest";
-import { HttpApp, type HttpAppOptions } from "../../src/http/http-app.ts";
+import { HttpApp } from "../../src/http/http-app.ts";
+import type { HttpGateOptions } from "../../src/http/http-gate.ts";
 import { eventFilter } from "../../src/http/routes/events.ts";
 import { DescribedApi } from "../support/described-api.ts";
 import { hostileTexts, member } from "../support/members.ts";
@@ -11,7 +12,7 @@ let agent: ScriptedAgent;
 let faults: string[];
 let api: DescribedApi;
 
-function createApi(more: Partial<HttpAppOptions> = {}): DescribedApi {
+function createApi(more: Partial<HttpGateOptions> = {}): DescribedApi {
   const onFault = (text: string): void => void faults.push(text);
   return new DescribedApi(new HttpApp({ agent, token: "", names: [], onFault, ...more }));
 }
@@ -148,7 +149,7 @@ describe("reading", () => {
     expect((await api.ask("GET", "/v1/members")).status).toBe(200);
     expect((await api.ask("GET", "/metrics")).text).toContain("\nserf_agent_up 0\n");
     const { status, text } = await api.ask("GET", "/readyz");
-    expect([status, text.includes("connection refused")]).toEqual([503, true]);
+    expect([status, text]).toEqual([503, expect.stringContaining("the agent does not answer")]);
     expect((await api.ask("GET", "/ui/")).text).toContain("incomplete: connection refused");
   });
 });

@@ -1,4 +1,5 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
+import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import { startHttpServer } from "../../src/http/http-server.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
@@ -63,6 +64,28 @@ describe("the HTTP server", () => {
     agent.link = { isReady: false, fault: "it has met nobody" };
 
     await expect.poll(talk(`${request}\r\n\r\n`).text, soon).toMatch(`HTTP/1.1 ${status} `);
+  });
+
+  it.each([
+    ["POST /v1/members", "GET, HEAD"],
+    ["POST /healthz", "GET, HEAD, OPTIONS"],
+    ["PUT /v1/events", "GET, HEAD, POST"],
+    ["POST /ui/", "GET, HEAD"],
+  ])("refuses %s, and names %s", async (request, methods) => {
+    const client = (await serve()).talk(`${request} HTTP/1.1\r\n\r\n`);
+
+    expect(await client.firstText).toContain(`\r\nallow: ${methods}\r\n`);
+  });
+
+  it("answers a client that has closed its side, also if the agent takes its time", async () => {
+    const { agent, talk } = await serve();
+    agent.stats = () => delay(20, { agent: { name: "late" } });
+    const client = talk("GET /v1/agent HTTP/1.1\r\n\r\n".repeat(2), { allowHalfOpen: true });
+
+    client.socket.end();
+
+    await expect.poll(client.isClosed, soon).toBe(true);
+    expect(client.text().match(/"late"/g)).toHaveLength(2);
   });
 
   it("refuses headers beyond the limit, and what is no HTTP, in its usual form", async () => {

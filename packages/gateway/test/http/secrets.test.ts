@@ -1,7 +1,17 @@
 import { createPrivateKey } from "node:crypto";
-import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import {
+  copyFileSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { setTimeout as delay } from "node:timers/promises";
 import { connect } from "node:tls";
 import { afterAll, describe, expect, it } from "vitest";
 import { type HttpSecretSources, readHttpSecrets } from "../../src/http/http-secrets.ts";
@@ -12,6 +22,7 @@ const folder = mkdtempSync(join(tmpdir(), "serf-secrets-"));
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 const [old, renewed] = [writeCertificate(folder, "old"), writeCertificate(folder, "renewed")];
+const expired = writeCertificate(folder, "expired", -1);
 const NOTHING = { httpReadToken: "", httpReadTokenFile: "", httpCertFile: "", httpKeyFile: "" };
 
 function read(sources: Partial<HttpSecretSources>): ReturnType<typeof readHttpSecrets> {
@@ -21,6 +32,20 @@ function read(sources: Partial<HttpSecretSources>): ReturnType<typeof readHttpSe
 function file(name: string, content: string | Buffer): string {
   writeFileSync(join(folder, name), content);
   return join(folder, name);
+}
+
+/** Trusts only this certificate. */
+function ask(port: number, trusted: typeof old, path: string, token = ""): RawClient {
+  const socket = connect({ port, host: "127.0.0.1", ca: readFileSync(trusted.httpCertFile) });
+  return rawClient(socket, `GET ${path} HTTP/1.1\r\nAuthorization: Bearer ${token}\r\n\r\n`);
+}
+
+/** Whether a client that trusts only this certificate gets an answer. */
+async function shows(port: number, trusted: typeof old): Promise<boolean> {
+  const client = ask(port, trusted, "/healthz");
+  const text = await client.firstText;
+  client.socket.destroy();
+  return text.includes("200 OK");
 }
 
 describe("the files of the HTTP server", () => {
@@ -36,7 +61,9 @@ describe("the files of the HTTP server", () => {
       httpKeyFile: file("key", save(readFileSync(old.httpKeyFile, "utf8"))),
     };
 
-    expect(await read(saved)).toEqual(await read({ ...old, httpReadToken: "pässword" }));
+    const { cert, key } = (await read(old)).tls ?? {};
+
+    expect(await read(saved)).toMatchObject({ readToken: "pässword", tls: { cert, key } });
   });
 
   const locked = createPrivateKey(readFileSync(old.httpKeyFile)).export({
@@ -61,6 +88,17 @@ describe("the files of the HTTP server", () => {
 });
 
 describe("HTTPS", () => {
+  it("answers a client that has closed its side", async () => {
+    const { agent, port } = await serve(await read(old));
+    agent.stats = () => delay(20, { agent: { name: "late" } });
+    const client = ask(port, old, "/v1/agent");
+
+    client.socket.end();
+
+    await expect.poll(client.isClosed, soon).toBe(true);
+    expect(client.text()).toContain('"late"');
+  });
+
   it("closes connections that are silent before or after the handshake", async () => {
     const { port, talk } = await serve({ ...(await read(old)), limits: { requestMs: 300 } });
     const ca = readFileSync(old.httpCertFile);
@@ -71,12 +109,71 @@ describe("HTTPS", () => {
   });
 });
 
-describe("a reload", () => {
-  /** Trusts only this certificate. */
-  function ask(port: number, trusted: typeof old, path: string, token = ""): RawClient {
-    const socket = connect({ port, host: "127.0.0.1", ca: readFileSync(trusted.httpCertFile) });
-    return rawClient(socket, `GET ${path} HTTP/1.1\r\nAuthorization: Bearer ${token}\r\n\r\n`);
+describe("a certificate", () => {
+  const limits = { renewalMs: 5 };
+
+  /** Files behind a link to a folder, as Kubernetes mounts a secret. */
+  function mount(first: typeof old): typeof old & { renew: (next: typeof old) => void } {
+    const link = join(mkdtempSync(join(folder, "mount-")), "..data");
+    let count = 0;
+    const renew = ({ httpCertFile, httpKeyFile }: typeof old): void => {
+      const version = `${link}-${(count += 1)}`;
+      mkdirSync(version);
+      copyFileSync(httpCertFile, join(version, "tls.crt"));
+      copyFileSync(httpKeyFile, join(version, "tls.key"));
+      symlinkSync(version, `${link}-new`);
+      renameSync(`${link}-new`, link);
+    };
+    renew(first);
+    return { httpCertFile: join(link, "tls.crt"), httpKeyFile: join(link, "tls.key"), renew };
   }
+
+  it("that has expired is served with a warning, until its file is renewed", async () => {
+    const files = mount(expired);
+    const { port, warnings } = await serve({ ...(await read(files)), limits });
+    expect(warnings).toEqual([expect.stringMatching(/has expired on \d{4}-.*renew/)]);
+
+    files.renew(renewed);
+
+    await expect.poll(() => shows(port, renewed), soon).toBe(true);
+    expect(warnings).toHaveLength(1);
+  });
+
+  it.each([
+    ["has expired", expired],
+    ["does not belong", { ...renewed, httpKeyFile: old.httpKeyFile }],
+  ])("stays in use if that in its files %s", async (fault, next) => {
+    const files = mount(old);
+    const { port, warnings } = await serve({ ...(await read(files)), limits });
+
+    files.renew(next);
+
+    await expect.poll(() => warnings, soon).toEqual([expect.stringContaining(fault)]);
+    expect(await shows(port, old)).toBe(true);
+    files.renew(renewed);
+    await expect.poll(() => shows(port, renewed), soon).toBe(true);
+    expect(warnings).toHaveLength(1);
+  });
+
+  it("has the time that is left in a metric", async () => {
+    const client = ask((await serve(await read(old))).port, old, "/metrics");
+    const seconds = (): number =>
+      Number(/^serf_http_certificate_remaining_seconds (.*)$/m.exec(client.text())?.[1]);
+
+    await expect.poll(() => seconds() / 86_400, soon).toBeCloseTo(2, 1);
+    client.socket.destroy();
+  });
+});
+
+describe("a reload", () => {
+  it("keeps the certificate if the new one has expired", async () => {
+    const { server, port } = await serve(await read(old));
+    const secrets = await read(expired);
+
+    expect(() => server.reload({ names: [], ...secrets })).toThrow(/expired\.crt has expired on/);
+
+    expect(await shows(port, old)).toBe(true);
+  });
 
   it("replaces the certificate, and lets streams go on", async () => {
     const { agent, server, port, talk } = await serve(await read(old));

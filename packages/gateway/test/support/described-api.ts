@@ -69,7 +69,13 @@ export class DescribedApi {
       target,
       headers: { host: "127.0.0.1:8373", ...headers },
       body: () => Readable.from([Buffer.from(sent)]),
-      client: { address: "192.0.2.7", gone: new AbortController().signal, role: undefined },
+      client: {
+        address: "192.0.2.7",
+        gone: new AbortController().signal,
+        role: undefined,
+        takeRole: () => true,
+        watchForEnd: () => {},
+      },
     });
     const { status, body: content = "" } = answer;
     const isWhole = typeof content === "string" || content instanceof Uint8Array;

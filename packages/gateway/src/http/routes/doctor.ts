@@ -1,5 +1,5 @@
 /** The route of `serf doctor`. */
-import type { Diagnosis, Finding } from "@x/agent/doctor";
+import type { Diagnosis } from "@x/agent/doctor";
 import * as z from "zod";
 import type { GatewayAgent } from "../../agent/gateway-agent.ts";
 import { jsonAnswer } from "../exchange.ts";
@@ -22,20 +22,20 @@ const diagnosisSchema = z.object({
   unchecked: z.array(z.string()).describe("The checks that could not be made"),
 });
 
-const running = new WeakMap<GatewayAgent, Promise<Diagnosis>>();
+/** How long a diagnosis is used again after its examination has ended, in milliseconds. */
+const FRESH_MS = 5_000;
 
-/** Clients that ask at the same time share one examination. */
-function diagnoseOnce(agent: GatewayAgent): Promise<Diagnosis> {
-  const known = running.get(agent);
+const fresh = new WeakMap<GatewayAgent, Promise<Diagnosis>>();
+
+/** An examination sends queries to every member, so clients share it. One that fails is not kept. */
+function freshDiagnosis(agent: GatewayAgent): Promise<Diagnosis> {
+  const known = fresh.get(agent);
   if (known !== undefined) return known;
-  const examination = agent.diagnose().finally(() => running.delete(agent));
-  running.set(agent, examination);
+  const examination = agent.diagnose();
+  const forget = (): void => void fresh.delete(agent);
+  examination.then(() => setTimeout(forget, FRESH_MS).unref(), forget);
+  fresh.set(agent, examination);
   return examination;
-}
-
-function withoutLog(finding: Finding): Finding {
-  if (finding.quotesLog !== true) return finding;
-  return { ...finding, evidence: "A line of the agent's log, which this token may not read" };
 }
 
 export const doctorRoutes: readonly Route[] = [
@@ -49,10 +49,9 @@ export const doctorRoutes: readonly Route[] = [
         schema: diagnosisSchema,
       },
     },
-    async answer({ agent, rights }) {
-      const { memberCount, services = [], findings, unchecked = [] } = await diagnoseOnce(agent);
-      const shown = rights.logs ? findings : findings.map(withoutLog);
-      return jsonAnswer({ members: memberCount, services, findings: shown, unchecked });
+    async answer({ agent }) {
+      const { memberCount, services = [], findings, unchecked = [] } = await freshDiagnosis(agent);
+      return jsonAnswer({ members: memberCount, services, findings, unchecked });
     },
   }),
 ];

@@ -3,6 +3,7 @@ import * as z from "zod";
 import { LocalAgent } from "../../agent/local-agent.ts";
 import { jsonAnswer, textAnswer } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";
+import { publicFault } from "../reader-view.ts";
 import { type Route, route } from "../route.ts";
 import { agentState } from "./agent-state.ts";
 
@@ -66,7 +67,7 @@ const readyRoute = route({
     503: { description: "The agent does not answer, or has not found its cluster yet" },
   },
   async answer({ agent: { link } }) {
-    if (!link.isReady) throw new HttpProblem(503, `Not ready: ${link.fault}`);
+    if (!link.isReady) throw new HttpProblem(503, `Not ready: ${publicFault(link)}`);
     return textAnswer("ready\n");
   },
 });

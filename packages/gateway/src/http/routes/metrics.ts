@@ -48,12 +48,22 @@ const metricsRoute = route({
   path: "/metrics",
   summary: "Metrics of the agent and its cluster, for Prometheus",
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
-  async answer({ agent }) {
+  async answer({ agent, certificateEndMs }) {
     const members = await unlessAway(agent.members(), undefined);
     const { doubt, missing, ...state } = await agentState(agent);
     const parts = { ...state, isInDoubt: doubt !== "", members, missingCount: missing.length };
-    return textAnswer(metricsText({ ...parts, snapshot: agent.metrics() }), METRICS_TYPE);
+    const text = metricsText({ ...parts, snapshot: agent.metrics() });
+    return textAnswer(text + certificateGauge(certificateEndMs), METRICS_TYPE);
   },
 });
+
+/** The one metric that is the server's own, and not its agent's. */
+function certificateGauge(endMs: number | undefined): string {
+  if (endMs === undefined) return "";
+  const name = "serf_http_certificate_remaining_seconds";
+  const help = "Time until the certificate of this port expires; negative after that";
+  const seconds = Math.floor((endMs - Date.now()) / 1_000);
+  return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name} ${seconds}\n`;
+}
 
 export const metricsRoutes: readonly Route[] = [targetsRoute, metricsRoute];

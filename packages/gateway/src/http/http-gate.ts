@@ -1,0 +1,119 @@
+/**
+ * What stands before the routes of a server, whatever API they belong to: who may ask, what each
+ * client sees of the agent, and how much of the server it may take.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import type { GatewayAgent } from "../agent/gateway-agent.ts";
+import type { HttpClient, Role } from "./exchange.ts";
+import { type HttpLimits, httpLimits, readersShare } from "./http-limits.ts";
+import { agentProblem, HttpProblem } from "./problem.ts";
+import { readerView } from "./reader-view.ts";
+import { ServerLog, type ServerLogOptions } from "./server-log.ts";
+import { SiteRules } from "./site-rules.ts";
+import { type Closable, type HeldSource, StreamSlots } from "./stream-slots.ts";
+import { type Rights, rightsOf, TokenRules, type Tokens } from "./token-rules.ts";
+import { Turns } from "./turns.ts";
+
+/** Who may use the API. */
+export interface AccessRules extends Tokens {
+  /** Host names that requests may use, besides `localhost` and IP addresses. */
+  readonly names: readonly string[];
+}
+
+export interface HttpGateOptions extends AccessRules, ServerLogOptions {
+  readonly agent: GatewayAgent;
+  readonly limits?: Partial<HttpLimits> | undefined;
+}
+
+/** What a client gets for its token. */
+export interface Admission {
+  readonly role: Role;
+  readonly rights: Rights;
+  /** The agent, as far as this client may see it. */
+  readonly agent: GatewayAgent;
+}
+
+export class HttpGate {
+  readonly log: ServerLog;
+  readonly limits: HttpLimits;
+  readonly #agent: GatewayAgent;
+  readonly #readerView: GatewayAgent;
+  readonly #turns = new Turns();
+  readonly #streams: StreamSlots;
+  #sites: SiteRules;
+  #tokens: TokenRules;
+
+  constructor(options: HttpGateOptions) {
+    this.log = new ServerLog(options);
+    this.limits = { ...httpLimits, ...options.limits };
+    this.#agent = options.agent;
+    this.#readerView = readerView(options.agent);
+    this.#streams = new StreamSlots(this.limits.streams);
+    this.#sites = new SiteRules(options.names);
+    this.#tokens = new TokenRules(options);
+  }
+
+  get sites(): SiteRules {
+    return this.#sites;
+  }
+
+  get tokens(): TokenRules {
+    return this.#tokens;
+  }
+
+  /** Applies other names and tokens to all later requests. */
+  changeRules(rules: AccessRules): void {
+    this.#sites = new SiteRules(rules.names);
+    this.#tokens = new TokenRules(rules);
+  }
+
+  /**
+   * Checks the token of a request.
+   *
+   * @param authorization - the header: `Bearer TOKEN`.
+   * @throws {HttpProblem} 401; for a wrong token only after a delay, so that guessing is slow. 503 if
+   *   the read token has all the connections that it may have.
+   */
+  async admit(client: HttpClient, authorization: string | undefined): Promise<Admission> {
+    const role = this.#tokens.roleOf(authorization);
+    if (role === "wrong-token") {
+      this.log.warn(`Refused a wrong token from ${client.address}`);
+      await delay(this.limits.wrongTokenMs, undefined, { ref: false });
+    }
+    if (role === "wrong-token" || role === "no-token") throw this.#tokens.refusal(role);
+    if (!client.takeRole(role)) {
+      const count = readersShare(this.limits.connections);
+      const text = `The read token has ${count} connections, as many as it may have: close one, or ask another agent`;
+      throw new HttpProblem(503, text, { headers: { connection: "close" } });
+    }
+    return this.admission(role);
+  }
+
+  /** What a role gets, without any check. */
+  admission(role: Role): Admission {
+    const agent = role === "reader" ? this.#readerView : this.#agent;
+    return { role, rights: rightsOf[role], agent };
+  }
+
+  /** As `Turns.take`. */
+  takeTurn(): Promise<void> {
+    return this.#turns.take();
+  }
+
+  /** As `StreamSlots.hold`, for a request that lasts as long as its client waits. */
+  hold<Source extends Closable>(
+    client: HttpClient,
+    open: () => Source | Promise<Source>,
+  ): Promise<HeldSource<Source>> {
+    client.watchForEnd();
+    return this.#streams.hold(open, client);
+  }
+
+  /** What a client is told of an error. An unexpected one is logged instead. */
+  problemOf(error: unknown): HttpProblem {
+    const problem = agentProblem(error);
+    if (problem !== undefined) return problem;
+    this.log.fault(error);
+    return new HttpProblem(500, "This is a fault of the gateway: its log tells more");
+  }
+}
