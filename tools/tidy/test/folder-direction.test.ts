@@ -47,6 +47,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "services",
       "node",
       "node/testing",
+      "node/services",
       "node/thread",
       "node/typed",
     ],

@@ -1,11 +1,41 @@
 /**
- * Reads and writes the tags that announce services and drain them. It imports nothing, so it also
- * runs in a browser.
+ * Services and their instances: how a member announces them, and which of them get traffic. It needs
+ * nothing of Node.js, so it also runs in a browser.
+ *
+ * Reading order: `instance.ts`, `announcement.ts` (the member's side), `catalogue.ts` (the readers').
  *
  * @packageDocumentation
  */
-export { INSTANCE_STATES, instancesOf, isDrained, servicesOf } from "./service-instances.ts";
-export type { InstanceState, Service, ServiceInstance, TaggedMember } from "./service-instances.ts";
+export { announcement } from "./announcement.ts";
+export type { Announcement, AnnouncementInput } from "./announcement.ts";
+export { Catalogue, plainCatalogue, servicesOf } from "./catalogue.ts";
+export type { CatalogueChange, CatalogueView, MemberNews } from "./catalogue.ts";
+export { DOCUMENT_QUERY, documentAnswer } from "./document-query.ts";
+export type { HashedDocument } from "./document-query.ts";
+export type { MissingDocument } from "./document-shelf.ts";
+export {
+  checkInstances,
+  FIELD_BYTES_LIMIT,
+  INSTANCE_LIMIT,
+  instanceFields,
+  isInstanceName,
+  isIpAddress,
+} from "./instance-fields.ts";
+export type { InstanceFieldsInput } from "./instance-fields.ts";
+export { INSTANCE_STATES, instanceAddress, instanceOn, shownState } from "./instance.ts";
+export type {
+  AnnouncedInstance,
+  AnnouncedState,
+  Instance,
+  InstanceFields,
+  InstanceState,
+  ServiceInstance,
+  TaggedMember,
+} from "./instance.ts";
+export { decodeDocument, encodeDocument } from "./service-document.ts";
+export type { ServiceDocument } from "./service-document.ts";
+export { instancesOf, isDrained } from "./service-instances.ts";
+export type { Service } from "./service-instances.ts";
 export {
   DEFAULT_DRAIN_REASON,
   drainReason,
@@ -21,3 +51,7 @@ export {
   startDrain,
 } from "./service-tags.ts";
 export type { AnnouncedService, CheckState, TagChange } from "./service-tags.ts";
+export { DOCUMENT_TAG, isStateTag, readDocumentTag } from "./state-tags.ts";
+export type { DocumentTag } from "./state-tags.ts";
+export { lastResortText, wouldBeUsable } from "./traffic-rule.ts";
+export type { CatalogueService, LastResort } from "./traffic-rule.ts";

@@ -1,47 +1,17 @@
-/** Which services the members of a cluster offer, and which of them may get traffic. */
-import type { Tags } from "../member.ts";
+/** Reads the instances of a member from its tags, and from its document if that is at hand. */
+import { withDefaults } from "./instance-fields.ts";
 import {
-  type CheckState,
-  drainReason,
-  isSameService,
-  readPort,
-  readServiceTag,
-} from "./service-tags.ts";
-
-/** Any record of a member: that of the library, of the RPC client or of the HTTP API. */
-export interface TaggedMember {
-  readonly name: string;
-  readonly status: string;
-  readonly tags: Tags;
-}
-
-/** Every state that an instance can show, from the best to the worst. */
-export const INSTANCE_STATES = [
-  "passing",
-  "warning",
-  "critical",
-  "draining",
-  "failed",
-  "left",
-] as const;
-
-/** The first that applies: `failed` or `left`, `draining`, then the state of the check. */
-export type InstanceState = (typeof INSTANCE_STATES)[number];
-
-/** One service on one member. */
-export interface ServiceInstance<Member extends TaggedMember = TaggedMember> {
-  readonly service: string;
-  readonly member: Member;
-  /** `undefined` for a tag `role` without a valid tag `port`. */
-  readonly port: number | undefined;
-  readonly state: InstanceState;
-  /** What its check said last, also while `state` is another one. */
-  readonly check: CheckState;
-  /** Whether it may get new traffic: `state` is `passing` or `warning`. */
-  readonly isUsable: boolean;
-  /** `undefined` if it is not drained. */
-  readonly drainReason: string | undefined;
-}
+  ANNOUNCED_STATES,
+  type AnnouncedInstance,
+  type AnnouncedState,
+  type Instance,
+  instanceOn,
+  type ServiceInstance,
+  type TaggedMember,
+} from "./instance.ts";
+import type { ServiceDocument } from "./service-document.ts";
+import { drainReason, isSameService, readPort, readServiceTag } from "./service-tags.ts";
+import { type PositionStates, readWithheld, reasonTagName } from "./state-tags.ts";
 
 /** A service with its instances in every state. */
 export interface Service<Member extends TaggedMember = TaggedMember> {
@@ -51,54 +21,75 @@ export interface Service<Member extends TaggedMember = TaggedMember> {
   readonly usableCount: number;
 }
 
+/** A member's document, with the states that apply to it. */
+export interface Listing {
+  readonly document: ServiceDocument;
+  readonly states: PositionStates;
+}
+
 /** Whether the operator has drained the whole member. */
 export function isDrained(member: Pick<TaggedMember, "tags">): boolean {
   return drainReason(member.tags) !== undefined;
 }
 
 /**
- * The services of one member, sorted by name. A tag `role` is a service without a check, at the
- * port of the tag `port`, unless a tag `service.NAME` has the same name.
+ * The instances that the plain tags of one member show, sorted by name. A tag `role` is a service
+ * without a check, at the port of the tag `port`, unless a tag `service.NAME` has the same name.
+ *
+ * Only a `Catalogue` also knows the instances in a member's document.
  */
 export function instancesOf<Member extends TaggedMember>(
   member: Member,
-): readonly ServiceInstance<Member>[] {
-  const { tags } = member;
-  const offers: { name: string; port: number | undefined; check: CheckState }[] = Object.entries(
-    tags,
-  ).flatMap(([tag, value]) => readServiceTag(tag, value) ?? []);
-  const role = tags["role"] ?? "";
-  if (role !== "" && !offers.some(({ name }) => isSameService(name, role))) {
-    offers.push({ name: role, port: readPort(tags["port"] ?? ""), check: "passing" });
-  }
-  return offers.sort(byName).map(({ name, port, check }) => {
-    const reason = drainReason(tags, name);
-    const state = absenceOf(member) ?? (reason === undefined ? check : "draining");
-    const isUsable = state === "passing" || state === "warning";
-    return { service: name, member, port, state, check, isUsable, drainReason: reason };
+): readonly Instance<Member>[] {
+  return listedInstances(member, { document: [], states: [] });
+}
+
+/** The instances in a member's document, and those of its plain tags that have other names. */
+export function listedInstances<Member extends TaggedMember>(
+  member: Member,
+  { document, states }: Listing,
+): readonly Instance<Member>[] {
+  const listed = document.flatMap((fields, position) => {
+    const state = states[position];
+    if (fields === undefined || state === undefined) return [];
+    return [{ fields, state, drainReason: member.tags[reasonTagName(position)] }];
   });
+  const plain = plainInstances(member).filter(({ fields: { service } }) =>
+    document.every((own) => !own || !(own.id === service || isSameService(own.service, service))),
+  );
+  return [...listed, ...plain]
+    .map((announced) => instanceOn(member, announced))
+    .sort((left, right) => compare(left.service, right.service) || compare(left.id, right.id));
 }
 
-/** The services of all these members, sorted by name. */
-export function servicesOf<Member extends TaggedMember>(
-  members: readonly Member[],
-): readonly Service<Member>[] {
-  const groups = new Map<string, ServiceInstance<Member>[]>();
-  for (const instance of members.toSorted(byName).flatMap(instancesOf)) {
-    const group = groups.get(instance.service);
-    if (group === undefined) groups.set(instance.service, [instance]);
-    else group.push(instance);
+/** The listing for the time until a new document arrives: only worse states apply to the old one. */
+export function outdatedListing(listing: Listing, announced: PositionStates): Listing {
+  const states = listing.states.map((state, position) =>
+    rank(announced[position]) > rank(state) ? announced[position] : state,
+  );
+  return { document: listing.document, states };
+}
+
+/** Orders texts by their code units, as `serf members` does. */
+export function compare(left: string, right: string): number {
+  return Number(left > right) - Number(left < right);
+}
+
+function plainInstances({ tags }: TaggedMember): readonly AnnouncedInstance[] {
+  const instances = Object.entries(tags).flatMap(([tag, value]): AnnouncedInstance[] => {
+    const { name, port, check } = readServiceTag(tag, value) ?? {};
+    if (name === undefined || check === undefined) return [];
+    const state = check === "critical" ? (readWithheld(tags, name) ?? check) : check;
+    return [{ fields: withDefaults({ service: name, port }), state }];
+  });
+  const role = tags["role"] ?? "";
+  if (role !== "" && !instances.some(({ fields }) => isSameService(fields.service, role))) {
+    const fields = withDefaults({ service: role, port: readPort(tags["port"] ?? "") });
+    instances.push({ fields, state: "passing" });
   }
-  return Array.from(groups, ([name, instances]) => {
-    return { name, instances, usableCount: instances.filter((each) => each.isUsable).length };
-  }).sort(byName);
+  return instances;
 }
 
-function absenceOf({ status }: TaggedMember): "failed" | "left" | undefined {
-  if (status === "alive") return undefined;
-  return status === "leaving" || status === "left" ? "left" : "failed";
-}
-
-function byName(left: { readonly name: string }, right: { readonly name: string }): number {
-  return Number(left.name > right.name) - Number(left.name < right.name);
+function rank(state: AnnouncedState | undefined): number {
+  return state === undefined ? ANNOUNCED_STATES.length : ANNOUNCED_STATES.indexOf(state);
 }

@@ -107,10 +107,12 @@ export function endDrain(service?: string): TagChange {
 
 /**
  * Why a service is drained, by its own tag or else by its member's. Without `service`, why the whole
- * member is.
+ * member is. Capitals in the name of the service make no difference.
  *
  * @returns `undefined` if it is not drained. A reason may be empty.
  */
 export function drainReason(tags: Tags, service?: string): string | undefined {
-  return tags[drainTagName(service)] ?? tags[DRAIN_TAG];
+  const wanted = drainTagName(service);
+  const own = Object.keys(tags).find((tag) => isDrainTag(tag) && isSameService(tag, wanted));
+  return tags[own ?? DRAIN_TAG];
 }

@@ -1,0 +1,72 @@
+/** The documents that members announce. Each is kept once, for as long as a member names its hash. */
+import type { ServiceDocument } from "./service-document.ts";
+
+/** A document that members announce, and that the catalogue does not have. */
+export interface MissingDocument {
+  readonly hash: string;
+  /** The names of the members that announce it, in any status. */
+  readonly members: ReadonlySet<string>;
+  /** Why it cannot be used; `undefined` while it may still arrive. */
+  readonly refusal: string | undefined;
+}
+
+interface Slot extends MissingDocument {
+  readonly members: Set<string>;
+  refusal: string | undefined;
+  document: ServiceDocument | undefined;
+  byteCount: number;
+}
+
+/** How much a reader keeps of all documents together, in bytes. Other members decide their sizes. */
+export const SHELF_BYTES_LIMIT = 67_108_864;
+
+/** See the top of the file. */
+export class DocumentShelf {
+  readonly #slots = new Map<string, Slot>();
+  readonly #missing = new Set<Slot>();
+  #byteCount = 0;
+
+  get missing(): Iterable<MissingDocument> {
+    return this.#missing;
+  }
+
+  /** Notes that a member announces a hash. */
+  hold(hash: string, member: string): Readonly<Pick<Slot, "document" | "refusal">> {
+    let slot = this.#slots.get(hash);
+    if (slot === undefined) {
+      slot = { hash, members: new Set(), refusal: undefined, document: undefined, byteCount: 0 };
+      this.#slots.set(hash, slot);
+      this.#missing.add(slot);
+    }
+    slot.members.add(member);
+    return slot;
+  }
+
+  release(hash: string, member: string): void {
+    const slot = this.#slots.get(hash);
+    slot?.members.delete(member);
+    if (slot?.members.size !== 0) return;
+    this.#slots.delete(hash);
+    this.#missing.delete(slot);
+    this.#byteCount -= slot.byteCount;
+  }
+
+  /** @returns the members that announce it. @throws {RangeError} if there is no room for it. */
+  add(hash: string, document: ServiceDocument, byteCount: number): Iterable<string> {
+    const slot = this.#slots.get(hash);
+    if (slot === undefined || slot.document !== undefined) return [];
+    if (this.#byteCount + byteCount > SHELF_BYTES_LIMIT) {
+      throw new RangeError(`all documents together may have ${SHELF_BYTES_LIMIT} bytes`);
+    }
+    this.#byteCount += byteCount;
+    this.#missing.delete(slot);
+    return Object.assign(slot, { document, byteCount, refusal: undefined }).members;
+  }
+
+  /** @returns the members that announce it. */
+  refuse(hash: string, refusal: string): Iterable<string> {
+    const slot = this.#slots.get(hash);
+    if (slot === undefined || slot.document !== undefined) return [];
+    return Object.assign(slot, { refusal }).members;
+  }
+}
