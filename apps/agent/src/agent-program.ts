@@ -193,12 +193,12 @@ class AgentProgram {
     });
     let gate: NodeJS.Timeout | undefined;
     try {
-      // A join may take long. A signal during that time ends the agent.
+      // A join may take long. A signal to stop during that time ends the agent.
       const hasJoined = await this.#signals.untilSignal(this.#startJoin(config));
       if (hasJoined !== true) return await this.#end(1);
       this.#output.write("\n==> Log data will now stream in as it occurs:\n\n");
       gate = setTimeout(() => this.#log.openGate(), GATE_DELAY_MS);
-      void this.#service.tell("ready");
+      this.#service.tellWhenReady(this.#agent);
       this.#agent.startRetryJoin(() => this.#signals.retryExhausted());
       void serf.closed.then(() => this.#signals.serfClosed());
       return await this.#end(await this.#loop());

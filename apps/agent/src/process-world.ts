@@ -7,6 +7,8 @@ import { redirectWarnings, surviveSideFaults } from "./process-faults.ts";
 /** The signal for the metrics dump. Windows has no USR1. Source: agent specification §7. */
 const dumpSignal = process.platform === "win32" ? "SIGBREAK" : "SIGUSR1";
 const SIGNALS: readonly NodeJS.Signals[] = ["SIGINT", "SIGTERM", "SIGHUP", dumpSignal];
+/** They do not mean "stop", but Node would end at the first, and open its debugger at the second. */
+const KEPT_SIGNALS: readonly NodeJS.Signals[] = ["SIGHUP", dumpSignal];
 
 /** How long an agent that ends waits for the reader of its output. */
 const LAST_OUTPUT_MS = 5_000;
@@ -28,6 +30,9 @@ export function processWorld(usage: () => string): ProcessWorld {
     opened.set(name, bounded);
     return bounded;
   };
+  // One that comes during the start waits until the program listens.
+  const early = new Set<NodeJS.Signals>();
+  for (const signal of KEPT_SIGNALS) process.on(signal, () => early.add(signal));
   const output = gatherOutput((text) => open("stdout").write(text));
   return {
     writeOut: output.write,
@@ -53,6 +58,7 @@ export function processWorld(usage: () => string): ProcessWorld {
         // The handler gets the same name for this signal on every system.
         const listener = (): void => handler(signal === dumpSignal ? "SIGUSR1" : signal);
         process.on(signal, listener);
+        if (early.has(signal)) listener();
         return { signal, listener };
       });
       return () => {

@@ -7,6 +7,9 @@
  * Source: sd_notify(3), systemd-notify(1), systemd.service(5) under `Type=`.
  */
 import { spawn } from "node:child_process";
+import type { Agent } from "@x/agent";
+
+type StartingAgent = Pick<Agent, "config" | "readiness" | "subscribeReadiness">;
 
 /** The states that systemd can be told. */
 export type ServiceState = "ready" | "reloading" | "stopping";
@@ -16,6 +19,8 @@ const MESSAGES: Readonly<Record<ServiceState, string>> = {
   reloading: "RELOADING=1",
   stopping: "STOPPING=1",
 };
+/** Time for an agent on a busy machine to say that it has waited long enough. */
+const START_MARGIN_MS = 30_000;
 const NANOSECONDS_PER_MICROSECOND = 1_000n;
 
 /** The connection to systemd, if it has started this process. */
@@ -26,6 +31,7 @@ export class ServiceNotifier {
    * Messages are sent one after the other, so that `ready` after a reload comes after `reloading`.
    */
   #told: Promise<void> = Promise.resolve();
+  #isStarting = false;
 
   /**
    * @param environment - of this process. `NOTIFY_SOCKET` is removed from it, so that the agent's
@@ -39,19 +45,42 @@ export class ServiceNotifier {
   }
 
   /**
+   * Says `ready` as soon as the agent is. An agent that finds nobody is ready after its
+   * `ready_timeout`, so systemd is asked to wait that long, whatever the unit's time limit is.
+   */
+  tellWhenReady(agent: StartingAgent): void {
+    if (agent.readiness.isReady) return void this.tell("ready");
+    this.#isStarting = true;
+    const waitMs = Math.ceil(agent.config.readyTimeoutMs + START_MARGIN_MS);
+    void this.#send([`EXTEND_TIMEOUT_USEC=${waitMs}000`, "STATUS=Looking for its cluster"]);
+    const unsubscribe = agent.subscribeReadiness(() => {
+      if (!agent.readiness.isReady) return;
+      unsubscribe();
+      this.#isStarting = false;
+      void this.#send([MESSAGES.ready, "STATUS="]);
+    });
+  }
+
+  /**
    * Resolves when systemd has the message or cannot be reached. Without systemd it does nothing.
    */
   tell(state: ServiceState): Promise<void> {
-    if (this.#socket === undefined || this.#socket === "") return this.#told;
+    // systemd would take the end of a reload for the end of the start.
+    if (this.#isStarting && state !== "stopping") return this.#told;
     const words = [MESSAGES[state]];
     if (state === "reloading") {
       words.push(`MONOTONIC_USEC=${process.hrtime.bigint() / NANOSECONDS_PER_MICROSECOND}`);
     }
+    return this.#send(words);
+  }
+
+  #send(words: readonly string[]): Promise<void> {
+    if (this.#socket === undefined || this.#socket === "") return this.#told;
     const env = { ...process.env, NOTIFY_SOCKET: this.#socket };
     this.#told = this.#told
       .then(() => send(words, env))
       .catch((error: unknown) => {
-        this.#onFault(`systemd was not told ${MESSAGES[state]}: ${(error as Error).message}`);
+        this.#onFault(`systemd was not told ${words[0]}: ${(error as Error).message}`);
       });
     return this.#told;
   }

@@ -12,17 +12,19 @@ export type Cause =
 /** How many causes may wait while another one is handled. Further ones are dropped. */
 export const WAITING_LIMIT = 64;
 
+type Signals = readonly NodeJS.Signals[];
+
 /** A queue of causes with one reader. */
 export class SignalLoop {
   readonly #waiting: Cause[] = [];
   readonly #stopListening: () => void;
   #wake: (() => void) | undefined;
-  #second: (() => void) | undefined;
+  /** Who waits for one of these signals, which then is no cause. */
+  #waiter: { readonly signals: Signals; readonly resolve: () => void } | undefined;
 
   constructor(world: Pick<AgentWorld, "onSignal">) {
     this.#stopListening = world.onSignal((signal) => {
-      // During a graceful leave, any signal except the one for the dump ends the agent at once.
-      if (this.#second !== undefined && signal !== "SIGUSR1") this.#second();
+      if (this.#waiter?.signals.includes(signal) === true) this.#waiter.resolve();
       else this.#push({ kind: "signal", signal });
     });
   }
@@ -50,32 +52,37 @@ export class SignalLoop {
     }
   }
 
-  /**
-   * Resolves at the next signal, which means that the agent must not wait any longer. A signal that
-   * is still in the queue counts too.
-   */
+  /** Resolves at the next signal during a graceful leave, which means that it must end at once. */
   secondSignal(): Promise<void> {
-    const isHurried = this.#waiting.some(
-      (cause) => cause.kind === "signal" && cause.signal !== "SIGUSR1",
-    );
-    if (isHurried) return Promise.resolve();
-    return new Promise((resolve) => {
-      this.#second = resolve;
-    });
+    return this.#nextOf(["SIGINT", "SIGTERM", "SIGHUP"]);
   }
 
-  /** @returns the result of the work, or `undefined` as soon as a signal ends the wait. */
+  /**
+   * For a step of the start. A signal to reload waits in the queue.
+   *
+   * @returns the result of the work, or `undefined` as soon as a signal to stop comes.
+   */
   async untilSignal<Result>(work: Promise<Result>): Promise<Result | undefined> {
-    const signalled = this.secondSignal().then(() => undefined);
+    const signalled = this.#nextOf(["SIGINT", "SIGTERM"]).then(() => undefined);
     try {
       return await Promise.race([work, signalled]);
     } finally {
-      this.#second = undefined;
+      this.#waiter = undefined;
     }
   }
 
   close(): void {
     this.#stopListening();
+  }
+
+  /** A signal that is still in the queue counts too. */
+  #nextOf(signals: Signals): Promise<void> {
+    if (this.#waiting.some((cause) => cause.kind === "signal" && signals.includes(cause.signal))) {
+      return Promise.resolve();
+    }
+    return new Promise((resolve) => {
+      this.#waiter = { signals, resolve };
+    });
   }
 
   #push(cause: Cause): void {

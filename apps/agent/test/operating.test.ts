@@ -3,6 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { writeCertificate } from "../../../packages/gateway/test/support/certificates.ts";
 import { runAgentProgram } from "../src/agent-program.ts";
 import { validateConfig } from "../src/validate.ts";
 import { FakeWorld } from "./support/fake-world.ts";
@@ -267,6 +268,40 @@ describe("validateConfig", () => {
           `Warning: the handler's script '${folder}/no.sh' does not exist on this machine (flag -event-handler)`,
       ),
     });
+  });
+
+  it("warns of a key that stands twice in one object", async () => {
+    const path = file(
+      "a.json",
+      '{"retry_join": ["a"], "tags": {"profile": "1", "v": "1", "\\u0076": "2"}, "profile": "lan", "retry_join": ["b"]}',
+    );
+
+    expect(await validateConfig([`-config-file=${path}`])).toEqual({
+      faults: [],
+      notices: ["v", "retry_join"].map(
+        (key) =>
+          `Warning: the key '${key}' stands twice in one object of '${path}', and only its last value counts`,
+      ),
+    });
+  });
+
+  it("names a fault of the certificate, and no missing token because of it", async () => {
+    const [good, old] = [writeCertificate(folder, "good"), writeCertificate(folder, "old", -1)];
+    const faultsOf = async (cert: string, key: string, token: string): Promise<unknown> => {
+      const files = [`-http-cert-file=${cert}`, `-http-key-file=${key}`];
+      const access = ["-http-addr=0.0.0.0:0", `-http-read-token-file=${file("token", token)}`];
+      return (await validateConfig([...files, ...access])).faults;
+    };
+
+    expect(await faultsOf(old.httpCertFile, old.httpKeyFile, "read")).toEqual([
+      expect.stringMatching(/old\.crt has expired on \d{4}-/),
+    ]);
+    expect(await faultsOf(good.httpCertFile, old.httpKeyFile, "read")).toEqual([
+      expect.stringContaining("does not belong"),
+    ]);
+    expect(await faultsOf(good.httpCertFile, good.httpKeyFile, "")).toEqual([
+      expect.stringContaining("holds no token"),
+    ]);
   });
 
   it("reads the files of tags and keys", async () => {

@@ -88,6 +88,17 @@ describe("SignalLoop (agent specification §7)", () => {
     expect(await loop.next()).toEqual({ kind: "signal", signal: "SIGTERM" });
   });
 
+  it("lets a signal to reload wait for the work, whenever it comes", async () => {
+    const { loop, send } = start();
+    send("SIGHUP");
+
+    const waiting = loop.untilSignal(new Promise((resolve) => setImmediate(resolve, "done")));
+    send("SIGHUP");
+
+    expect(await waiting).toBe("done");
+    expect(await loop.next()).toEqual({ kind: "signal", signal: "SIGHUP" });
+  });
+
   it("stops listening when it is closed", () => {
     const { loop, listens } = start();
 

@@ -1,5 +1,7 @@
 #!/usr/bin/env node
 "use strict";
+// Loading takes some time, in which a signal to reload must not end an agent.
+if (process.argv[2] === "agent") process.on("SIGHUP", () => {});
 const { existsSync } = require("node:fs");
 const { join } = require("node:path");
 

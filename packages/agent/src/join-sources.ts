@@ -26,6 +26,9 @@ const COMMAND_TIMEOUT_MS = 30_000;
 /** The most bytes of a file, or of the output of a command. */
 export const SOURCE_LIMIT_BYTES = 1_048_576;
 
+/** No address has more characters: a member's name, a host name, a port, and the marks between them. */
+const LONGEST_ADDRESS = 255 + 253 + 5 + 2;
+
 /** What lookups need from the system. */
 export interface JoinSourceOptions {
   /** Absent = the system's resolver. */
@@ -50,8 +53,14 @@ export async function readJoinList(
   const found = await Promise.all(
     entries.map(async (entry) => {
       try {
-        const addresses = await addressesOf(entry, options);
-        if (addresses.length === 0) throw new Error("no addresses");
+        const words = await addressesOf(entry, options);
+        if (words.length === 0) throw new Error("no addresses");
+        // Each error about an address quotes it several times, at every attempt.
+        const addresses = words.filter((word) => word.length <= LONGEST_ADDRESS);
+        if (addresses.length < words.length) {
+          const fault = `a word of more than ${LONGEST_ADDRESS} characters is no address`;
+          unresolved.push(unresolvedOutcome(entry, fault));
+        }
         return some(addresses, options.random ?? Math.random);
       } catch (error) {
         unresolved.push(unresolvedOutcome(entry, errnoText(error)));

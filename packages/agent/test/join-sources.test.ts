@@ -45,6 +45,16 @@ describe("readJoinList", () => {
     expect(await find([`file:${path}`])).toEqual(["10.0.0.3"]);
   });
 
+  it("refuses a word that is too long for an address without quoting it, and takes the rest", async () => {
+    const path = join(folder, "long");
+    writeFileSync(path, `${"x".repeat(1_000_000)} 10.0.0.1`);
+
+    expect(await read([`file:${path}`])).toMatchObject({
+      addresses: ["10.0.0.1"],
+      unresolved: [{ message: "a word of more than 515 characters is no address" }],
+    });
+  });
+
   it("runs a command in a shell", async () => {
     expect(await find(["exec:for i in 1 2; do echo 10.0.0.$i:7946; done"])).toEqual([
       "10.0.0.1:7946",

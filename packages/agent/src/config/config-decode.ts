@@ -7,6 +7,7 @@
 import { type ConfigKey, configKeys } from "./config-keys.ts";
 import { didYouMean } from "./did-you-mean.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
+import { HIDDEN, withoutUrlSecrets } from "./shown-config.ts";
 import { DurationError, parseDuration } from "../go-text/duration.ts";
 import type { JsonValue } from "@x/serf/node";
 
@@ -115,10 +116,12 @@ function decodeGroup(
 }
 
 /** @returns `undefined` for an empty duration, and for an invalid value, which is reported. */
-function decodeValue({ key, kind }: ConfigKey, value: JsonValue, faults: Faults): unknown {
+function decodeValue(entry: ConfigKey, value: JsonValue, faults: Faults): unknown {
+  const { key, kind } = entry;
   const expected = (type: "boolean" | "number" | "string", goType: string): unknown => {
     if (typeof value === type) return value;
-    faults.decoding.push(wrongType(key, goType, value));
+    // Deviation: the reference prints the value of a key or token too.
+    faults.decoding.push(wrongType(key, goType, value, "isSecret" in entry ? HIDDEN : undefined));
     return undefined;
   };
   switch (kind) {
@@ -185,9 +188,14 @@ function notAList(key: string, value: JsonValue): string {
   return `'${key}': source data must be an array or slice, got ${goKind(value)}`;
 }
 
-function wrongType(key: string, wanted: string, value: JsonValue): string {
+function wrongType(
+  key: string,
+  wanted: string,
+  value: JsonValue,
+  shown = withoutUrlSecrets(goText(value)),
+): string {
   const type = { slice: "[]interface {}", map: "map[string]interface {}" }[goKind(value)];
-  return `'${key}' expected type '${wanted}', got unconvertible type '${type ?? goKind(value)}', value: '${goText(value)}'`;
+  return `'${key}' expected type '${wanted}', got unconvertible type '${type ?? goKind(value)}', value: '${shown}'`;
 }
 
 /** The name of a JSON value's type in the reference's decoder. */

@@ -5,8 +5,9 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { errnoText, readFirstJson, readTextFile } from "@x/serf/node";
+import { errnoText, type JsonValue, readFirstJson, readTextFile } from "@x/serf/node";
 import type { DecodedText } from "@x/swim/node";
+import { shownName } from "../log/log-line.ts";
 import { ConfigDecodeError, decodeConfig } from "./config-decode.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
 
@@ -15,7 +16,7 @@ export interface ConfigFiles {
   readonly configs: readonly { readonly file: string; readonly config: PartialAgentConfig }[];
   /** Each names its file and, if possible, the key. */
   readonly faults: readonly string[];
-  /** Files that contain bytes that are not text. */
+  /** Files that contain bytes that are not text, or a key twice. */
   readonly notices: readonly string[];
 }
 
@@ -41,7 +42,7 @@ export function readConfigFiles(paths: readonly string[]): ConfigFiles {
         notices.push(`Warning: ${invalidTextNotice(file, decoded.invalidLine)}`);
       }
       try {
-        configs.push({ file, config: decodeConfig(readFirstJson(decoded.text)) });
+        configs.push({ file, config: decodeConfig(readValue(file, decoded.text, notices)) });
       } catch (error) {
         if (error instanceof ConfigDecodeError) configs.push({ file, config: error.decoded });
         const advice = file === path ? "" : foreignFileAdvice(error, path);
@@ -51,6 +52,21 @@ export function readConfigFiles(paths: readonly string[]): ConfigFiles {
     }
   }
   return { configs, faults, notices };
+}
+
+/** How many repeated keys a warning names. */
+const NAMED_KEY_LIMIT = 10;
+
+/** Deviation: the reference says nothing of a key that stands twice, though its first value is lost. */
+function readValue(file: string, text: string, notices: string[]): JsonValue {
+  const repeated = new Set<string>();
+  const value = readFirstJson(text, (key) => repeated.add(key));
+  for (const key of [...repeated].slice(0, NAMED_KEY_LIMIT)) {
+    notices.push(
+      `Warning: the key '${shownName(key)}' stands twice in one object of '${file}', and only its last value counts`,
+    );
+  }
+  return value;
 }
 
 /** For a file with bytes that are neither UTF-8 nor UTF-16. */

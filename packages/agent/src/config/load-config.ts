@@ -40,7 +40,7 @@ export interface LoadedConfig {
    * Where a value was set, as an addition to an error about it: ` (flag -bind)`, ` (key 'bind' in
    * 'a.json')`, or nothing for a default.
    */
-  readonly origin: (field: keyof AgentConfig, item?: string) => string;
+  readonly origin: (field: keyof AgentConfig, item?: unknown) => string;
 }
 
 /** A configuration that may have faults. A value that could not be read has its default. */

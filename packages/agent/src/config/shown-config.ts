@@ -7,9 +7,13 @@ import { type FieldKey, fieldKeys } from "./config-keys.ts";
 export type ShownConfig = Readonly<Record<string, JsonValue>>;
 
 /** Stands for a secret that is set. */
-const HIDDEN = "(hidden)";
-/** User and password in a URL. Source: RFC 3986 §3.2.1. */
-const USER_INFO = /(?<=:\/\/)[^\s/"]*(?=@)/g;
+export const HIDDEN = "(hidden)";
+/** User and password in a URL, also if they have characters that should be escaped. Source: RFC 3986 §3.2.1. */
+const USER_INFO = /(?<=:\/\/)(?:[^\s/"]*|[^\s/":]*:(?!\d*\/)[^\s"]*)(?=@)/g;
+/** The query of a URL or a path, after its last segment. */
+const QUERY = /(\/[^\s/?"']*\?)[^\s"']+/g;
+/** The keys of a service whose values may be credentials. Capitals make no difference. */
+const SECRET_SERVICE_KEY = /^(?:header|body|token)$/i;
 
 /** Every key, also those that have their default, in alphabetical order. */
 export function shownConfig(config: CompleteAgentConfig): ShownConfig {
@@ -25,9 +29,29 @@ export function shownConfig(config: CompleteAgentConfig): ShownConfig {
 function shownValue({ isSecret, kind }: FieldKey, value: unknown): JsonValue {
   if (isSecret === true) return value === "" ? "" : HIDDEN;
   if (kind === "duration") return exactDuration(Number(value));
-  return JSON.parse(JSON.stringify(value), (_key, item: unknown) =>
-    typeof item === "string" ? item.replaceAll(USER_INFO, HIDDEN) : item,
-  ) as JsonValue;
+  return rewritten(value, (key, item) => {
+    if (kind === "items" && SECRET_SERVICE_KEY.test(key)) return rewritten(item, hideText);
+    return typeof item === "string" ? withoutUrlSecrets(item) : item;
+  });
+}
+
+/** A copy as JSON, in which each value has passed through `rewrite`. */
+function rewritten(value: unknown, rewrite: (key: string, item: unknown) => unknown): JsonValue {
+  return JSON.parse(JSON.stringify(value), rewrite) as JsonValue;
+}
+
+function hideText(_key: string, item: unknown): unknown {
+  return typeof item === "string" && item !== "" ? HIDDEN : item;
+}
+
+/**
+ * Hides the user, the password and the query of each URL in a text.
+ *
+ * @example
+ * withoutUrlSecrets("curl http://me:pw@db/up?token=1"); // => "curl http://(hidden)@db/up?(hidden)"
+ */
+export function withoutUrlSecrets(text: string): string {
+  return text.replaceAll(USER_INFO, HIDDEN).replaceAll(QUERY, `$1${HIDDEN}`);
 }
 
 const UNITS = [

@@ -23,7 +23,7 @@ export class ValueOrigins {
    * @returns an addition to the error text: ` (flag -profile)`, ` (key 'profile' in 'a.json')`, or
    *   nothing for a default.
    */
-  of(field: keyof AgentConfig, item?: string): string {
+  of(field: keyof AgentConfig, item?: unknown): string {
     const says = (config: PartialAgentConfig): boolean => {
       const value = config[field];
       if (Array.isArray(value)) return item === undefined ? value.length > 0 : value.includes(item);

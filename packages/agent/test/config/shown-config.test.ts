@@ -35,6 +35,26 @@ describe("shownConfig", () => {
     });
   });
 
+  it.each([
+    ["web:80:/up?token=s3cret", "web:80:/up?(hidden)"],
+    [{ http: "https://db?s3cret" }, { http: "https://db?(hidden)" }],
+    [{ http: "http://me:s3/cret@db/up" }, { http: "http://(hidden)@db/up" }],
+    [{ http: "http://db:80/a@b" }, { http: "http://db:80/a@b" }],
+    [
+      { script: "curl 'http://db/?k=s3cret'; exit $?" },
+      { script: "curl 'http://db/?(hidden)'; exit $?" },
+    ],
+    [{ Header: { Authorization: ["s3cret"] } }, { Header: { Authorization: ["(hidden)"] } }],
+    [
+      { body: "s3cret", token: "s3cret" },
+      { body: "(hidden)", token: "(hidden)" },
+    ],
+  ])("shows %j in a service as %j", (given, shown) => {
+    const config = { ...defaultAgentConfig, services: [given as string] };
+
+    expect(shownConfig(config)["services"]).toEqual([shown]);
+  });
+
   it("treats every key that sounds like a secret as one", () => {
     const sounding = fieldKeys.filter(({ key }) => /(?:key|token|auth|password|secret)$/.test(key));
 

@@ -46,14 +46,15 @@ export function readJson(text: string): JsonValue {
 /**
  * Reads the first value of a text, and ignores the rest.
  *
+ * @param onRepeatedKey - gets each key that its object has had before. The last value counts.
  * @throws {JsonError} `EOF` for a file without a value, `unexpected EOF` for a cut one,
  *   otherwise the offending character with line and column.
  *
  * @example
  * readFirstJson('{"a": 1} and the rest'); // => { a: 1 }
  */
-export function readFirstJson(text: string): JsonValue {
-  const reader = new JsonReader(text, "unexpected EOF");
+export function readFirstJson(text: string, onRepeatedKey?: (key: string) => void): JsonValue {
+  const reader = new JsonReader(text, "unexpected EOF", onRepeatedKey);
   if (reader.skipToEnd()) throw new JsonError("EOF");
   return reader.readValue();
 }
@@ -61,12 +62,14 @@ export function readFirstJson(text: string): JsonValue {
 class JsonReader {
   readonly #text: string;
   readonly #cutMessage: string;
+  readonly #onRepeatedKey: ((key: string) => void) | undefined;
   #at = 0;
 
   /** @param cutMessage - the error for a text that ends too early. */
-  constructor(text: string, cutMessage: string) {
+  constructor(text: string, cutMessage: string, onRepeatedKey?: (key: string) => void) {
     this.#text = text.startsWith("\ufeff") ? text.slice(1) : text;
     this.#cutMessage = cutMessage;
+    this.#onRepeatedKey = onRepeatedKey;
   }
 
   readValue(): JsonValue {
@@ -103,15 +106,24 @@ class JsonReader {
 
   #skipObject(depth: number): void {
     if (this.#takeAfterSpace("}")) return;
+    const keys = new Set<string>();
     do {
-      this.#take(SPACE);
-      this.#expect('"', "looking for beginning of object key string");
-      this.#skipString();
+      const key = this.#readKey();
+      if (keys.has(key)) this.#onRepeatedKey?.(key);
+      keys.add(key);
       this.#take(SPACE);
       this.#expect(":", "after object key");
       this.#skipValue(depth + 1);
     } while (this.#takeAfterSpace(","));
     this.#expect("}", "after object key:value pair");
+  }
+
+  #readKey(): string {
+    this.#take(SPACE);
+    const start = this.#at;
+    this.#expect('"', "looking for beginning of object key string");
+    this.#skipString();
+    return JSON.parse(this.#text.slice(start, this.#at)) as string;
   }
 
   #skipArray(depth: number): void {

@@ -1,0 +1,136 @@
+/** A secret stands in every setting that can hold one, and nobody but the operator gets to see it. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { AgentGroup, freePort, runCommand } from "../src/agent-process.ts";
+import { ourProgram } from "../src/programs.ts";
+import { patienceMs, RunningProgram, until } from "../src/running-program.ts";
+
+/** Only letters, so that it survives as part of a key in base64 or of a metric's name. */
+const MARK = "planted";
+const secret = (name: string): string => `${MARK}${name}`;
+const [FULL, READ] = [secret("Full"), secret("Read")];
+
+const ours = ourProgram();
+const folder = mkdtempSync(join(tmpdir(), "serf-secrets-"));
+const group = new AgentGroup();
+
+function configFlag(name: string, settings: object): string {
+  writeFileSync(join(folder, name), JSON.stringify(settings));
+  return `-config-file=${join(folder, name)}`;
+}
+
+/** Every command and check fails, so that there is something to report. */
+async function plantedSettings(): Promise<object> {
+  const port = await freePort();
+  const url = `http://ops:${secret("Password")}@127.0.0.1:${port}/up?token=${secret("Query")}`;
+  return {
+    encrypt_key: `${secret("Key").padEnd(43, "A")}=`,
+    rpc_auth: FULL,
+    http_read_token: READ,
+    event_handlers: [`false ${secret("Handler")}`, `member-join=false ${secret("Filtered")}`],
+    retry_join: [`exec:echo ${secret("Error")} >&2; false --token=${secret("Join")}`],
+    ready_timeout: "1h",
+    services: [
+      { name: "web", port, check: { http: url } },
+      { name: "job", port, check: { script: `false ${secret("Script")}` } },
+      `api:${port}:/up?token=${secret("Path")}`,
+    ],
+  };
+}
+
+/** The headers and the body of an answer. Of a stream, only what it begins with. */
+async function answerText(url: string, token?: string): Promise<string> {
+  const headers = token === undefined ? {} : { authorization: `Bearer ${token}` };
+  const response = await fetch(url, { headers });
+  const head = `${url}: ${response.status} ${[...response.headers].join(" ")}`;
+  if (response.headers.get("content-type") !== "text/event-stream") {
+    return `${head}\n${await response.text()}`;
+  }
+  const reader = response.body?.getReader();
+  const first = await reader?.read();
+  await reader?.cancel();
+  return `${head}\n${Buffer.from(first?.value ?? []).toString()}`;
+}
+
+/** Everything that the server describes, for the member and for each service. */
+async function urlsOf(base: string): Promise<string[]> {
+  const { paths } = (await (await fetch(`${base}openapi.json`)).json()) as { paths: object };
+  const described = Object.entries(paths).flatMap(([path, methods]) =>
+    "get" in methods
+      ? ["own", "web", "job", "api"].map((name) => path.replace(/\{\w+\}/, name))
+      : [],
+  );
+  const more = ["/ui/", "/v1/services/web?usable=true", "/v1/prometheus-targets?service=web"];
+  return [...new Set([...described, ...more])].map((path) => `${base}${path.slice(1)}`);
+}
+
+describe("a secret in a setting", () => {
+  let rpcFlags: string[];
+  let ui: RunningProgram | undefined;
+  const bases = { agent: "", ui: "" };
+
+  beforeAll(async () => {
+    const flags = [configFlag("a.json", await plantedSettings()), "-http-addr=127.0.0.1:0"];
+    const agent = await group.start(ours, { node: "own", flags });
+    rpcFlags = [`-rpc-addr=${agent.rpc}`, `-rpc-auth=${FULL}`];
+    const uiFlags = ["-http-addr=127.0.0.1:0", `-http-read-token=${READ}`];
+    await agent.sees("Join failed");
+    ui = RunningProgram.serf(ours, ["ui", ...rpcFlags, ...uiFlags]);
+    bases.agent = await agent.sees(/HTTP: (http:\S+)/);
+    bases.ui = await ui.sees(/(http:\S+)ui\//);
+    await until("a handler has run", async () =>
+      (await answerText(`${bases.agent}metrics`, FULL)).includes(secret("Handler")),
+    );
+  }, 2 * patienceMs);
+
+  afterAll(async () => {
+    await ui?.kill();
+    await group.close();
+    rmSync(folder, { recursive: true, force: true });
+  });
+
+  it.each(["agent", "ui"] as const)("is in no answer of the %s to a reader", async (place) => {
+    const urls = await urlsOf(bases[place]);
+
+    const texts = await Promise.all(
+      urls.flatMap((url) => [answerText(url), answerText(url, READ)]),
+    );
+
+    expect(texts.filter((text) => text.includes(MARK))).toEqual([]);
+    expect(texts.join()).toContain('"member-join:": "(hidden)"');
+    expect(texts.join()).toContain("has not met another member yet (exec:(hidden)");
+  });
+
+  it("is still shown to the full token where it helps to find a fault", async () => {
+    const paths = ["v1/agent", "v1/status", "v1/doctor"];
+
+    const texts = await Promise.all(paths.map((path) => answerText(bases.agent + path, FULL)));
+
+    expect(texts).toEqual(
+      ["Filtered", "Join", "Error"].map((name) => expect.stringContaining(secret(name))),
+    );
+  });
+
+  it("is printed by serf config only as part of a command", async () => {
+    const { stdout } = await runCommand(ours, ["config", ...rpcFlags]);
+
+    expect(stdout.match(new RegExp(`${MARK}\\w+`, "g"))?.toSorted()).toEqual(
+      ["Error", "Filtered", "Handler", "Join", "Script"].map(secret),
+    );
+  });
+
+  it("is not printed by serf validate if its setting has a fault", async () => {
+    const faulty = {
+      encrypt_key: [secret("Key")],
+      rpc_auth: 4_815_162_342,
+      http_read_token: { token: READ },
+    };
+
+    const { stdout } = await runCommand(ours, ["validate", configFlag("faulty.json", faulty)]);
+
+    expect(stdout).not.toMatch(new RegExp(`${MARK}|4815162342`));
+    expect(stdout.match(/expected type 'string'/g)).toHaveLength(3);
+  });
+});
