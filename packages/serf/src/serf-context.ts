@@ -14,7 +14,8 @@ import {
 import type { Coordinate } from "@x/vivaldi";
 import { BroadcastQueues } from "./broadcast-queues.ts";
 import type { DedupVerdict, DedupWindow } from "./core/dedup-window.ts";
-import { LamportClock } from "./core/lamport-clock.ts";
+import { FirstMeeting } from "./core/first-meeting.ts";
+import { LAMPORT_JUMP, LamportClock } from "./core/lamport-clock.ts";
 import type { SerfQuantity } from "./core/measure.ts";
 import { MemberRegistry } from "./members/member-registry.ts";
 import { SharedPast } from "./members/shared-past.ts";
@@ -120,6 +121,7 @@ export class SerfContext {
   readonly registry: MemberRegistry = new MemberRegistry();
   readonly sharedPast: SharedPast = new SharedPast(this.registry);
   readonly timers: TimerTable = new TimerTable();
+  readonly firstMeeting: FirstMeeting = new FirstMeeting(this.timers);
   readonly outbox: Outbox = new Outbox();
   readonly clocks: Clocks = {
     member: new LamportClock(),
@@ -168,9 +170,20 @@ export class SerfContext {
     this.environment.measure?.(quantity, value, subject);
   }
 
-  /** Takes in the Lamport time of a message. @returns `false` if the message must be ignored. */
-  witness(clock: keyof Clocks, lamportTime: LamportTime): boolean {
-    if (this.clocks[clock].witness(lamportTime)) return true;
+  /** Takes in a Lamport time, and reports a jump. @returns whether the time is believed. */
+  witness(
+    clock: keyof Clocks,
+    lamportTime: LamportTime,
+    source: "message" | "state" | "join" | "snapshot" = "message",
+  ): boolean {
+    const own = this.clocks[clock];
+    const from = own.time;
+    if (source === "snapshot" ? own.restore(lamportTime) : own.witness(lamportTime, source)) {
+      if (own.time - from > LAMPORT_JUMP) {
+        this.report({ kind: "clock-jumped", clock, from, to: lamportTime });
+      }
+      return true;
+    }
     const message = `Lamport time ${lamportTime} is too far ahead of the ${clock} clock to be true`;
     this.report({ kind: "message-rejected", code: "clock-jump", message });
     return false;

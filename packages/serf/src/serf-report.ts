@@ -71,6 +71,13 @@ export type SerfReport = Readonly<
       code: WireErrorCode | "clock-jump" | "window-full";
       message: string;
     }
+  /** A clock has followed a time that no honest count reaches. This member goes on as before. */
+  | {
+      kind: "clock-jumped";
+      clock: "member" | "event" | "query";
+      from: LamportTime;
+      to: LamportTime;
+    }
   /** "received old event deploy from time 3 (current: 900)": too old to tell whether it is new. */
   | {
       kind: "message-outdated";
@@ -121,8 +128,8 @@ export type SerfReport = Readonly<
   | { kind: "name-rival-silent"; other: Endpoint }
   /** The vote about the own name is over. If this member has lost, it shuts down. */
   | { kind: "name-conflict-voted"; agreeingCount: number; voteCount: number; hasWon: boolean }
-  /** User events are lost. If they were missed, `count` is that of their Lamport times, so it may be too low. */
-  | { kind: "events-lost"; cause: LossCause; count: number }
+  /** User events are lost. With `mayBeMore` their number is not known, and `count` is the least it can be. */
+  | { kind: "events-lost"; cause: LossCause; count: number; mayBeMore?: boolean }
   | { kind: "queue-deep"; queue: QueueName; depth: number }
   | { kind: "queue-pruned"; queue: QueueName; droppedCount: number }
   /** A broadcast that fits into no packet of this member. */
@@ -171,6 +178,7 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
   "suspicion-refuted": "debug",
   "message-received": "debug",
   "message-rejected": "error",
+  "clock-jumped": "warn",
   "message-outdated": "warn",
   "query-filter-unreadable": "warn",
   "remote-state-rejected": "error",
@@ -210,6 +218,7 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
  */
 export const provokedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "message-rejected",
+  "clock-jumped",
   "message-outdated",
   "events-lost",
   "query-filter-unreadable",

@@ -140,19 +140,28 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
 
   /** Announces this member, sets the timers, and rejoins the members of the snapshot. */
   start(nowMs: number): void {
-    const { clocks, environment } = this.#enter(nowMs);
+    const context = this.#enter(nowMs);
+    const { clocks, environment } = context;
     for (const clock of [clocks.member, clocks.event, clocks.query]) clock.increment();
     const { recovered } = environment;
     if (recovered !== undefined) {
-      clocks.member.restore(recovered.lamportTime);
-      clocks.event.restore(recovered.eventLamportTime);
-      clocks.query.restore(recovered.queryLamportTime);
-      this.#userEvents.raiseMinimumTime(recovered.eventLamportTime + 1n);
-      this.#responder.raiseMinimumTime(recovered.queryLamportTime + 1n);
+      const { eventLamportTime, lamportTime, queryLamportTime } = recovered;
+      context.witness("member", lamportTime, "snapshot");
+      if (context.witness("event", eventLamportTime, "snapshot")) {
+        this.#userEvents.raiseMinimumTime(eventLamportTime + 1n);
+      }
+      if (context.witness("query", queryLamportTime, "snapshot")) {
+        this.#responder.raiseMinimumTime(queryLamportTime + 1n);
+      }
     }
     this.#swim.start(nowMs);
     this.#upkeep.start();
     if (recovered !== undefined) this.#rejoiner.start(recovered, nowMs);
+  }
+
+  /** This member is going to join. Until it has met the cluster, its events and queries wait for a while. */
+  expectCluster(nowMs: number): void {
+    this.#enter(nowMs).firstMeeting.expect(nowMs);
   }
 
   /** @param settled - receives how many addresses answered. @throws {SerfError} `not-alive`. */
@@ -162,7 +171,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     nowMs: number,
     settled: (outcome: JoinOutcome) => void,
   ): void {
-    this.#enter(nowMs);
+    this.expectCluster(nowMs);
     if (!options.ignoreOldEvents) return this.#joins.join(targets, options, nowMs, settled);
     this.#joins.join(targets, options, nowMs, (outcome) => {
       this.#userEvents.noteSkippingJoin(-1);

@@ -175,6 +175,8 @@ const SERF_TEXTS: Texts<SerfReport> = {
     report.hasWon
       ? `majority in name conflict resolution [${report.agreeingCount} / ${report.voteCount}]`
       : `minority in name conflict resolution, quitting [${report.agreeingCount} / ${report.voteCount}]`,
+  "clock-jumped": ({ clock, from, to }) =>
+    `The ${clock} clock jumped from ${from} to ${to}: a member has sent a faulty Lamport time`,
   "events-lost": ({ cause, count }) =>
     cause === "missed"
       ? `Lost user events: at least ${count} did not arrive, and other members no longer have them`

@@ -191,6 +191,10 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
     "Dropped a remote state: no map",
   ],
   "leave-refuted": [{ kind: "leave-refuted", lamportTime: 3n }, "Refuting an older leave intent"],
+  "clock-jumped": [
+    { kind: "clock-jumped", clock: "event", from: 12n, to: 200_000_000_000_000n },
+    "The event clock jumped from 12 to 200000000000000: a member has sent a faulty Lamport time",
+  ],
   "leaving-recovered": [
     { kind: "leaving-recovered", member: barMember },
     "bar did not leave and counts as alive again",

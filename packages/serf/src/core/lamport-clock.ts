@@ -1,10 +1,12 @@
 /**
  * A Lamport clock. Its value is the next time to use, and is always later than every time this
- * member has seen.
+ * member has believed.
  *
  * Deviation: the reference accepts any time. One message with time 2^64 − 1 wraps its clock to 0,
- * and from then on the other members ignore its news as too old. Here a clock never wraps, and a
- * jump of more than `LAMPORT_JUMP_LIMIT` is refused. Source: Serf specification §20 item 20.
+ * and from then on the other members ignore its news as too old. Here all members believe every
+ * time up to `FREE_TIME`, wherever their own clock stands, so a jump cannot divide them. Above it a
+ * clock moves only in steps that are too small ever to reach the end.
+ * Source: Serf specification §20 item 20.
  *
  * Source: Serf specification §4; Lamport, "Time, Clocks, and the Ordering of Events", 1978.
  */
@@ -12,9 +14,16 @@ import type { LamportTime } from "../serf-event.ts";
 
 /** The greatest Lamport time. */
 export const MAX_LAMPORT_TIME: LamportTime = 2n ** 64n - 1n;
-
-/** The greatest jump accepted from others: 89 years of a hundred thousand messages per second. */
-export const LAMPORT_JUMP_LIMIT: bigint = 2n ** 48n;
+/** No honest count is this far ahead: it takes eight years at 4,000 messages a second. */
+export const LAMPORT_JUMP: bigint = 2n ** 40n;
+/** Times up to this one are always believed. */
+export const FREE_TIME: LamportTime = 2n ** 62n;
+/** The longest step above `FREE_TIME`. It takes 2^38 of them to reach `IMPOSSIBLE_TIME`. */
+export const STEP_LIMIT: bigint = 2n ** 24n;
+/** A clock that others have moved stays below this time. A snapshot with such a time is not believed. */
+export const IMPOSSIBLE_TIME: LamportTime = 2n ** 63n;
+/** A member that joins takes its cluster's times up to here, which leaves room for steps. */
+const JOIN_TIME: LamportTime = (FREE_TIME + IMPOSSIBLE_TIME) / 2n;
 
 /** One of the three clocks of a member: of intents, of user events, or of queries. */
 export class LamportClock {
@@ -25,24 +34,33 @@ export class LamportClock {
     return this.#time;
   }
 
-  /** Adds one, and stops at the greatest time. @returns the new time. */
+  /** Adds one. @returns the new time. */
   increment(): LamportTime {
-    if (this.#time < MAX_LAMPORT_TIME) this.#time += 1n;
+    this.#time += 1n;
     return this.#time;
   }
 
   /**
-   * To be later than a time of another member. @returns `false` if it is refused: drop the message.
+   * To be later than a time of another member.
+   *
+   * @param source - `join`: the answer to an own join. `state`: any other push/pull. It reaches only one member, so it
+   *   takes no steps: they would carry that member away from the others.
+   * @returns whether the time is believed.
    */
-  witness(seen: LamportTime): boolean {
-    if (seen - this.#time > LAMPORT_JUMP_LIMIT) return false;
-    this.restore(seen);
-    return true;
+  witness(seen: LamportTime, source: "message" | "state" | "join" = "message"): boolean {
+    if (seen < this.#time) return true;
+    if (seen > FREE_TIME) {
+      const step = seen - (this.#time > FREE_TIME ? this.#time : FREE_TIME);
+      if (step > STEP_LIMIT && !(source === "join" && seen <= JOIN_TIME)) return false;
+      if (source === "state") return true;
+    }
+    return this.restore(seen);
   }
 
-  /** As `witness`, for a time from this member's own snapshot, which has no jump limit. */
-  restore(saved: LamportTime): void {
-    if (saved < this.#time) return;
-    this.#time = saved < MAX_LAMPORT_TIME ? saved + 1n : MAX_LAMPORT_TIME;
+  /** As `witness`, for a time from this member's own snapshot. */
+  restore(saved: LamportTime): boolean {
+    if (saved >= IMPOSSIBLE_TIME) return false;
+    if (saved >= this.#time) this.#time = saved + 1n;
+    return true;
   }
 }

@@ -78,7 +78,9 @@ export class PushPullState {
     this.#noticeMerger(state, nowMs);
     this.#context.sharedPast.noteState(nowMs);
     // A minimum far in the future would silence all events for ever.
-    const eventTime = this.#witnessClocks(state) ? state.eventLamportTime : undefined;
+    const eventTime = this.#witnessClocks(state, joins === false ? "state" : "join")
+      ? state.eventLamportTime
+      : undefined;
     this.#mergeIntents(state, nowMs);
     const oldEvents = joins === false ? "deliver" : joins.takeOldEvents(state.statusTimes ?? []);
     if (oldEvents === "skip-all" && eventTime !== undefined) {
@@ -86,6 +88,9 @@ export class PushPullState {
     }
     if (oldEvents === "skip-listed") this.#userEvents.skip(state.events, eventTime, nowMs);
     else this.#userEvents.merge(oldEvents === "leave-out" ? [] : state.events, eventTime, nowMs);
+    if (this.#context.registry.size > 1 && (state.statusTimes?.size ?? 0) > 0) {
+      this.#context.firstMeeting.note(nowMs);
+    }
   }
 
   /** Reports a state of another cluster: it lists several members, but not this one. */
@@ -111,9 +116,9 @@ export class PushPullState {
   }
 
   /** Subtracts one, for the last used times. @returns whether the event clock is plausible. */
-  #witnessClocks(state: PushPullStateMessage): boolean {
+  #witnessClocks(state: PushPullStateMessage, source: "state" | "join"): boolean {
     const witness = (clock: keyof Clocks, time: LamportTime): boolean =>
-      time === 0n || this.#context.witness(clock, time - 1n);
+      time === 0n || this.#context.witness(clock, time - 1n, source);
     witness("member", state.lamportTime);
     witness("query", state.queryLamportTime);
     return witness("event", state.eventLamportTime);

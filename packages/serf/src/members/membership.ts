@@ -122,7 +122,9 @@ export class Membership {
     const entry = this.#context.registry.find(message.node);
     if (entry === undefined) return this.#buffer("join", message, nowMs);
     if (message.lamportTime <= entry.statusTime) return false;
-    this.#context.registry.acceptJoin(entry, message.lamportTime, nowMs);
+    const transition = this.#context.registry.acceptJoin(entry, message.lamportTime, nowMs);
+    // Deviation: the reference raises no event, so a program that follows events keeps it as leaving.
+    if (transition === "recovered") this.#raise("member-update", entry, nowMs, false);
     this.#damping.noteJoin(message.node, nowMs);
     return true;
   }
@@ -211,6 +213,7 @@ export class Membership {
       if (state !== "alive" && state !== "suspect") continue;
       registry.recover(entry, nowMs);
       this.#context.report({ kind: "leaving-recovered", member: entry.member });
+      this.#raise("member-update", entry, nowMs, false);
     }
   }
 

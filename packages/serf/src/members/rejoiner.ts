@@ -61,7 +61,9 @@ export class Rejoiner {
       );
     this.#members = [...known(recovered.alive), ...known(recovered.failed)];
     this.#membership.missing.start(this.#members, nowMs);
-    if (this.#members.length > 0) this.#tryFrom(0, nowMs);
+    if (this.#members.length === 0) return;
+    this.#context.firstMeeting.expect(nowMs);
+    this.#tryFrom(0, nowMs);
   }
 
   #tryFrom(index: number, nowMs: number): void {

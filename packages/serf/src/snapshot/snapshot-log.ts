@@ -13,6 +13,7 @@
 import { encodeName } from "@x/swim/wire";
 import type { Coordinate } from "@x/vivaldi";
 import { endpointText } from "../core/endpoint-text.ts";
+import { IMPOSSIBLE_TIME } from "../core/lamport-clock.ts";
 import type { Member } from "../member.ts";
 import type { LamportTime, MemberEvent } from "../serf-event.ts";
 import { formatSnapshotLine, type SnapshotLine } from "./snapshot-line.ts";
@@ -81,12 +82,12 @@ export class SnapshotLog {
     if (this.#hasLeft) return;
     switch (event.kind) {
       case "user":
-        if (event.lamportTime > this.#state.eventLamportTime) {
+        if (replaces(event.lamportTime, this.#state.eventLamportTime)) {
           this.#append({ kind: "event-clock", lamportTime: event.lamportTime }, nowMs);
         }
         return;
       case "query":
-        if (event.lamportTime > this.#state.queryLamportTime) {
+        if (replaces(event.lamportTime, this.#state.queryLamportTime)) {
           this.#append({ kind: "query-clock", lamportTime: event.lamportTime }, nowMs);
         }
         return;
@@ -104,7 +105,8 @@ export class SnapshotLog {
     // A clock of 0 has used no time. The reference underflows here (§20 item 30).
     if (memberTime === 0n) return;
     const lamportTime = memberTime - 1n;
-    if (lamportTime > this.#state.lamportTime) this.#append({ kind: "clock", lamportTime }, nowMs);
+    if (replaces(lamportTime, this.#state.lamportTime))
+      this.#append({ kind: "clock", lamportTime }, nowMs);
   }
 
   /** Records that a member of an earlier run is no longer expected. */
@@ -229,4 +231,9 @@ export class SnapshotLog {
     this.#pendingLength = 0;
     this.#pendingSinceMs = Infinity;
   }
+}
+
+/** Whether a time takes the place of the saved one. An impossible time, which no start believes, must not stay. */
+function replaces(time: LamportTime, saved: LamportTime): boolean {
+  return time > saved || saved >= IMPOSSIBLE_TIME;
 }

@@ -1,6 +1,8 @@
 import { describe, expect, it } from "vitest";
 import {
-  LAMPORT_JUMP_LIMIT,
+  FREE_TIME,
+  IMPOSSIBLE_TIME,
+  STEP_LIMIT,
   LamportClock,
   MAX_LAMPORT_TIME,
 } from "../../src/core/lamport-clock.ts";
@@ -27,34 +29,35 @@ describe("LamportClock", () => {
     expect(clock.time).toBe(43n);
   });
 
-  it("refuses a jump beyond the limit, and none up to it (§20 item 20)", () => {
+  it("believes the same times wherever it stands, and then only small steps (§20 item 20)", () => {
     const clock = new LamportClock();
 
-    expect(clock.witness(LAMPORT_JUMP_LIMIT + 1n)).toBe(false);
+    expect(clock.witness(FREE_TIME + STEP_LIMIT + 1n)).toBe(false);
     expect(clock.time).toBe(0n);
-    expect(clock.witness(LAMPORT_JUMP_LIMIT)).toBe(true);
-    expect(clock.time).toBe(LAMPORT_JUMP_LIMIT + 1n);
+    expect(clock.witness(FREE_TIME + STEP_LIMIT)).toBe(true);
+    expect(clock.witness(clock.time + STEP_LIMIT + 1n)).toBe(false);
+    expect(clock.witness(clock.time + STEP_LIMIT)).toBe(true);
   });
 
-  it("does not let one message of time 2^64 − 1 poison it", () => {
+  it("takes no steps for a state, and catches up with many at a join", () => {
     const clock = new LamportClock();
 
-    expect(clock.witness(MAX_LAMPORT_TIME)).toBe(false);
+    clock.witness(FREE_TIME + 1n, "state");
     expect(clock.time).toBe(0n);
-    expect(LAMPORT_JUMP_LIMIT).toBe(281_474_976_710_656n);
+    expect(clock.witness(FREE_TIME + 1_000n * STEP_LIMIT, "join")).toBe(true);
+    expect(clock.time).toBe(FREE_TIME + 1_000n * STEP_LIMIT + 1n);
   });
 
-  it("stays at the last time there is, and never wraps", () => {
+  it.each([IMPOSSIBLE_TIME, MAX_LAMPORT_TIME])("believes %i from nobody", (time) => {
     const clock = new LamportClock();
-    clock.restore(MAX_LAMPORT_TIME - 1n);
 
-    expect(clock.time).toBe(MAX_LAMPORT_TIME);
-    expect(clock.increment()).toBe(MAX_LAMPORT_TIME);
-    expect(clock.witness(MAX_LAMPORT_TIME)).toBe(true);
-    expect(clock.time).toBe(MAX_LAMPORT_TIME);
+    const verdicts = [clock.witness(time), clock.witness(time, "join"), clock.restore(time)];
+
+    expect(verdicts).toEqual([false, false, false]);
+    expect(clock.time).toBe(0n);
   });
 
-  it("believes its own snapshot at any distance", () => {
+  it("believes its own snapshot after a jump", () => {
     const clock = new LamportClock();
     clock.increment();
     clock.restore(2n ** 60n);

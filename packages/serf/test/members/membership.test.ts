@@ -28,14 +28,14 @@ describe("Membership, intents about known members (Serf specification §5.2)", (
     expect(parts.packet()).toEqual([]);
   });
 
-  it("returns a leaving member to alive by a newer join, without an event", () => {
+  it("returns a leaving member to alive by a newer join, and raises an update", () => {
     const parts = new SerfParts().joined("bar").leaveIntent("bar", 3n);
     parts.events.length = 0;
 
     parts.joinIntent("bar", 4n);
 
     expect(parts.status("bar")).toBe("alive");
-    expect(parts.story()).toEqual([]);
+    expect(parts.story()).toEqual(["member-update bar"]);
   });
 
   it("keeps the time of a leave about a member that has left, so that nothing echoes for ever", () => {
@@ -320,7 +320,7 @@ describe("Membership, prune (Serf specification §5.4)", () => {
     parts.departed("bar");
 
     expect(parts.status("bar")).toBe("failed");
-    expect(parts.story()).toEqual(["member-join bar", "member-failed bar"]);
+    expect(parts.story()).toEqual(["member-join bar", "member-update bar", "member-failed bar"]);
   });
 
   it("is passed on even if a mere leave of a later time follows", () => {

@@ -1,0 +1,60 @@
+/**
+ * The moment at which this member first merges the state of another one.
+ *
+ * Before it, its clocks know nothing of the cluster, and others may take its messages for old ones. So a member that
+ * was told where to join lets its events and queries wait for this moment.
+ *
+ * Deviation: the reference sends at once.
+ */
+import type { TimerTable } from "@x/swim";
+
+/** Events wait for the first meeting for this long at most. */
+export const HOLD_MS = 5_000;
+
+/** See the head of this file. */
+export class FirstMeeting {
+  readonly #timers: TimerTable;
+  readonly #waiters = new Set<() => void>();
+  #toldMs: number | undefined;
+  #atMs: number | undefined;
+
+  constructor(timers: TimerTable) {
+    this.#timers = timers;
+  }
+
+  /** When it was; `undefined` until then. */
+  get atMs(): number | undefined {
+    return this.#atMs;
+  }
+
+  /** Whether this member was told where to join, and has met nobody yet. */
+  get isAwaited(): boolean {
+    return this.#toldMs !== undefined && this.#atMs === undefined;
+  }
+
+  /** Until when events wait; -Infinity unless the meeting is awaited. */
+  get holdsUntilMs(): number {
+    return this.#atMs === undefined ? (this.#toldMs ?? -Infinity) + HOLD_MS : -Infinity;
+  }
+
+  /** This member was told where to join. Only the first call counts. */
+  expect(nowMs: number): void {
+    this.#toldMs ??= nowMs;
+  }
+
+  /** @param settled - called once: after the meeting or at the deadline, and at once if none is awaited. */
+  wait(deadlineMs: number, settled: (timedOut: boolean) => void): void {
+    if (!this.isAwaited) return settled(false);
+    const waiter = this.#timers.waitFor(deadlineMs, (timedOut) => {
+      this.#waiters.delete(waiter);
+      settled(timedOut);
+    });
+    this.#waiters.add(waiter);
+  }
+
+  /** The state of another member has been merged. */
+  note(nowMs: number): void {
+    this.#atMs ??= nowMs;
+    for (const waiter of this.#waiters) waiter();
+  }
+}

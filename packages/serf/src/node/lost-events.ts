@@ -1,0 +1,29 @@
+/** Tells the readers of `events()` that the network has lost user events. */
+import type { SwimReport } from "@x/swim";
+import type { SerfReport } from "../serf-report.ts";
+
+/** Takes the place of events that a reader does not get. */
+export interface SerfOverflow {
+  readonly kind: "overflow";
+  /** How many events are missing, at least 1. */
+  readonly droppedCount: number;
+  /**
+   * Absent if this reader was too slow. Otherwise user events have not reached this member: `missed` if
+   * `droppedCount` is their number, `missed-uncounted` if there may be more. The list may grow.
+   */
+  readonly reason?: "missed" | "missed-uncounted";
+}
+
+/** @returns the item for readers, if the report is about events that this member has missed. */
+export function overflowOf(report: SerfReport | SwimReport): SerfOverflow | undefined {
+  if (report.kind !== "events-lost" || report.cause !== "missed") return undefined;
+  const reason = report.mayBeMore === true ? "missed-uncounted" : "missed";
+  return { kind: "overflow", droppedCount: report.count, reason };
+}
+
+/** What has happened, in words. */
+export function overflowText({ droppedCount, reason }: SerfOverflow): string {
+  if (reason === undefined) return `${droppedCount} events were dropped`;
+  const count = reason === "missed" ? droppedCount : "an unknown number of";
+  return `${count} events have not reached this member`;
+}
