@@ -56,15 +56,7 @@ function patientOf(agent: ExaminedAgent): Patient {
     isHere: true,
     process: { isLinux, pid: process.pid, userId: process.geteuid?.() ?? 0, config },
     ask,
-    members: () =>
-      Promise.resolve(
-        serf.members.map(({ name, endpoint, status, tags }) => ({
-          name,
-          ...endpoint,
-          status,
-          tags,
-        })),
-      ),
+    members: () => Promise.resolve(serf.members.map((each) => ({ ...each, ...each.endpoint }))),
     stats: () => Promise.resolve(backend.stats()),
     readiness: () => agent.readiness,
     log() {

@@ -56,14 +56,14 @@ export function contact({ address, port }: ContactTarget): Promise<ContactOutcom
   });
 }
 
-/** Tests many targets. @returns the results in the order of the targets. */
-export async function contactAll(
-  targets: readonly ContactTarget[],
-): Promise<readonly ContactOutcome[]> {
-  const outcomes: ContactOutcome[] = [];
-  const waiting = targets.entries();
+/** Tests many targets. */
+export async function contactAll<Target extends ContactTarget>(
+  targets: readonly Target[],
+): Promise<readonly (Target & ContactOutcome)[]> {
+  const outcomes: (Target & ContactOutcome)[] = [];
+  const waiting = targets.values();
   const work = async (): Promise<void> => {
-    for (const [index, target] of waiting) outcomes[index] = await contact(target);
+    for (const target of waiting) outcomes.push({ ...target, ...(await contact(target)) });
   };
   await Promise.all(Array.from({ length: DIAL_PARALLELISM }, work));
   return outcomes;

@@ -6,7 +6,6 @@ import { splitHostPort } from "../../go-text/host-port.ts";
 import { fetchCheckOutputs } from "../../services/check-query.ts";
 import { contact, contactAll, type ContactTarget } from "./contact.ts";
 import {
-  type Contact,
   type Examination,
   isLiving,
   type JoinAttempt,
@@ -77,9 +76,7 @@ async function examineOnce(
     healthScore: Number(counts?.["health_score"] ?? 0),
     readiness,
     joinAttempts,
-    answeringAddresses: new Set(
-      strangers.filter((_, index) => contacted[index]?.tcp === "answers").map(at),
-    ),
+    answeringAddresses: new Set(contacted.filter(({ tcp }) => tcp === "answers").map(at)),
     callers,
     network: own && { interfaces: ownAddresses(), tcp: own.tcp, sourceAddress, chains },
     host: await readHost?.({ self, members }),
@@ -95,20 +92,16 @@ async function examineOnce(
 }
 
 /** The part of the facts that takes time. */
-interface NetworkTests extends Omit<PathTests, "paths">, Pick<OwnNetwork, "sourceAddress"> {
-  readonly paths: readonly Path[];
-}
-
 async function testNetwork(
   patient: Patient,
   self: SeenMember,
   members: readonly SeenMember[],
-): Promise<NetworkTests> {
+): Promise<
+  Omit<PathTests, "paths"> & Pick<Examination, "paths"> & Pick<OwnNetwork, "sourceAddress">
+> {
   const living = members.filter(isLiving);
-  const heard = pingAll(
-    patient.ask,
-    living.map(({ name }) => name),
-  );
+  const names = living.map(({ name }) => name);
+  const heard = pingAll(patient.ask, names);
   // If it fails, the test of the paths reports that.
   heard.catch(() => undefined);
   const others = [...members.filter((member) => member !== self), ...missingMembers(patient)];
@@ -134,12 +127,7 @@ async function testNetwork(
     ? targets.filter((member) => isLiving(member) || !taken.has(at(member)))
     : [];
   const contacting = contactAll(tried);
-  const contacts = contacting.then(
-    (outcomes) =>
-      new Map<string, Contact>(
-        tried.map(({ name }, index) => [name, outcomes[index]?.tcp ?? "untried"]),
-      ),
-  );
+  const contacts = contacting.then((all) => new Map(all.map(({ name, tcp }) => [name, tcp])));
   const tests = await patient.testPaths({ self, members, targets, heard, contacts });
   const tcp = await contacts;
   if (!patient.isHere && others.length > 0) {

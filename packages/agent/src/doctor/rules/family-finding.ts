@@ -10,7 +10,7 @@ import { groupOf } from "./member-findings.ts";
 import { addressFlags } from "./own-findings.ts";
 import { isOnEveryMachine } from "../facts/own-networks.ts";
 import { type AgentCommand, agentCommand, remedy, restartWith } from "./remedies.ts";
-import { at, someNames } from "../facts/wording.ts";
+import { at } from "../facts/wording.ts";
 
 type Family = "IPv4" | "IPv6";
 
@@ -44,8 +44,7 @@ export function familyFault(examination: Examination, serf: AgentCommand): Famil
     address === undefined ? path.tcp === "unanswered" : path.tcp === "answers" && isUnheard(path),
   );
   if (broken.length === 0) return undefined;
-  const { names } = groupOf(broken);
-  const places = someNames(broken.map(({ member }) => at(member)));
+  const { names, places } = groupOf(broken);
   // Without a leave, the new agent would answer at its old address too, and lose its name to that.
   const texts =
     address === undefined

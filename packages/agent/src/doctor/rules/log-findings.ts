@@ -4,28 +4,20 @@
  */
 import { type Examination, isLiving } from "../facts/examination.ts";
 import type { Finding } from "./finding.ts";
-import { ENDPOINT, type LogLine, RECENT_SECONDS, UNDECRYPTED } from "../facts/log-lines.ts";
-import { giveKey, remedy, restartWith } from "./remedies.ts";
+import { ENDPOINT, RECENT_SECONDS, UNDECRYPTED } from "../facts/log-lines.ts";
+import { giveKey, giveLabel, remedy, restartWith } from "./remedies.ts";
 import { at, quoted, shown } from "../facts/wording.ts";
 
-/** The last line that a rule has matched about one subject. */
-interface Sighting {
-  /** The groups of the pattern. The first is the subject. */
-  readonly groups: readonly string[];
-  /** The lines after it. */
-  readonly later: readonly LogLine[];
-}
-
 interface LogRule {
-  /** What follows the level, to the end of the line. */
+  /** What follows the level, to the end of the line. Its first group is the subject. */
   readonly pattern: string;
   /** How old a line may be. */
   readonly withinSeconds: number;
-  /** @returns `undefined` if the problem is over, or has another finding. */
-  readonly finding: (
-    sighting: Sighting,
-    examination: Examination,
-  ) => Omit<Finding, "evidence"> | undefined;
+  /**
+   * @param groups - of the last line about a subject.
+   * @returns `undefined` if the problem is over, or has another finding.
+   */
+  readonly finding: (groups: string[], facts: Examination) => Omit<Finding, "evidence"> | undefined;
 }
 
 /** Three attempts of `retry_join` with its usual interval. */
@@ -34,16 +26,12 @@ const RETRY_SECONDS = 90;
 const MERGE_SECONDS = 600;
 /** Anybody who reaches the port can cause such lines. */
 const SUBJECT_LIMIT = 5;
-const PROTOCOL_FIX = remedy(
-  "serf version",
-  "there: run a version that speaks a common protocol, or set -protocol",
-);
 
 const RULES: readonly LogRule[] = [
   {
     pattern: String.raw`memberlist: Conflicting address for (.+)\. Mine: (\S+) Theirs: (\S+)(?: Old state: \d)?`,
     withinSeconds: RECENT_SECONDS,
-    finding({ groups: [name = "", mine = "", theirs = ""] }, { members, paths, self }) {
+    finding([name = "", mine = "", theirs = ""], { members, paths, self }) {
       // The newcomer has been accepted, under this name or another one.
       if (members.some((member) => isLiving(member) && at(member) === theirs)) return undefined;
       // A member that has come back at a new address is accepted when its old one has failed.
@@ -62,42 +50,33 @@ const RULES: readonly LogRule[] = [
   {
     pattern: UNDECRYPTED,
     withinSeconds: RETRY_SECONDS,
-    finding: (sighting, examination) =>
-      aboutStranger(sighting, examination, (who) => ({
-        kind: "other-key",
-        member: who,
-        problem: `Another encryption key keeps ${who} out of this cluster.`,
-        fix: giveKey(sighting.groups[0] ?? "", examination),
-      })),
+    finding: ([address = ""], facts) => keptOut(address, "key", giveKey(address, facts), facts),
   },
   {
     pattern: `memberlist: (?:discarding \\w+ with unacceptable label .*|(?:failed to receive: )?the label is not that of this cluster) from=${ENDPOINT}`,
     withinSeconds: RETRY_SECONDS,
-    finding: (sighting, examination) =>
-      aboutStranger(sighting, examination, (who) => ({
-        kind: "other-label",
-        member: who,
-        problem: `Another label keeps ${who} out of this cluster.`,
-        fix: remedy(
-          restartWith("-label=LABEL"),
-          `on ${sighting.groups[0]}, with the label that 'serf config' shows here; if it belongs to another cluster, take this address out of its settings`,
-        ),
-      })),
+    finding([address = ""], facts) {
+      const orElse = "if it belongs to another cluster, take this address out of its settings";
+      return keptOut(address, "label", `${giveLabel(address)}; ${orElse}`, facts);
+    },
   },
   {
-    pattern: String.raw`memberlist: Protocol versions of (.+) from \S+ do not fit: .*`,
+    pattern: String.raw`memberlist: (?:Protocol versions of (.+) from \S+ do not fit|(?:Failed push/pull merge|Push/Pull with \S+ failed): Node '(.+)' (?:delegate )?protocol version \(\d+\) is incompatible): .*`,
     withinSeconds: RECENT_SECONDS,
-    finding: protocolFinding,
-  },
-  {
-    pattern: String.raw`memberlist: (?:Failed push/pull merge|Push/Pull with \S+ failed): Node '(.+)' (?:delegate )?protocol version \(\d+\) is incompatible: .*`,
-    withinSeconds: RECENT_SECONDS,
-    finding: protocolFinding,
+    finding: ([name = ""]) => ({
+      kind: "other-protocol",
+      member: name,
+      problem: `${shown(name)} and this cluster have no common protocol version.`,
+      fix: remedy(
+        "serf version",
+        "there: run a version that speaks a common protocol, or set -protocol",
+      ),
+    }),
   },
   {
     pattern: String.raw`serf: Two clusters have become one: (.+) joined the (\d+) members here`,
     withinSeconds: MERGE_SECONDS,
-    finding: ({ groups: [names = "", count] }) => ({
+    finding: ([names = "", count]) => ({
       kind: "merged",
       member: names,
       problem: `Two clusters have become one: ${quoted(names)} joined the ${count} members that were here.`,
@@ -114,13 +93,15 @@ export function logFindings(examination: Examination): readonly Finding[] {
   const { log } = examination;
   return RULES.flatMap(({ pattern, withinSeconds, finding }) => {
     const whole = new RegExp(String.raw`^\[(?:WARN|ERR|ERROR)\] ${pattern}$`);
-    const last = new Map<string, readonly [index: number, groups: readonly string[]]>();
+    const last = new Map<string, readonly [index: number, groups: string[]]>();
     for (const [index, { ageSeconds, text }] of log.entries()) {
-      const groups = ageSeconds <= withinSeconds ? whole.exec(text)?.slice(1) : undefined;
+      const match = ageSeconds <= withinSeconds ? whole.exec(text) : null;
+      const groups = match?.slice(1).filter((group) => group !== undefined);
       if (groups !== undefined) last.set(groups[0] ?? "", [index, groups]);
     }
     return [...last.values()].slice(-SUBJECT_LIMIT).flatMap(([index, groups]): Finding[] => {
-      const found = finding({ groups, later: log.slice(index + 1) }, examination);
+      // A rule sees what the log has said since.
+      const found = finding(groups, { ...examination, log: log.slice(index + 1) });
       const { ageSeconds = 0, text = "" } = log[index] ?? {};
       const evidence = `${ageSeconds} s ago, the agent's log said ${quoted(text)}.`;
       return found === undefined ? [] : [{ ...found, evidence, quotesLog: true }];
@@ -128,23 +109,22 @@ export function logFindings(examination: Examination): readonly Finding[] {
   });
 }
 
-function protocolFinding({ groups: [name = ""] }: Sighting): Omit<Finding, "evidence"> {
-  const problem = `${shown(name)} and this cluster have no common protocol version.`;
-  return { kind: "other-protocol", member: name, problem, fix: PROTOCOL_FIX };
-}
-
 /** Connections come from random ports, so an agent that is no member is known by its IP address only. */
-function aboutStranger(
-  { groups: [address = ""], later }: Sighting,
-  { paths }: Examination,
-  finding: (who: string) => Omit<Finding, "evidence">,
+function keptOut(
+  address: string,
+  cause: "key" | "label",
+  fix: string,
+  { log, paths }: Examination,
 ): Omit<Finding, "evidence"> | undefined {
-  const hasJoined = later.some(
+  const hasJoined = log.some(
     ({ text }) => text.startsWith("[INFO] serf: EventMemberJoin: ") && text.endsWith(` ${address}`),
   );
   const hasOwnFinding = paths.some(
     ({ member, refusal }) =>
       member.address === address && member.status !== "left" && refusal !== undefined,
   );
-  return hasJoined || hasOwnFinding ? undefined : finding(`an agent at ${address}`);
+  if (hasJoined || hasOwnFinding) return undefined;
+  const member = `an agent at ${address}`;
+  const problem = `Another ${cause === "key" ? "encryption key" : cause} keeps ${member} out of this cluster.`;
+  return { kind: `other-${cause}`, member, problem, fix };
 }

@@ -2,7 +2,7 @@
 import type { Examination, Path } from "../facts/examination.ts";
 import type { Finding } from "./finding.ts";
 import { ownNetworkOf } from "../facts/own-networks.ts";
-import { type AgentCommand, giveKey, remedy, restartWith } from "./remedies.ts";
+import { type AgentCommand, giveKey, giveLabel, remedy, restartWith } from "./remedies.ts";
 import type { Symptom } from "./symptom.ts";
 import { at, shown, someNames } from "../facts/wording.ts";
 
@@ -13,6 +13,7 @@ export interface Group {
   readonly member: string;
   /** For its sentences. */
   readonly names: string;
+  readonly places: string;
 }
 
 /** Up to so many members with the same symptom each get a finding. More probably share a cause. */
@@ -25,7 +26,8 @@ const COMMAND_LIMIT = 5;
 /** One group for all paths. */
 export function groupOf(paths: readonly Path[]): Group {
   const names = paths.map(({ member }) => member.name);
-  return { paths, member: names.join(", "), names: someNames(names) };
+  const places = someNames(paths.map(({ member }) => at(member)));
+  return { paths, member: names.join(", "), names: someNames(names), places };
 }
 
 /** A group for each of a few paths, or one for many. */
@@ -43,8 +45,7 @@ export function memberFindings(
   if (symptom === "apart") return [apartFinding(groupOf(paths), serf)];
   if (symptom === "gone") return goneFindings(examination, paths, serf);
   return groupsOf(paths).flatMap((group): Finding[] => {
-    const { member, names } = group;
-    const places = someNames(group.paths.map((path) => at(path.member)));
+    const { member, names, places } = group;
     if (symptom === "other-key") {
       const problem = `The encryption key of ${names} is not that of this cluster.`;
       const evidence = `An agent answers at ${places}, but it and this agent have no key in common.`;
@@ -53,17 +54,15 @@ export function memberFindings(
     if (symptom === "other-label") {
       const problem = `The label of ${names} is probably not that of this cluster.`;
       const evidence = `A program at ${places} accepts a connection, and closes it without an answer.`;
-      const fix = remedy(
-        restartWith("-label=LABEL"),
-        `on ${names}, with the label that 'serf config' shows here`,
-      );
+      const fix = giveLabel(names);
       return [{ kind: "other-label", member, problem, evidence, fix }];
     }
     if (symptom === "paused") {
       const problem = `The agent of ${names} does not respond: its process hangs or is paused.`;
       const evidence = `The system at ${places} accepts connections, but the agent does not take them.`;
+      const pid = `ss -Hltnp 'sport = :${group.paths[0]?.member.port}' | grep -o 'pid=[0-9]*' | cut -c5-`;
       const fix = remedy(
-        `kill -CONT $(${listenerOf(group)})`,
+        `kill -CONT $(${pid})`,
         `on ${names}; if that does not help, restart the agent`,
       );
       return [{ kind: "not-responding", member, problem, evidence, fix }];
@@ -74,19 +73,14 @@ export function memberFindings(
   });
 }
 
-/** A command that prints the process that listens on the member's port. */
-function listenerOf({ paths: [first] }: Group): string {
-  return `ss -Hltnp 'sport = :${first?.member.port}' | grep -o 'pid=[0-9]*' | cut -c5-`;
-}
-
-function apartFinding({ paths, member, names }: Group, serf: AgentCommand): Finding {
+function apartFinding({ paths, member, names, places }: Group, serf: AgentCommand): Finding {
   const addresses = paths.map((path) => at(path.member));
   const statuses = [...new Set(paths.map((path) => path.member.status))].join(" or ");
   return {
     kind: "split",
     member,
     problem: `The cluster has split: ${names} ${paths.length === 1 ? "runs" : "run"} apart from this agent.`,
-    evidence: `An agent answers at ${someNames(addresses)}, but counts as ${statuses} here.`,
+    evidence: `An agent answers at ${places}, but counts as ${statuses} here.`,
     fix: remedy(
       serf("join", [], ...addresses.slice(0, COMMAND_LIMIT)),
       "here; if it belongs to another cluster now, use 'serf force-leave -prune' instead",
@@ -99,7 +93,6 @@ function goneFindings(
   paths: readonly Path[],
   serf: AgentCommand,
 ): readonly Finding[] {
-  const { self } = examination;
   const misplaced = paths.map((path) => addressFinding(examination, groupOf([path])));
   const gone = paths.filter((_, index) => misplaced[index] === undefined);
   const others = examination.paths.filter(({ member }) => member.status !== "left");
@@ -107,24 +100,17 @@ function goneFindings(
   if (gone.length < 2 || gone.length < others.length * SPLIT_SHARE) {
     return [...found, ...groupsOf(gone).map((group) => downFinding(group, serf))];
   }
-  const { names } = groupOf(gone);
   const addresses = gone.slice(0, COMMAND_LIMIT).map(({ member }) => at(member));
-  return [
-    ...found,
-    {
-      kind: "split",
-      member: self.name,
-      problem:
-        gone.length === others.length
-          ? "This machine is cut off from the cluster, or all other members are down."
-          : `The network has split, or several machines are down: ${names}.`,
-      evidence: `Nothing answers at ${gone.length} of the ${others.length} other members.`,
-      fix: remedy(
-        serf("join", [], ...addresses),
-        "here, when the network works again; for machines that are gone for good, use 'serf force-leave'",
-      ),
-    },
-  ];
+  const problem =
+    gone.length === others.length
+      ? "This machine is cut off from the cluster, or all other members are down."
+      : `The network has split, or several machines are down: ${groupOf(gone).names}.`;
+  const evidence = `Nothing answers at ${gone.length} of the ${others.length} other members.`;
+  const fix = remedy(
+    serf("join", [], ...addresses),
+    "here, when the network works again; for machines that are gone for good, use 'serf force-leave'",
+  );
+  return [...found, { kind: "split", member: examination.self.name, problem, evidence, fix }];
 }
 
 /** A member that seems down is only said to have a wrong address if something shows that. */
@@ -159,8 +145,7 @@ function addressFinding(
   };
 }
 
-function downFinding({ paths, member, names }: Group, serf: AgentCommand): Finding {
-  const places = someNames(paths.map((path) => at(path.member)));
+function downFinding({ paths, member, names, places }: Group, serf: AgentCommand): Finding {
   const isStopped = paths.every(({ tcp }) => tcp === "refused");
   const isMissing = paths.every((path) => path.member.status === "missing");
   const verb = paths.length === 1 ? "is" : "are";

@@ -6,57 +6,33 @@
  */
 import { PACKET_BYTES } from "../../config/config-keys.ts";
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
-import type { Finding, FindingKind } from "./finding.ts";
+import type { Finding } from "./finding.ts";
 import { isSendingForbidden } from "../facts/log-lines.ts";
 import { type Group, groupOf, groupsOf } from "./member-findings.ts";
-import { openFirewall, type PortMatch, remedy, restartWith } from "./remedies.ts";
+import { openFirewall, type Opening, remedy, restartWith } from "./remedies.ts";
 import type { Symptom } from "./symptom.ts";
 import { shellWord } from "../facts/wording.ts";
 
-/** A firewall's rule for a member's own port, or for that of the others. */
-type Rule = Omit<PortMatch, "port"> & {
-  readonly hook: "input" | "output";
-  readonly isOwnPort: boolean;
-};
+/** A firewall's rule. Its port is the machine's own, but for `TCP_OUT` that of the others. */
+type Rule = Omit<Opening, "value">;
 
-const UDP_IN: Rule = { hook: "input", protocol: "udp", side: "dport", isOwnPort: true };
-const UDP_OUT: Rule = { hook: "output", protocol: "udp", side: "sport", isOwnPort: true };
-const TCP_IN: Rule = { hook: "input", protocol: "tcp", side: "dport", isOwnPort: true };
-const TCP_OUT: Rule = { hook: "output", protocol: "tcp", side: "dport", isOwnPort: false };
+const UDP_IN: Rule = { hook: "input", protocol: "udp", field: "dport" };
+const UDP_OUT: Rule = { hook: "output", protocol: "udp", field: "sport" };
+const TCP_IN: Rule = { hook: "input", protocol: "tcp", field: "dport" };
+const TCP_OUT: Rule = { hook: "output", protocol: "tcp", field: "dport" };
 
-/** A kind of loss, as seen from one of its two ends. */
-interface Loss {
-  readonly kind: FindingKind;
-  /** @param who - `this machine`, or names of members. */
-  readonly problem: (who: string) => string;
-  readonly rules: readonly Rule[];
-}
+/** A kind of loss, as seen from one of its two ends. `who` is "this machine", or names of members. */
+type Loss = readonly [problem: (who: string) => string, ...rules: Rule[]];
 
-const NO_UDP: Loss = {
-  kind: "udp-blocked",
-  problem: (who) => `UDP packets to or from ${who} are lost, though TCP works.`,
-  rules: [UDP_IN, UDP_OUT],
-};
-const NO_UDP_IN: Loss = {
-  kind: "udp-blocked",
-  problem: (who) => `UDP packets do not reach ${who}.`,
-  rules: [UDP_IN],
-};
-const NO_UDP_OUT: Loss = {
-  kind: "udp-blocked",
-  problem: (who) => `UDP packets do not get out of ${who}.`,
-  rules: [UDP_OUT],
-};
-const NO_TCP_IN: Loss = {
-  kind: "tcp-blocked",
-  problem: (who) => `TCP connections to ${who} fail, though UDP works.`,
-  rules: [TCP_IN],
-};
-const NO_TCP_OUT: Loss = {
-  kind: "tcp-blocked",
-  problem: (who) => `TCP connections from ${who} fail, though UDP works.`,
-  rules: [TCP_OUT],
-};
+const NO_UDP: Loss = [
+  (who) => `UDP packets to or from ${who} are lost, though TCP works.`,
+  UDP_IN,
+  UDP_OUT,
+];
+const NO_UDP_IN: Loss = [(who) => `UDP packets do not reach ${who}.`, UDP_IN];
+const NO_UDP_OUT: Loss = [(who) => `UDP packets do not get out of ${who}.`, UDP_OUT];
+const NO_TCP_IN: Loss = [(who) => `TCP connections to ${who} fail, though UDP works.`, TCP_IN];
+const NO_TCP_OUT: Loss = [(who) => `TCP connections from ${who} fail, though UDP works.`, TCP_OUT];
 
 /** For each symptom: the loss if its cause is here, the loss if it is there, and what was seen. */
 const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidence: string]>> = {
@@ -72,6 +48,7 @@ const HEADER_BYTES = { 4: 28, 6: 48 } as const;
 const LEAST_IPV6_MTU = 1_280;
 /** With this health score, an agent waits several times as long before it suspects others. */
 const POOR_HEALTH_SCORE = 3;
+const BUSY = "look for a busy processor or a machine without memory";
 const ELSEWHERE = "or open the port in the firewall that you use, or in one on the way";
 
 /** @returns nothing for the symptoms that are about members. */
@@ -87,8 +64,9 @@ export function networkFindings(
       (udp !== "lost" || tcp === "answers" || tcp === "untried"),
   );
   const isForbidden = symptom === "outward-lost" && isSendingForbidden(examination.log);
-  const isHere = paths.length >= running.length && (paths.length > 1 || isForbidden);
-  if (symptom === "large-lost") return [largeFinding(examination, groupOf(paths), { isHere })];
+  const isHere = running.every((path) => paths.includes(path)) && (paths.length > 1 || isForbidden);
+  const place = isHere ? "here" : "there";
+  if (symptom === "large-lost") return [largeFinding(examination, groupOf(paths), place)];
   if (symptom === "slow") return groupsOf(paths).map(slowFinding);
   const losses = LOSSES[symptom];
   if (losses === undefined) return [];
@@ -100,75 +78,60 @@ export function networkFindings(
   }
   return groupsOf(paths).map((group) => {
     const evidence = `${seen} ${group.names}.`;
-    if (
-      group.paths.every(({ worksWithOthers }) => worksWithOthers === true) &&
-      symptom !== "tcp-lost"
-    ) {
+    if (symptom !== "tcp-lost" && group.paths.every((path) => path.worksWithOthers)) {
       return pathFinding(examination, group, symptom, evidence);
     }
     // With one other member, nothing shows at which end the cause is.
     const orHere =
       running.length === 1 ? "; if that does not help, the cause is on this machine" : "";
+    const [problem, ...rules] = there;
+    const fix = remedy(openThere(group, rules), `on ${group.names}; ${ELSEWHERE}${orHere}`);
     return {
-      kind: there.kind,
+      kind: kindOf(rules),
       member: group.member,
-      problem: there.problem(group.names),
+      problem: problem(group.names),
       evidence,
-      fix: remedy(openThere(group, there.rules), `on ${group.names}; ${ELSEWHERE}${orHere}`),
+      fix,
     };
   });
 }
 
 /** Findings about this agent that no single path shows. */
 export function ownNetworkFindings(examination: Examination): readonly Finding[] {
-  if (examination.acceptsTcp !== false) return [];
-  return [
-    lossHere(
-      examination,
-      NO_TCP_IN,
-      "Members were asked to connect to this agent, and none could.",
-    ),
-  ];
+  const evidence = "Members were asked to connect to this agent, and none could.";
+  return examination.acceptsTcp === false ? [lossHere(examination, NO_TCP_IN, evidence)] : [];
 }
 
 /** Many faults raise the health score, so it is only a finding if there is no other. */
 export function healthFindings({ healthScore, self }: Examination): readonly Finding[] {
   if (!(healthScore >= POOR_HEALTH_SCORE)) return [];
+  const problem = "This agent is slow, or loses many packets: it finds failures late.";
+  const evidence = `Its health score is ${healthScore}; 0 is healthy.`;
   return [
-    {
-      kind: "slow",
-      member: self.name,
-      problem: "This agent is slow, or loses many packets: it finds failures late.",
-      evidence: `Its health score is ${healthScore}; 0 is healthy.`,
-      fix: remedy("top", "here: look for a busy processor or a machine without memory"),
-    },
+    { kind: "slow", member: self.name, problem, evidence, fix: remedy("top", `here: ${BUSY}`) },
   ];
 }
 
-function lossHere(
-  examination: Examination,
-  { kind, problem, rules }: Loss,
-  evidence: string,
-): Finding {
+function lossHere(examination: Examination, [problem, ...rules]: Loss, evidence: string): Finding {
   const fix = remedy(openHere(examination, rules), `here; ${ELSEWHERE}`);
-  return { kind, member: examination.self.name, problem: problem("this machine"), evidence, fix };
+  const member = examination.self.name;
+  return { kind: kindOf(rules), member, problem: problem("this machine"), evidence, fix };
 }
 
-function openHere(
-  { network, paths, self }: Examination,
-  rules: readonly Rule[],
-): readonly string[] {
-  const theirs = new Set(
-    paths.filter(({ member }) => isLiving(member)).map(({ member }) => member.port),
-  );
+function kindOf([rule]: readonly Rule[]): Finding["kind"] {
+  return rule?.protocol === "tcp" ? "tcp-blocked" : "udp-blocked";
+}
+
+function openHere({ network, paths, self }: Examination, rules: Rule[]): readonly string[] {
+  const theirs = new Set(paths.flatMap(({ member }) => (isLiving(member) ? member.port : [])));
   const openings = rules.flatMap((rule) =>
-    (rule.isOwnPort ? [self.port] : [...theirs].slice(0, 3)).map((port) => ({ ...rule, port })),
+    (rule === TCP_OUT ? [...theirs].slice(0, 3) : [self.port]).map((value) => ({ ...rule, value })),
   );
   return openFirewall(openings, network?.chains);
 }
 
-function openThere({ paths: [first] }: Group, rules: readonly Rule[]): readonly string[] {
-  return openFirewall(rules.map((rule) => ({ ...rule, port: first?.member.port ?? 0 })));
+function openThere({ paths: [first] }: Group, rules: Rule[]): readonly string[] {
+  return openFirewall(rules.map((rule) => ({ ...rule, value: first?.member.port ?? 0 })));
 }
 
 /** Only the way between this agent and that member is broken. Most firewalls filter what comes in. */
@@ -176,44 +139,48 @@ function pathFinding(
   examination: Examination,
   group: Group,
   symptom: Symptom,
-  evidence: string,
+  seen: string,
 ): Finding {
   const { member, names, paths } = group;
-  const isThere = symptom === "outward-lost";
-  // If TCP is lost too, the rule that drops the packets is not about a port.
+  // If TCP is lost too, the rule that drops the packets is about an address, not a port.
   const isAll = paths.every(({ tcp }) => tcp === "unanswered");
-  const sources = isThere ? [examination.self] : paths.slice(0, 3).map((path) => path.member);
-  const commands = isAll
-    ? openFirewall(
-        sources.map(({ address }) => ({ hook: "input", source: address })),
-        isThere ? [] : examination.network?.chains,
-      )
-    : isThere
-      ? openThere(group, [UDP_IN])
-      : openHere(examination, [UDP_IN]);
-  const packets = isAll ? "Packets" : "UDP packets";
-  let [place, problem] = ["here", `${packets} from ${names} reach others, but not this agent.`];
-  if (isThere) {
-    place = `on ${names}`;
-    problem = `${packets} from this agent do not reach ${names}, though those of others do.`;
-  } else if (symptom === "lost") {
-    place = "here, and the same for this machine's address there";
-    problem = `Packets between this agent and ${names} are lost both ways, though others reach both.`;
+  const [packets, evidence] = isAll
+    ? ["Packets", `${seen} TCP connections fail too.`]
+    : ["UDP packets", seen];
+  if (symptom === "outward-lost") {
+    const problem = `${packets} from this agent do not reach ${names}, though those of others do.`;
+    const commands = isAll ? openFirewall([allFrom(examination.self)]) : openThere(group, [UDP_IN]);
+    const fix = remedy(commands, `on ${names}; ${ELSEWHERE}`);
+    return { kind: "cannot-reach", member, problem, evidence, fix };
   }
+  const openings = paths.slice(0, 3).map((path) => allFrom(path.member));
+  const commands = isAll
+    ? openFirewall(openings, examination.network?.chains)
+    : openHere(examination, [UDP_IN]);
+  if (symptom === "lost") {
+    const problem = `Packets between this agent and ${names} are lost both ways, though others reach both.`;
+    const fix = remedy(
+      commands,
+      `here, and the same for this machine's address there; ${ELSEWHERE}`,
+    );
+    return { kind: "cannot-reach", member, problem, evidence, fix };
+  }
+  const problem = `${packets} from ${names} reach others, but not this agent.`;
   return {
-    kind: symptom === "inward-lost" ? "not-heard" : "cannot-reach",
+    kind: "not-heard",
     member,
     problem,
-    evidence: isAll ? `${evidence} TCP connections fail too.` : evidence,
-    fix: remedy(commands, `${place}; ${ELSEWHERE}`),
+    evidence,
+    fix: remedy(commands, `here; ${ELSEWHERE}`),
   };
 }
 
-function largeFinding(
-  examination: Examination,
-  group: Group,
-  { isHere }: { readonly isHere: boolean },
-): Finding {
+function allFrom({ address: value }: { readonly address: string }): Opening {
+  return { hook: "input", protocol: value.includes(":") ? "ip6" : "ip", field: "saddr", value };
+}
+
+function largeFinding(examination: Examination, group: Group, place: "here" | "there"): Finding {
+  const isHere = place === "here";
   const bytes = Math.min(...group.paths.map(({ passingBytes }) => passingBytes ?? Infinity));
   const streams = examination.areStreamsLost === true ? " So were long TCP messages." : "";
   return {
@@ -259,6 +226,6 @@ function slowFinding({ paths, member, names }: Group): Finding {
     member,
     problem: `The answers of ${names} are slow: others may take it for failed.`,
     evidence: `The fastest acknowledgement took ${Math.round(delayMs)} ms.`,
-    fix: remedy("top", `on ${names}: look for a busy processor or a machine without memory`),
+    fix: remedy("top", `on ${names}: ${BUSY}`),
   };
 }

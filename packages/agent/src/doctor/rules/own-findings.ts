@@ -6,7 +6,7 @@ import { type Examination, isLiving, type JoinAttempt } from "../facts/examinati
 import type { Finding } from "./finding.ts";
 import { isPlainAnswer } from "../facts/log-lines.ts";
 import { ownNetworkOf } from "../facts/own-networks.ts";
-import { type AgentCommand, remedy, restartWith, takeKey } from "./remedies.ts";
+import { type AgentCommand, installKey, remedy, restartWith } from "./remedies.ts";
 import { at, quoted, shown, someNames } from "../facts/wording.ts";
 
 /** @returns the one fault that explains every broken path, if there is one. */
@@ -77,44 +77,30 @@ function refusalFault(examination: Examination, serf: AgentCommand): Finding | u
     return members.length === 1 ? [] : attempts.map(placeOf);
   };
   const [otherKey, otherLabel] = [refusing("key", "wrong-key"), refusing("label", "other-label")];
+  const [member, names] = [self.name, someNames(otherKey.length > 0 ? otherKey : otherLabel)];
   if (otherKey.length > 0 && isEncrypted && isClusterPlain(examination)) {
-    return {
-      kind: "other-key",
-      member: self.name,
-      problem: "This agent has an encryption key, and the cluster has none.",
-      evidence: `The answers of ${someNames(otherKey)} are not encrypted.`,
-      fix: remedy(
-        restartWith(),
-        "here, without -encrypt, encrypt_key and keyring_file; or give this key to all other members",
-      ),
-    };
+    const problem = "This agent has an encryption key, and the cluster has none.";
+    const evidence = `The answers of ${names} are not encrypted.`;
+    const comment =
+      "here, without -encrypt, encrypt_key and keyring_file; or give this key to all other members";
+    return { kind: "other-key", member, problem, evidence, fix: remedy(restartWith(), comment) };
   }
   if (otherKey.length > 0) {
-    const hasKeyringFile = settings !== undefined && settings.keyringFile !== "";
-    return {
-      kind: "other-key",
-      member: self.name,
-      problem: isEncrypted
-        ? "This agent does not have the encryption key of the cluster."
-        : "The cluster is encrypted, and this agent has no key.",
-      evidence: `This agent cannot decrypt the answers of ${someNames(otherKey)}.`,
-      fix: remedy(
-        takeKey(serf, { hasKeyringFile }),
-        "here. To get the KEY, run 'serf keys -list' on a member of the cluster",
-      ),
-    };
+    const problem = isEncrypted
+      ? "This agent does not have the encryption key of the cluster."
+      : "The cluster is encrypted, and this agent has no key.";
+    const evidence = `This agent cannot decrypt the answers of ${names}.`;
+    const command = settings?.keyringFile ? installKey(serf) : restartWith("-encrypt=KEY");
+    const comment = "here. To get the KEY, run 'serf keys -list' on a member of the cluster";
+    return { kind: "other-key", member, problem, evidence, fix: remedy(command, comment) };
   }
   if (otherLabel.length === 0) return undefined;
-  return {
-    kind: "other-label",
-    member: self.name,
-    problem: "This agent probably has another label than the cluster.",
-    evidence: `The connection is accepted and then closed without an answer by ${someNames(otherLabel)}.`,
-    fix: remedy(
-      restartWith("-label=LABEL"),
-      "here, with the label that 'serf config' shows there; if that is no agent, correct the address",
-    ),
-  };
+  const problem = "This agent probably has another label than the cluster.";
+  const evidence = `The connection is accepted and then closed without an answer by ${names}.`;
+  const comment =
+    "here, with the label that 'serf config' shows there; if that is no agent, correct the address";
+  const fix = remedy(restartWith("-label=LABEL"), comment);
+  return { kind: "other-label", member, problem, evidence, fix };
 }
 
 /** Whether all who refuse this agent because of its key have answered without encryption. */
@@ -136,16 +122,22 @@ const JOIN_FAULTS: readonly (readonly [JoinAttempt["kind"], what: string, first:
 
 /** The agent was told where to join, and has not. Addresses of known members have their own findings. */
 export function joinFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
-  const { answeringAddresses, joinAttempts, members, paths, readiness, self } = examination;
+  const { answeringAddresses, joinAttempts, paths, readiness, self } = examination;
   const known = new Set(
     paths.filter(({ member }) => member.status !== "left").map(({ member }) => at(member)),
   );
   const attempts = joinAttempts.filter(({ address }) => !known.has(address));
   // A command may hold credentials, and so may what it has printed. Only the evidence shows them.
   const secret = attempts.some(isCommand) && ({ quotesLog: true } as const);
-  const make = (problem: string, evidence: string, fix: string): Finding[] => [
-    { kind: "split", member: self.name, problem, evidence, fix, ...secret },
-  ];
+  const make = (
+    problem: string,
+    evidence: string,
+    places: string[],
+    comment: string,
+  ): Finding[] => {
+    const fix = remedy(serf("join", [], ...places), `here${comment}`);
+    return [{ kind: "split", member: self.name, problem, evidence, fix, ...secret }];
+  };
   const left = new Set(paths.filter(({ udp }) => udp === "works").map(({ member }) => at(member)));
   const back = attempts
     .filter(({ kind }) => kind === "refused" || kind === "unanswered")
@@ -155,52 +147,48 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
     return make(
       `This agent has not joined ${someNames(back)}, though it was told to.`,
       "The last attempt has failed, but a program answers there now.",
-      remedy(
-        serf("join", [], ...back.slice(0, 3)),
-        "here; if that times out, long TCP messages are lost on the way: correct the MTU",
-      ),
+      back.slice(0, 3),
+      "; if that times out, long TCP messages are lost on the way: correct the MTU",
     );
   }
-  if (members.some((member) => isLiving(member) && member.name !== self.name)) return [];
+  if (!isAlone(examination)) return [];
   const notReady = readiness?.isReady === false ? ", so it is not ready" : "";
   for (const [kind, what, first] of JOIN_FAULTS) {
     const failed = attempts.filter((each) => each.kind === kind);
     const [attempt] = failed;
     if (attempt === undefined) continue;
     const place = placeOf(attempt);
+    // `serf join` takes no files, commands or SRV names.
+    const isList = isCommand(attempt) || /^(?:file:|_)/.test(place);
     return make(
       `This agent cannot join its cluster${notReady}: ${what} ${someNames(failed.map(placeOf))}.`,
-      `The last attempt at ${shown(isCommand(attempt) ? attempt.text : place)} has ended with ${quoted(attempt.message)}.`,
-      // `serf join` takes no files, commands or SRV names.
-      isCommand(attempt) || /^(?:file:|_)/.test(place)
-        ? remedy(
-            serf("join", [], "ADDRESS"),
-            `here, with the address of a member; and repair ${shown(place)}, which each attempt reads again`,
-          )
-        : remedy(
-            serf("join", [], place),
-            `here, when ${first}; if the address is wrong, correct retry_join and run 'serf reload'`,
-          ),
+      `The last attempt at ${shown(attempt.address || attempt.text)} has ended with ${quoted(attempt.message)}.`,
+      [isList ? "ADDRESS" : place],
+      isList
+        ? `, with the address of a member; and repair ${shown(place)}, which each attempt reads again`
+        : `, when ${first}; if the address is wrong, correct retry_join and run 'serf reload'`,
     );
   }
   if (readiness?.isInDoubt !== true || paths.length > 0) return [];
   return make(
     `This agent has not met another member${notReady}.`,
     `It says: ${quoted(readiness.reason)}.`,
-    remedy(
-      serf("join", [], "ADDRESS"),
-      "here, with the address of a member; the first agent of a cluster only has to wait",
-    ),
+    ["ADDRESS"],
+    ", with the address of a member; the first agent of a cluster only has to wait",
   );
 }
 
 /** An agent without others may be the first of a new cluster, or a seed that has forgotten its own. */
-export function aloneNotes({ members, self }: Examination, serf: AgentCommand): readonly string[] {
-  if (members.some((member) => isLiving(member) && member.name !== self.name)) return [];
+export function aloneNotes(examination: Examination, serf: AgentCommand): readonly string[] {
+  if (!isAlone(examination)) return [];
   return [
     "The network and other members: this agent is alone. If it belongs to a cluster, run " +
       `'${serf("join", [], "ADDRESS")}' with the address of a member, and give it -retry-join for its next start.`,
   ];
+}
+
+function isAlone({ members, self }: Examination): boolean {
+  return !members.some((member) => isLiving(member) && member.name !== self.name);
 }
 
 function placeOf(attempt: JoinAttempt): string {

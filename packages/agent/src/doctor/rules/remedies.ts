@@ -8,14 +8,11 @@ import { defaultRpcAddress } from "../../config/config-keys.ts";
 import type { FirewallChain } from "../facts/examination.ts";
 import { shellWord } from "../facts/wording.ts";
 
-/** Packets that a firewall should let through: those of a port, or all from an IP address. */
-export type Opening = Pick<FirewallChain, "hook"> & (PortMatch | { readonly source: string });
-
-/** Packets from or to a port. */
-export interface PortMatch {
-  readonly protocol: "udp" | "tcp";
-  readonly side: "sport" | "dport";
-  readonly port: number;
+/** Packets that a firewall should let through, in the words of nftables. */
+export interface Opening extends Pick<FirewallChain, "hook"> {
+  readonly protocol: "udp" | "tcp" | "ip" | "ip6";
+  readonly field: "sport" | "dport" | "saddr";
+  readonly value: number | string;
 }
 
 /** The chains of Debian's `/etc/nftables.conf`, and of the examples of nftables. */
@@ -53,52 +50,42 @@ export function openFirewall(
   chains: readonly FirewallChain[] = [],
 ): readonly string[] {
   const isKnown = chains.some((chain) => openings.some(({ hook }) => hook === chain.hook));
-  return openings.flatMap((opening) => {
-    const { hook } = opening;
-    const isIpv6 = "source" in opening && opening.source.includes(":");
-    const [forIptables, forNft] =
-      "source" in opening
-        ? [`-s ${opening.source}`, `${isIpv6 ? "ip6" : "ip"} saddr ${opening.source}`]
-        : [
-            `-p ${opening.protocol} --${opening.side} ${opening.port}`,
-            `${opening.protocol} ${opening.side} ${opening.port}`,
-          ];
-    // A table for one family refuses an address of the other.
-    const unfit = "source" in opening && (isIpv6 ? "ip" : "ip6");
-    const fits = (chain: FirewallChain): boolean => chain.hook === hook && chain.family !== unfit;
-    return (isKnown ? chains : USUAL_CHAINS).filter(fits).map(({ family, table, name }) => {
-      // iptables keeps its rules in these chains, and cannot read all that nft writes.
-      if (name === hook.toUpperCase() && family !== "inet") {
-        const program = family === "ip6" ? "ip6tables" : "iptables";
-        return `${program} -t ${shellWord(table)} -I ${name} ${forIptables} -j ACCEPT`;
-      }
-      return `nft insert rule ${family} ${shellWord(table)} ${shellWord(name)} ${forNft} accept`;
-    });
-  });
+  return openings.flatMap(({ hook, protocol, field, value }) =>
+    (isKnown ? chains : USUAL_CHAINS)
+      // A table for one family refuses an address of the other.
+      .filter(({ family }) => field !== "saddr" || family === "inet" || family === protocol)
+      .filter((chain) => chain.hook === hook)
+      .map(({ family, table, name }) => {
+        // iptables keeps its rules in these chains, and cannot read all that nft writes.
+        if (name === hook.toUpperCase() && family !== "inet") {
+          const program = family === "ip6" ? "ip6tables" : "iptables";
+          const match = field === "saddr" ? "-s" : `-p ${protocol} --${field}`;
+          return `${program} -t ${shellWord(table)} -I ${name} ${match} ${value} -j ACCEPT`;
+        }
+        return `nft insert rule ${family} ${shellWord(table)} ${shellWord(name)} ${protocol} ${field} ${value} accept`;
+      }),
+  );
 }
 
-/**
- * Gives an agent the cluster's key. The key itself is never part of a finding.
- *
- * @param hasKeyringFile - such an agent refuses `-encrypt`.
- */
-export function takeKey(
-  serf: AgentCommand,
-  { hasKeyringFile }: { readonly hasKeyringFile: boolean },
-): readonly string[] {
-  if (!hasKeyringFile) return [restartWith("-encrypt=KEY")];
-  return [serf("keys", ["-install=KEY"]), serf("keys", ["-use=KEY"])];
+/** Gives the cluster's key to an agent with a keyring file, which refuses `-encrypt`. */
+export function installKey(serf: AgentCommand): string {
+  return `${serf("keys", ["-install=KEY"])} && ${serf("keys", ["-use=KEY"])}`;
 }
 
-/** Gives the key of the examined agent to another one, whose settings are not known. */
+/** Gives the label of the examined agent to another one. */
+export function giveLabel(place: string): string {
+  const comment = `on ${place}, with the label that 'serf config' shows here`;
+  return remedy(restartWith("-label=LABEL"), comment);
+}
+
+/** Gives the key of the examined agent to another one, whose settings are not known. No finding holds a key. */
 export function giveKey(place: string, { isEncrypted }: { readonly isEncrypted: boolean }): string {
   if (!isEncrypted) {
     const comment = `on ${place}: without encrypt_key and keyring_file, since this cluster has no key`;
     return remedy(restartWith(), comment);
   }
-  const withFile = takeKey(agentCommand(), { hasKeyringFile: true }).join(" && ");
   return remedy(
     restartWith("-encrypt=KEY"),
-    `on ${place}; to get the KEY, run 'serf keys -list' here. If that agent has a keyring file, instead: ${withFile}`,
+    `on ${place}; to get the KEY, run 'serf keys -list' here. If that agent has a keyring file, instead: ${installKey(agentCommand())}`,
   );
 }
