@@ -117,3 +117,65 @@ tests:
             exp_annotations:
               summary: The list of members on a cannot be trusted
               description: /v1/status on that gateway says why.
+
+  - name: a standby is no trouble, until it fails or becomes a second active instance
+    interval: 1m
+    input_series:
+      - series: 'serf_service_instances{job="serf",instance="a",service="db",state="passing"}'
+        values: 1x19 2x9
+      - series: 'serf_service_instances{job="serf",instance="a",service="db",state="critical"}'
+        values: 1x19 0x9
+      - series: 'serf_service_withheld_instances{job="serf",instance="a",service="db",reason="standby"}'
+        values: 1x9 0x19
+    alert_rule_test:
+      - { alertname: SerfInstanceCritical, eval_time: 9m, exp_alerts: [] }
+      - { alertname: SerfSeveralActive, eval_time: 19m, exp_alerts: [] }
+      - alertname: SerfInstanceCritical
+        eval_time: 19m
+        exp_alerts:
+          - exp_labels: { job: serf, service: db, severity: warning }
+            exp_annotations:
+              summary: "Critical instances of db: 1"
+              description: "`serf doctor` names the earliest failure first."
+      - alertname: SerfSeveralActive
+        eval_time: 25m
+        exp_alerts:
+          - exp_labels: { job: serf, service: db, severity: critical }
+            exp_annotations:
+              summary: "The service db has standbys, and 2 active instances"
+              description: "Writes may go to each of them. `serf services NAME` names them."
+
+  - name: a drain is forgotten, in a service that has several active instances and no standby
+    interval: 4m
+    input_series:
+      - series: 'serf_service_instances{job="serf",instance="a",service="web",state="passing"}'
+        values: 2x380
+      - series: 'serf_service_instances{job="serf",instance="a",service="web",state="draining"}'
+        values: 1x380
+      - series: 'serf_service_withheld_instances{job="serf",instance="a",service="web",reason="standby"}'
+        values: 0x380
+    alert_rule_test:
+      - { alertname: SerfSeveralActive, eval_time: 1h, exp_alerts: [] }
+      - { alertname: SerfOldDrain, eval_time: 23h, exp_alerts: [] }
+      - alertname: SerfOldDrain
+        eval_time: 25h
+        exp_alerts:
+          - exp_labels: { job: serf, service: web, severity: warning }
+            exp_annotations:
+              summary: "The service web has had a drained instance for a day"
+              description: "`serf services NAME` shows since when, and why. `serf drain -off` ends it."
+
+  - name: a certificate has eight days left, and then six
+    interval: 1m
+    input_series:
+      - series: 'serf_http_certificate_remaining_seconds{job="serf",instance="a"}'
+        values: 691200 518400
+    alert_rule_test:
+      - { alertname: SerfCertificateExpires, eval_time: 0m, exp_alerts: [] }
+      - alertname: SerfCertificateExpires
+        eval_time: 1m
+        exp_alerts:
+          - exp_labels: { job: serf, instance: a, severity: warning }
+            exp_annotations:
+              summary: "The certificate of a expires within a week, or has expired"
+              description: "Renew its file. The gateway takes the new one without a reload."

@@ -43,6 +43,50 @@ groups:
           summary: "The service {{ $labels.service }} has no usable instance"
           description: "`serf services NAME` shows each instance, and what its check says."
 
+      # Standbys count as critical, but are so on purpose.
+      - alert: SerfInstanceCritical
+        expr: |
+          max by (job, service) (
+            serf_service_instances{state="critical"}
+              - on (job, instance, service) serf_service_withheld_instances{reason="standby"}
+              unless on (job, instance) serf_agent_ready == 0
+          ) > 0
+        for: 5m
+        labels: { severity: warning }
+        annotations:
+          summary: "Critical instances of {{ $labels.service }}: {{ $value }}"
+          description: "`serf doctor` names the earliest failure first."
+
+      # When both of two instances are active, none stands by. So yesterday's standbys count too.
+      - alert: SerfSeveralActive
+        expr: |
+          max by (job, service) (
+            sum by (job, instance, service) (serf_service_instances{state=~"passing|warning"})
+              unless on (job, instance) serf_agent_ready == 0
+          ) > 1
+          and on (job, service) max_over_time(serf_service_withheld_instances{reason="standby"}[1d]) > 0
+        for: 1m
+        labels: { severity: critical }
+        annotations:
+          summary: "The service {{ $labels.service }} has standbys, and {{ $value }} active instances"
+          description: "Writes may go to each of them. `serf services NAME` names them."
+
+      - alert: SerfOldDrain
+        expr: max by (job, service) (serf_service_instances{state="draining"}) > 0
+        for: 1d
+        labels: { severity: warning }
+        annotations:
+          summary: "The service {{ $labels.service }} has had a drained instance for a day"
+          description: "`serf services NAME` shows since when, and why. `serf drain -off` ends it."
+
+      # The metric exists only with HTTPS. Lower the limit for certificates that live only for days.
+      - alert: SerfCertificateExpires
+        expr: serf_http_certificate_remaining_seconds < 7 * 86400
+        labels: { severity: warning }
+        annotations:
+          summary: "The certificate of {{ $labels.instance }} expires within a week, or has expired"
+          description: "Renew its file. The gateway takes the new one without a reload."
+
       - alert: SerfEventsLost
         expr: increase(serf_lost_events[10m]) > 0
         labels: { severity: warning }

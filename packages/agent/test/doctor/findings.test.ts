@@ -15,6 +15,7 @@ function member(name: string, number: number, change: Partial<SeenMember> = {}):
   return { name, address: `10.0.0.${number}`, port: 7946, status: "alive", tags: {}, ...change };
 }
 
+const NOW_MS = Date.UTC(2026, 11, 18, 10);
 const self = member("a", 1);
 const [b, c, d] = [member("b", 2), member("c", 3), member("d", 4)];
 const network = {
@@ -35,6 +36,7 @@ const onlyB = (change: Partial<Path>): Path[] => [path(b, change), path(c), path
 function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string): Diagnosis {
   const { paths = all({}) } = change;
   const examination: Examination = {
+    nowMs: NOW_MS,
     self,
     members: [
       self,

@@ -5,6 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { certificateDates } from "../../src/config/certificate-dates.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { findAgentProcess } from "../../src/doctor/collect/agent-process.ts";
 import type { SeenMember } from "../../src/doctor/facts/examination.ts";
@@ -50,11 +51,11 @@ async function processAt(rpcPort: number) {
 }
 
 /** @returns a function that ends the examination. */
-async function watch(agent: AgentProcess) {
+async function watch(agent: AgentProcess, nowMs = Date.now()) {
   const read = await watchHost(agent);
   return async (cluster: Parameters<typeof read>[0]) => {
     const host = await read(cluster);
-    return { findings: hostFindings({ ...cluster, host }), unchecked: host.unchecked };
+    return { findings: hostFindings({ ...cluster, host, nowMs }), unchecked: host.unchecked };
   };
 }
 
@@ -108,9 +109,20 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
   });
 });
 
+/** Valid for 90 days. */
+const CERTIFICATE = `-----BEGIN CERTIFICATE-----
+MIIBLDCB36ADAgECAhRRLWLsqBdSbtJQtWyhhby7xei3fzAFBgMrZXAwDDEKMAgG
+A1UEAwwBYTAeFw0yNjEyMjYwNzAyNTFaFw0yNzAzMjYwNzAyNTFaMAwxCjAIBgNV
+BAMMAWEwKjAFBgMrZXADIQAm54IGRql2BRN6JZh0zU0h/oMTlR6Y/f2V3QMO8+0n
+FqNTMFEwHQYDVR0OBBYEFBGt5MqJn7YmpLBu+eg2Ids45239MB8GA1UdIwQYMBaA
+FBGt5MqJn7YmpLBu+eg2Ids45239MA8GA1UdEwEB/wQFMAMBAf8wBQYDK2VwA0EA
+G5WfQtMX7nhsAWLvuwC2+dTzD7vKKteSpn3+n1tPmQoZeod5WO89FeZtlbfJ0Z6j
+AGg57Cue+vTf4gQxHma0Bg==
+-----END CERTIFICATE-----`;
+
 describe("the machine of an agent", () => {
   const self = { name: "a", address: "10.0.0.1", port: 7946, status: "alive", tags: {} };
-  const cluster = { self, members: [self] };
+  const cluster = { self, members: [self], nowMs: 0 };
 
   it("needs a larger rmem_max if it drops packets, unless that is large enough", () => {
     const host = { isLinux: true, pid: 1, userId: 0, unwritable: [], unchecked: [] };
@@ -119,6 +131,21 @@ describe("the machine of an agent", () => {
 
     expect(fixAt(212_992)).toMatch(/^sysctl -w net\.core\.rmem_max=2097152 /);
     expect(fixAt(4_194_304)).toMatch(/^top /);
+  });
+
+  it.each([
+    [-1, ["The certificate for HTTPS is not valid yet."]],
+    [60, []],
+    [84, ["The certificate for HTTPS expires soon."]],
+    [91, ["The certificate for HTTPS has expired."]],
+  ])("has its certificate judged on day %i of 90", async (day, problems) => {
+    const httpCertFile = join(folder, "fullchain.pem");
+    writeFileSync(httpCertFile, CERTIFICATE);
+    const config = { ...defaultAgentConfig, httpAddress: ":8373", httpCertFile };
+    const nowMs = certificateDates(CERTIFICATE).startMs + day * 86_400_000;
+    const check = await watch({ isLinux: false, pid: 0, userId: 0, config }, nowMs);
+
+    expect((await check(cluster)).findings.map(({ problem }) => problem)).toEqual(problems);
   });
 
   it("has its files checked on Windows and macOS, without a word about /proc", async () => {

@@ -69,6 +69,7 @@ async function examineOnce(
   const changed = paths.filter(({ member }) => !isStill(member, now.get(member.name)));
   const examination: Examination = {
     ...tests,
+    nowMs: Date.now(),
     self,
     members,
     paths: paths.filter((path) => !changed.includes(path)),

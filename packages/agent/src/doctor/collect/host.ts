@@ -6,6 +6,7 @@
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { resolve } from "node:path";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
+import { certificateDates } from "../../config/certificate-dates.ts";
 import { type OtherWriter, writeFault } from "../../config/written-file.ts";
 import type { Examination, Host } from "../facts/examination.ts";
 
@@ -35,7 +36,8 @@ export async function watchHost(
     const read = <Fact>(what: string, fact: Promise<Fact>): Promise<Fact | undefined> =>
       fact.catch((error: Error) => void unchecked.push(`${what}: ${error.message}.`));
     const unwritable = (await read("The agent's files", findUnwritable(agent))) ?? [];
-    const host = { isLinux, pid, userId, unwritable, unchecked };
+    const certificate = await read("The certificate", readCertificate(agent));
+    const host = { isLinux, pid, userId, unwritable, certificate, unchecked };
     if (!isLinux) return host;
     const drops = (await read("Packets that the system drops", readDrops(pid)))?.get(self.port);
     const name = `net.${self.address.includes(":") ? "ipv6" : "ipv4"}.neigh.default.gc_thresh3`;
@@ -62,6 +64,12 @@ async function findUnwritable({ config, pid, writer }: AgentProcess): Promise<Ho
     return fault === undefined ? [] : [{ ...fault, path }];
   });
   return (await Promise.all(faults)).flat();
+}
+
+async function readCertificate({ config, writer }: AgentProcess): Promise<Host["certificate"]> {
+  const { httpAddress, httpCertFile: path } = config;
+  if (!httpAddress || !path) return undefined;
+  return { path, ...certificateDates(await readFile(writer?.locate(path) ?? path, "utf8")) };
 }
 
 async function readOpenFiles(pid: number): Promise<Host["openFiles"]> {

@@ -1,5 +1,6 @@
 /** The facts that an examination collects. The rules read nothing else. */
 import type { ServiceInstance } from "@x/serf/services";
+import type { CertificateDates } from "../../config/certificate-dates.ts";
 import type { WriteFault } from "../../config/written-file.ts";
 import type { Readiness } from "../../readiness.ts";
 import type { LogLine } from "./log-lines.ts";
@@ -88,6 +89,8 @@ export interface Host {
   readonly pid: number;
   readonly userId: number;
   readonly unwritable: readonly (WriteFault & { readonly path: string })[];
+  /** The one in `http_cert_file`. */
+  readonly certificate?: (CertificateDates & { readonly path: string }) | undefined;
   readonly openFiles?: { readonly count: number; readonly limit: number } | undefined;
   /** Datagrams that the system has dropped at the agent's socket during the examination. */
   readonly droppedCount?: number;
@@ -110,6 +113,8 @@ export type JoinAttempt = Readiness["joinAddresses"][number];
 
 /** All facts about the cluster, as one agent sees it. */
 export interface Examination extends Omit<PathTests, "paths"> {
+  /** Milliseconds since 1970. */
+  readonly nowMs: number;
   readonly self: SeenMember;
   /** At the end of the examination, with the agent's own member. */
   readonly members: readonly SeenMember[];

@@ -1,6 +1,6 @@
 /** The findings of `serf doctor` and the dashboard, as plain data. */
 
-/** The kind of problem. Programs may depend on it. */
+/** The kind of problem. Programs may depend on it; later versions may add kinds. */
 export type FindingKind =
   | "udp-blocked"
   | "tcp-blocked"
@@ -18,6 +18,7 @@ export type FindingKind =
   | "split"
   | "merged"
   | "file-not-writable"
+  | "certificate"
   | "system-limit";
 
 /** One problem. Its texts are single lines, in which text from other members is escaped. */

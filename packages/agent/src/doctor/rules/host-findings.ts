@@ -11,13 +11,13 @@ const OPEN_FILES_SHARE = 0.8;
 const LEAST_OPEN_FILES = 256;
 /** Both programs ask for this buffer, and get at most `rmem_max`. Source: behaviour specification §14. */
 const RECEIVE_BUFFER_BYTES = 2 * 1024 * 1024;
+const CERTIFICATE_WARNING_MS = 7 * 86_400_000;
 
 /** @returns nothing if the agent's process was not found. */
-export function hostFindings({
-  host,
-  members,
-  self,
-}: Pick<Examination, "host" | "members" | "self">): readonly Finding[] {
+export function hostFindings(
+  facts: Pick<Examination, "host" | "members" | "nowMs" | "self">,
+): readonly Finding[] {
+  const { host, members, nowMs, self } = facts;
   if (host === undefined) return [];
   const { droppedCount = 0, neighbours, openFiles, pid, receiveBufferBytes = 0, userId } = host;
   const findings = host.unwritable.map((fault): Finding => ({
@@ -57,7 +57,22 @@ export function hostFindings({
       remedy(`sysctl -w ${neighbours.name}=${members.length * 4}`, "here"),
     );
   }
-  return findings;
+  return [...findings, ...certificateFindings(host, self.name, nowMs)];
+}
+
+function certificateFindings({ certificate }: Host, member: string, nowMs: number): Finding[] {
+  if (certificate === undefined) return [];
+  const { path, startMs, endMs } = certificate;
+  // Programs that renew a certificate do so when a third of its life is left.
+  const warningMs = Math.min(CERTIFICATE_WARNING_MS, (endMs - startMs) / 4);
+  if (nowMs >= startMs && nowMs < endMs - warningMs) return [];
+  const fault =
+    nowMs < startMs ? "is not valid yet" : nowMs > endMs ? "has expired" : "expires soon";
+  const problem = `The certificate for HTTPS ${fault}.`;
+  const evidence = `It is valid from ${new Date(startMs).toISOString()} until ${new Date(endMs).toISOString()}.`;
+  const comment = "here: renew that file and its key; the agent needs no reload";
+  const fix = remedy(`openssl x509 -noout -dates -in ${shellWord(path)}`, comment);
+  return [{ kind: "certificate", member, problem, evidence, fix }];
 }
 
 function fileRemedy({ isLinux, pid, userId }: Host, { kind, place }: WriteFault): string {
