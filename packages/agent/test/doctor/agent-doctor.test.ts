@@ -1,4 +1,7 @@
-import { afterEach, describe, expect, it } from "vitest";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { PACKET_BYTES } from "../../src/config/config-keys.ts";
 import { diagnoseOverRpc } from "../../src/doctor/client-doctor.ts";
 import { diagnose, fetchPrograms } from "../../src/doctor/index.ts";
@@ -45,6 +48,17 @@ describe("the doctor in a running agent", () => {
     expect((await diagnose(client)).findings.map(({ problem }) => problem)).toEqual([
       `This agent cannot join its cluster, so it is not ready: no agent listens at ${address}.`,
     ]);
+  });
+
+  it("names the jump of a clock on a member that came later, and blames no firewall", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "doctor-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const snapshotPath = join(folder, "snapshot");
+    writeFileSync(snapshotPath, "event-clock: 200000000000000\n");
+    const seed = await agents.start("seed", { snapshotPath });
+    await using client = await clientOf(await agents.start("late", { startJoin: [seed.address] }));
+
+    expect((await diagnose(client)).findings).toMatchObject([{ kind: "clock-jump" }]);
   });
 
   it("fails alone: the client gets the error, and the agent goes on", async () => {

@@ -44,6 +44,7 @@ function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string): Diag
     ],
     paths,
     isEncrypted: true,
+    lamportTime: 12,
     healthScore: 0,
     readiness: undefined,
     joinAttempts: [],
@@ -182,6 +183,17 @@ describe("findings about paths", () => {
     expect(brief({ paths: onlyB({ delayMs: 1_500 }) })).toEqual(["slow b: top"]);
     expect(brief({ paths: all({ delayMs: 1_500 }) })).toEqual([]);
     expect(brief({ healthScore: 5 })).toEqual(["slow a: top"]);
+  });
+});
+
+describe("a jump of a Lamport clock", () => {
+  it("comes before the members that may not answer because of it", () => {
+    const kinds = find({ lamportTime: 2e14, paths: onlyB({ udp: "lost" }) }).map(
+      ({ kind }) => kind,
+    );
+
+    expect(kinds).toEqual(["clock-jump", "udp-blocked"]);
+    expect(find({ lamportTime: 5e9 })).toEqual([]);
   });
 });
 

@@ -26,6 +26,7 @@ import { at, someNames } from "../facts/wording.ts";
 const TARGET_LIMIT = 256;
 /** At most so many addresses of no member are contacted. */
 const STRANGER_LIMIT = 32;
+const CLOCKS = ["member_time", "event_time", "query_time"];
 
 /** @throws the error of the agent if it does not answer, or cannot send queries. */
 export async function examine(patient: Patient): Promise<Examination> {
@@ -74,6 +75,7 @@ async function examineOnce(
     members,
     paths: paths.filter((path) => !changed.includes(path)),
     isEncrypted: counts?.["encrypted"] === "true",
+    lamportTime: Math.max(...CLOCKS.map((clock) => Number(counts?.[clock] ?? 0))),
     healthScore: Number(counts?.["health_score"] ?? 0),
     readiness,
     joinAttempts,

@@ -121,6 +121,8 @@ export interface Examination extends Omit<PathTests, "paths"> {
   /** To the other members; in a large cluster, to some of them. */
   readonly paths: readonly Path[];
   readonly isEncrypted: boolean;
+  /** The highest of its Lamport clocks. */
+  readonly lamportTime: number;
   readonly healthScore: number;
   /** Absent beside an agent that cannot say. */
   readonly readiness: Readiness | undefined;

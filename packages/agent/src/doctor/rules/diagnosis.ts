@@ -10,7 +10,7 @@ import { hostFindings } from "./host-findings.ts";
 import { logFindings } from "./log-findings.ts";
 import { memberFindings } from "./member-findings.ts";
 import { healthFindings, networkFindings, ownNetworkFindings } from "./network-findings.ts";
-import { aloneNotes, joinFindings, ownFault } from "./own-findings.ts";
+import { aloneNotes, clockFindings, joinFindings, ownFault } from "./own-findings.ts";
 import { type AgentCommand, agentCommand } from "./remedies.ts";
 import { serviceFindings } from "./service-findings.ts";
 import { symptomsOf } from "./symptom.ts";
@@ -25,6 +25,7 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
   const cluster = clusterFindings(examination, serf);
   return {
     findings: [
+      ...clockFindings(examination),
       // What this agent sees of services may be wrong because of these.
       ...cluster.filter(({ member }) => member === self.name),
       ...serviceFindings(examination, serf),

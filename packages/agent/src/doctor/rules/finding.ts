@@ -18,6 +18,7 @@ export type FindingKind =
   | "split"
   | "merged"
   | "file-not-writable"
+  | "clock-jump"
   | "certificate"
   | "system-limit";
 

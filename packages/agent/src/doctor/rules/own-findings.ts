@@ -178,6 +178,20 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
   );
 }
 
+/** Counting does not get there: at 1,000 events a second it would take 35 years. */
+const JUMPED_TIME = 2 ** 40;
+
+/** The agent has followed a faulty time. That lasts, and shows on members that came later too. */
+export function clockFindings({ lamportTime, self }: Examination): readonly Finding[] {
+  if (!(lamportTime >= JUMPED_TIME)) return [];
+  const problem =
+    "A Lamport clock has jumped: older agents and HashiCorp's may miss events and queries.";
+  const evidence = `It stands at ${lamportTime}, so some member has sent a faulty time.`;
+  const comment = "on every member, while all agents are stopped; repair the faulty member first";
+  const fix = remedy("sed -i '/^[a-z-]*clock: /d' SNAPSHOT", comment);
+  return [{ kind: "clock-jump", member: self.name, problem, evidence, fix }];
+}
+
 /** An agent without others may be the first of a new cluster, or a seed that has forgotten its own. */
 export function aloneNotes(examination: Examination, serf: AgentCommand): readonly string[] {
   if (!isAlone(examination)) return [];
