@@ -106,7 +106,7 @@ export class HttpGate {
     open: () => Source | Promise<Source>,
   ): Promise<HeldSource<Source>> {
     client.watchForEnd();
-    return this.#streams.hold(open, client);
+    return this.#streams.hold(open, { gone: client.gone, isReader: client.role === "reader" });
   }
 
   /** What a client is told of an error. An unexpected one is logged instead. */

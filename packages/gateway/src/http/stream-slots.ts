@@ -1,6 +1,5 @@
 /** Counts the open streams and queries. A client that goes gives its slot back. */
 import type { RecordSource } from "../records/record-feed.ts";
-import type { HttpClient } from "./exchange.ts";
 import { readersShare } from "./http-limits.ts";
 import { HttpProblem } from "./problem.ts";
 
@@ -27,19 +26,19 @@ export class StreamSlots {
    */
   async hold<Source extends Closable>(
     open: () => Source | Promise<Source>,
-    { gone, role }: Pick<HttpClient, "gone" | "role">,
+    { gone, isReader }: { readonly gone: AbortSignal; readonly isReader: boolean },
   ): Promise<HeldSource<Source>> {
     if (this.#count >= this.#limit) {
       const text = `${this.#limit} streams are open, as many as there may be: close one, or ask another agent`;
       throw new HttpProblem(503, text);
     }
-    if (role === "reader" && this.#readerCount >= this.#readerLimit) {
+    if (isReader && this.#readerCount >= this.#readerLimit) {
       const text = `The read token has ${this.#readerLimit} streams, as many as it may have: close one, or ask another agent`;
       throw new HttpProblem(503, text);
     }
     const count = (change: 1 | -1): void => {
       this.#count += change;
-      if (role === "reader") this.#readerCount += change;
+      if (isReader) this.#readerCount += change;
     };
     count(1);
     let source: Source;
