@@ -33,9 +33,46 @@ const ownProcess = [
   // It looks at the spare memory of the process, which other tests would have filled.
   "packages/swim/test/wire/stream-buffer.test.ts",
 ];
+
+/**
+ * Files that Windows leaves out. They need `/bin/sh` and its programs, signals, file modes, links or
+ * socket files, or expect the paths and errors of POSIX. `npm run test:windows` tests these parts there.
+ */
+const needsPosix = [
+  "apps/agent/test/operating.test.ts",
+  "apps/agent/test/service-notify.test.ts",
+  "apps/cli/test/process-list.test.ts",
+  "apps/cli/test/startup.test.ts",
+  "packages/agent/test/agent-network.test.ts",
+  "packages/agent/test/config/secret-words.test.ts",
+  "packages/agent/test/discovery/mdns.test.ts",
+  "packages/agent/test/doctor/agent-doctor.test.ts",
+  "packages/agent/test/doctor/wording.test.ts",
+  "packages/agent/test/handler/handler-runner.test.ts",
+  "packages/agent/test/join-sources.test.ts",
+  "packages/agent/test/log/syslog-socket.test.ts",
+  "packages/agent/test/node/agent.test.ts",
+  "packages/agent/test/node/rpc-unix-socket.test.ts",
+  "packages/agent/test/services/own-tags.test.ts",
+  "packages/agent/test/shell.test.ts",
+  "packages/agent/test/state/tags-file.test.ts",
+  "packages/cli/test/agent-connection.test.ts",
+  "packages/cli/test/commands/gateway-commands.test.ts",
+  "packages/cli/test/commands/simple-commands.test.ts",
+  "packages/gateway/test/agent/adapters.test.ts",
+  "packages/gateway/test/http/secrets.test.ts",
+  "packages/gateway/test/templates/template-runner.test.ts",
+  "packages/serf/test/node/files-on-disk.test.ts",
+  "packages/serf/test/node/replace-file.test.ts",
+  "packages/serf/test/node/special-file.test.ts",
+  "tools/interop/test/first-mistakes.test.ts",
+  "tools/interop/test/handlers.test.ts",
+];
+
 const leftOutFiles = ["**/node_modules/**", "**/dist/**", "**/*.types.test.ts"].concat(
   leftOut.map((kind) => `**/*.${kind}.test.ts`),
   otherPackages.map((folder) => `${folder}/**`),
+  process.platform === "win32" ? needsPosix : [],
 );
 
 const SOURCE = /(\/(?:packages\/[^/]+|tools\/simulator))\/src\/(.+)\.ts$/;

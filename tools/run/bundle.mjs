@@ -7,11 +7,11 @@
  */
 import fs from "node:fs";
 import { basename, join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 import { dashboardFiles } from "../../apps/dashboard/build.mjs";
+import { Notices, NOTICES_FILE } from "./notices.mjs";
+import { isMain, manifestOf, packageFolders, root } from "./workspace.mjs";
 
-const root = fileURLToPath(new URL("../../", import.meta.url));
 const loader = join(root, "tools", "run", "load-bundle.cjs");
 
 /**
@@ -60,9 +60,11 @@ const PROGRAMS = {
 /** Bundles a program. The loader is written last: a folder that has it is complete. */
 export async function bundleProgram(program, folder = folderOf(program)) {
   const { bundles } = PROGRAMS[program];
-  const made = await Promise.all(bundles.map((own) => bundle(own, bundles)));
+  const notices = new Notices();
+  const made = await Promise.all(bundles.map((own) => bundle(own, bundles, notices)));
   fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
   for (const { path, contents } of made.flat()) replaceFile(join(folder, basename(path)), contents);
+  replaceFile(join(folder, NOTICES_FILE), notices.text());
   replaceFile(join(folder, basename(loader)), fs.readFileSync(loader));
 }
 
@@ -77,8 +79,8 @@ function replaceFile(file, contents) {
   fs.renameSync(fresh, file);
 }
 
-/** @returns the bundle, and the file with the licences of its dependencies if it has any. */
-async function bundle(own, bundles) {
+/** @returns the bundle, and a file with the legal comments of its code if it has any. */
+async function bundle(own, bundles, notices) {
   const others = bundles.filter((each) => each !== own);
   const { outputFiles } = await build({
     absWorkingDir: root,
@@ -97,7 +99,7 @@ async function bundle(own, bundles) {
     legalComments: "linked",
     // `import()` becomes `require()`, which the loader supports.
     supported: { "dynamic-import": false },
-    plugins: [otherBundles(others), laterRe2, ownPackages, dashboard],
+    plugins: [otherBundles(others), laterRe2, ownPackages, dashboard(notices), notices.plugin],
     logLevel: "warning",
   });
   return outputFiles;
@@ -144,33 +146,31 @@ const ownPackages = {
 };
 
 /** Adds the dashboard to the gateway as text, so that every kind of installation has it. */
-const dashboard = {
-  name: "dashboard",
-  setup(build) {
-    build.onLoad({ filter: /[/\\]bundled-ui\.ts$/ }, async () => {
-      const { files } = await dashboardFiles([ownPackages]);
-      return { contents: `export const bundledUi = ${JSON.stringify(files)};` };
-    });
-  },
-};
+function dashboard(notices) {
+  return {
+    name: "dashboard",
+    setup(build) {
+      build.onLoad({ filter: /[/\\]bundled-ui\.ts$/ }, async () => {
+        const { files } = await dashboardFiles([ownPackages, notices.plugin]);
+        return { contents: `export const bundledUi = ${JSON.stringify(files)};` };
+      });
+    },
+  };
+}
 
 /** @returns the source file of every export of our packages, by its import name. */
 function ownSources() {
   const sources = new Map();
-  for (const group of ["packages", "apps"]) {
-    for (const folder of fs.readdirSync(join(root, group))) {
-      const manifest = join(root, group, folder, "package.json");
-      if (!fs.existsSync(manifest)) continue;
-      const { name, exports = {} } = JSON.parse(fs.readFileSync(manifest, "utf8"));
-      for (const [path, { "@x/source": source }] of Object.entries(exports)) {
-        if (source) sources.set(name + path.slice(1), join(root, group, folder, source));
-      }
+  for (const folder of packageFolders(["packages", "apps"])) {
+    const { name, exports = {} } = manifestOf(folder);
+    for (const [path, { "@x/source": source }] of Object.entries(exports)) {
+      if (source) sources.set(name + path.slice(1), join(root, folder, source));
     }
   }
   return sources;
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (isMain(import.meta.url)) {
   const [, , program] = process.argv;
   if (!Object.hasOwn(PROGRAMS, program)) throw new Error("name a program: serf or serf-agent");
   await bundleProgram(program);

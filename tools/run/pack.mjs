@@ -2,21 +2,19 @@
  * `npm run pack:packages [FOLDER]`: packs all published packages into `dist/packages`, as a release
  * does.
  */
-import { execFileSync } from "node:child_process";
-import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, readFileSync, rmSync } from "node:fs";
+import { copyFileSync, mkdirSync, mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
-import { fail, prepare, root, run } from "./prepare.mjs";
+import { fail, prepare, runTool } from "./prepare.mjs";
+import { manifestIn } from "./publish.mjs";
+import { isMain, manifestOf, packageFolders, root } from "./workspace.mjs";
 
-const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
-const isWindows = process.platform === "win32";
+export { manifestIn };
 
 /** The names of the published packages. */
 export function publishedPackages() {
-  return ["packages", "apps"]
-    .flatMap((group) => readdirSync(join(root, group)).map((name) => join(root, group, name)))
-    .map((folder) => JSON.parse(readFileSync(join(folder, "package.json"), "utf8")))
+  return packageFolders(["packages", "apps"])
+    .map((folder) => manifestOf(folder))
     .filter((manifest) => manifest.private !== true)
     .map((manifest) => manifest.name);
 }
@@ -33,32 +31,14 @@ export function packInto(target) {
   process.on("exit", () => rmSync(packed, { recursive: true, force: true }));
   const filters = publishedPackages().map((name) => `--filter=${name}`);
   const hooks = `--config.pnpmfile=${join(root, "tools", "run", "packed-manifest.cjs")}`;
-  const status = run(
-    isWindows ? "npx.cmd" : "npx",
-    [
-      "--yes",
-      packageManager,
-      hooks,
-      ...filters,
-      "--recursive",
-      "pack",
-      "--pack-destination",
-      packed,
-    ],
-    { stdio: ["ignore", "ignore", 2], shell: isWindows },
-  );
+  const words = [hooks, ...filters, "--recursive", "pack", "--pack-destination", packed];
+  const status = runTool("pnpm", "pnpm", words, { stdio: ["ignore", "ignore", 2] });
   if (status !== 0) fail("Packing failed: see the lines above.");
   const files = readdirSync(packed).map((name) => {
     copyFileSync(join(packed, name), join(target, name));
     return join(target, name);
   });
   return new Map(files.map((file) => [manifestIn(file).name, file]));
-}
-
-/** The `package.json` of a packed package. */
-export function manifestIn(file) {
-  const words = ["-xzOf", file, "package/package.json"];
-  return JSON.parse(execFileSync("tar", words, { encoding: "utf8" }));
 }
 
 /** The files of a package and of those of ours that it needs: npm has none of them yet. */
@@ -70,7 +50,7 @@ export function withOurs(name, packages, found = new Set()) {
   return [...found];
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) {
+if (isMain(import.meta.url)) {
   await prepare();
   const [, , given] = process.argv;
   const own = join(root, "dist", "packages");
@@ -81,7 +61,7 @@ if (process.argv[1] === fileURLToPath(import.meta.url)) {
   for (const name of packages.keys()) {
     const [file, ...needed] = withOurs(name, packages);
     const isProgram = manifestIn(file).bin !== undefined;
-    const files = [file, ...needed].join(" \\\n    ");
+    const files = [file, ...needed].map((path) => `"${path}"`).join(" ");
     console.log(`\n  npm install ${isProgram ? "--global " : ""}${files}`);
   }
 }

@@ -2,15 +2,17 @@
  * Prepares a fresh checkout: installs the dependencies and builds every package.
  *
  * Needs only Node and npm: pnpm runs through npx, in the version from package.json. It prints each
- * step, and skips steps that are done already, so a second start takes seconds.
+ * step, and skips steps that are done already, so a second start takes seconds. With `--no-build` it
+ * only installs.
  */
 import { spawnSync } from "node:child_process";
 import { createHash } from "node:crypto";
-import { existsSync, readdirSync, readFileSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { delimiter, join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { isMain, manifestOf, npmCommand, packageFolders, root } from "./workspace.mjs";
 
-export const root = fileURLToPath(new URL("../../", import.meta.url));
+export { root };
+
 const stampFile = join(root, "node_modules", ".prepared");
 const oldestNode = [20, 19];
 
@@ -30,11 +32,29 @@ export function run(command, args, options = {}) {
   return result.status ?? 1;
 }
 
+/**
+ * Installs packages that are too large or too seldom needed to be dependencies of the project.
+ * @param versions - the exact version of each, by its name.
+ * @returns the `node_modules` that has them.
+ */
+export function installExtra(versions) {
+  const wanted = Object.entries(versions).map(([name, version]) => `${name}@${version}`);
+  const folder = join(root, "node_modules", ".cache", "extra", wanted.join("+"));
+  const stamp = join(folder, "installed");
+  if (!existsSync(stamp)) {
+    mkdirSync(folder, { recursive: true });
+    const words = ["install", `--prefix=${folder}`, "--no-audit", "--no-fund", "--loglevel=error"];
+    const status = run(...npmCommand("npm", [...words, ...wanted]), { stdio: ["ignore", 2, 2] });
+    if (status !== 0) fail(`Installing ${wanted.join(", ")} failed: see the lines above.`);
+    writeFileSync(stamp, "");
+  }
+  return join(folder, "node_modules");
+}
+
 /** The file that Node runs for a tool of the project: no shell and no PATH are needed. */
-export function toolScript(packageName, binary) {
-  const folder = join(root, "node_modules", packageName);
-  const { bin } = JSON.parse(readFileSync(join(folder, "package.json"), "utf8"));
-  return join(folder, typeof bin === "string" ? bin : bin[binary]);
+export function toolScript(packageName, binary, modules = join(root, "node_modules")) {
+  const { bin } = manifestOf(packageName, modules);
+  return join(modules, packageName, typeof bin === "string" ? bin : bin[binary]);
 }
 
 /**
@@ -48,15 +68,9 @@ export function runTool(packageName, binary, args, options = {}) {
 /** A digest of everything that an installation depends on: the lock file and all manifests. */
 function manifestDigest() {
   const hash = createHash("sha256");
-  const files = ["package.json", "pnpm-lock.yaml", "pnpm-workspace.yaml"];
-  for (const group of ["packages", "apps", "tools"]) {
-    for (const name of readdirSync(join(root, group)).sort()) {
-      files.push(join(group, name, "package.json"));
-    }
-  }
-  for (const file of files) {
-    const path = join(root, file);
-    if (existsSync(path)) hash.update(file).update(readFileSync(path));
+  const manifests = [".", ...packageFolders()].map((folder) => `${folder}/package.json`);
+  for (const file of ["pnpm-lock.yaml", "pnpm-workspace.yaml", ...manifests]) {
+    hash.update(file).update(readFileSync(join(root, file)));
   }
   return hash.digest("hex");
 }
@@ -64,15 +78,10 @@ function manifestDigest() {
 function install(log) {
   const digest = manifestDigest();
   if (existsSync(stampFile) && readFileSync(stampFile, "utf8") === digest) return;
-  const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
+  const { packageManager } = manifestOf(".");
   log(`Installing dependencies (${packageManager}, the first time takes a minute) ...`);
-  const npx = process.platform === "win32" ? "npx.cmd" : "npx";
-  const options = { stdio: ["ignore", 2, 2], shell: process.platform === "win32" };
-  const status = run(
-    npx,
-    ["--yes", packageManager, "install", "--frozen-lockfile", "--reporter=append-only"],
-    options,
-  );
+  const words = ["--yes", packageManager, "install", "--frozen-lockfile", "--reporter=append-only"];
+  const status = run(...npmCommand("npx", words), { stdio: ["ignore", 2, 2] });
   if (status !== 0) fail("Installing failed: see the lines above, then run the command again.");
   writeFileSync(stampFile, digest);
 }
@@ -118,4 +127,7 @@ export async function prepare(log = (line) => process.stderr.write(`${line}\n`))
   build(log);
 }
 
-if (process.argv[1] === fileURLToPath(import.meta.url)) await prepare();
+if (isMain(import.meta.url)) {
+  if (process.argv.includes("--no-build")) install(console.error);
+  else await prepare();
+}

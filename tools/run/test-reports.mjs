@@ -1,6 +1,7 @@
 /** Reads the report that Vitest writes for each package, or that turbo restores, and adds them up. */
-import { readdirSync, readFileSync, rmSync } from "node:fs";
+import { readFileSync, rmSync } from "node:fs";
 import { join } from "node:path";
+import { packageFolders, root } from "./workspace.mjs";
 
 export class TestReports {
   totals = { passed: 0, failed: 0, skipped: 0 };
@@ -10,14 +11,12 @@ export class TestReports {
   #print;
 
   /** Removes the reports of earlier runs. @param print - gets one line for each package. */
-  constructor(root, print) {
+  constructor(print) {
     this.#print = print;
-    for (const group of ["packages", "apps", "tools"]) {
-      for (const name of readdirSync(join(root, group))) {
-        const path = join(root, group, name, "reports", "tests.json");
-        rmSync(path, { force: true });
-        this.#awaited.set(`${group}/${name}`, path);
-      }
+    for (const folder of packageFolders()) {
+      const path = join(root, folder, "reports", "tests.json");
+      rmSync(path, { force: true });
+      this.#awaited.set(folder, path);
     }
   }
 

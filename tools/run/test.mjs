@@ -19,10 +19,17 @@ await prepare((line) => console.log(line));
 /** Tests run other programs, so a result holds only until Node changes or a program is installed. */
 const machine = [
   process.version,
-  ...(process.env.PATH ?? "")
-    .split(delimiter)
-    .map((folder) => statSync(folder || ".", { throwIfNoEntry: false })?.mtimeMs),
+  ...(process.env.PATH ?? "").split(delimiter).map(changedAtMs),
 ].join();
+
+function changedAtMs(folder) {
+  try {
+    return statSync(folder || ".").mtimeMs;
+  } catch {
+    // No test can start a program from there either.
+    return undefined;
+  }
+}
 
 const { words, env } = turboCommand(
   [
@@ -39,7 +46,7 @@ const { words, env } = turboCommand(
   { TEST_BUILT: "1", TEST_MACHINE: machine },
 );
 
-const reports = new TestReports(root, (line) => console.log(line));
+const reports = new TestReports((line) => console.log(line));
 const turbo = spawn(process.execPath, words, { cwd: root, env, stdio: ["ignore", 1, 2] });
 const watch = setInterval(() => reports.readNew(), 200);
 const [status] = await once(turbo, "close");

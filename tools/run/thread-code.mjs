@@ -6,12 +6,14 @@ import { existsSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
+import { Notices, NOTICES_FILE } from "./notices.mjs";
 
 const packages = fileURLToPath(new URL("../../packages/", import.meta.url));
 const [, , name] = process.argv;
 if (name === undefined) throw new Error("name a package: swim or serf");
 
 const dist = join(packages, name, "dist");
+const notices = new Notices();
 const { outputFiles } = await build({
   absWorkingDir: packages,
   entryPoints: [join(dist, "node", "thread", "thread-main.js")],
@@ -22,9 +24,11 @@ const { outputFiles } = await build({
   target: "node20.19",
   banner: { js: '"use strict";' },
   legalComments: "inline",
+  plugins: [notices.plugin],
   logLevel: "warning",
 });
 const module = `export const threadCode = ${JSON.stringify(outputFiles[0].text)};\n`;
 const file = join(dist, "thread-code.js");
 // Other processes may be loading it.
 if (!existsSync(file) || readFileSync(file, "utf8") !== module) writeFileSync(file, module);
+if (notices.text() !== "") writeFileSync(join(dist, NOTICES_FILE), notices.text());

@@ -9,7 +9,7 @@ const root = fileURLToPath(new URL("../../../", import.meta.url));
 const folder = join(root, "examples", "node-program");
 
 describe("the programs of docs/library.md", () => {
-  const programs = readdirSync(folder);
+  const programs = readdirSync(folder).filter((name) => !name.startsWith("."));
 
   it("are exactly those of examples/node-program", () => {
     const page = readFileSync(join(root, "docs", "library.md"), "utf8");

@@ -7,7 +7,7 @@ import { expect, it, onTestFinished } from "vitest";
 
 const script = fileURLToPath(new URL("../pack.mjs", import.meta.url));
 
-it("packs into a folder, and leaves what else is in it", () => {
+it("packs into a folder, with the notices of bundled code, and leaves what else is in it", () => {
   const folder = mkdtempSync(join(tmpdir(), "serf-pack-test-"));
   onTestFinished(() => rmSync(folder, { recursive: true }));
   writeFileSync(join(folder, "notes.txt"), "keep me");
@@ -18,4 +18,18 @@ it("packs into a folder, and leaves what else is in it", () => {
   expect(readFileSync(join(folder, "notes.txt"), "utf8")).toBe("keep me");
   expect(readFileSync(join(folder, "other-1.0.0.tgz"), "utf8")).toBe("not ours");
   expect(readdirSync(folder)).toContainEqual(expect.stringMatching(/^x-swim-.*\.tgz$/));
+  const notices = (name: RegExp, path: string): string => {
+    const file = readdirSync(folder).find((each) => name.test(each)) ?? "";
+    const words = ["-xzOf", file, `package/${path}/THIRD-PARTY-NOTICES.txt`];
+    return execFileSync("tar", words, { cwd: folder, encoding: "utf8" });
+  };
+  for (const program of [/^x-serf-cli-/, /^x-agent-app-/]) {
+    const text = notices(program, "dist/bundle");
+    // In the gateway, in the dashboard inside it, and needed only by another dependency.
+    for (const name of ["liquidjs", "zod", "preact", "uplot", "thunky"]) {
+      expect(text).toMatch(new RegExp(`^${name} \\d.*\n-+\n\n[^]{0,100}Copyright`, "m"));
+    }
+    expect(text).not.toMatch(/^(esbuild|@x\/)/m);
+  }
+  expect(notices(/^x-serf-\d/, "dist")).toMatch(/^re2js \d/m);
 }, 300_000);

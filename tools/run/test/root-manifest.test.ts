@@ -1,9 +1,7 @@
-import { readdirSync, readFileSync } from "node:fs";
+import { readFileSync } from "node:fs";
 import { join } from "node:path";
-import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
-
-const root = fileURLToPath(new URL("../../../", import.meta.url));
+import { packageFolders, root } from "../workspace.mjs";
 
 interface Manifest {
   readonly name: string;
@@ -48,8 +46,7 @@ describe("a release", () => {
     const { fixed } = JSON.parse(readFileSync(join(root, ".changeset/config.json"), "utf8")) as {
       readonly fixed: readonly (readonly string[])[];
     };
-    const published = ["packages", "apps"]
-      .flatMap((group) => readdirSync(join(root, group)).map((name) => join(group, name)))
+    const published = packageFolders(["packages", "apps"])
       .map((folder) => manifestOf(folder))
       .filter((manifest) => manifest.private !== true)
       .map((manifest) => manifest.name);

@@ -23,6 +23,8 @@ const { tasks } = JSON.parse(
     encoding: "utf8",
     maxBuffer: Infinity,
   }),
+  // turbo writes paths as the system does.
+  (key, value) => (key === "directory" ? String(value).replaceAll("\\", "/") : value),
 ) as { readonly tasks: readonly Task[] };
 
 const ownInputs = (task: Task): string[] =>

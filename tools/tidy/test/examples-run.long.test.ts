@@ -16,7 +16,9 @@ const endless = new Set(["agent/watch-cluster.ts", "agent/watch-events.mjs"]);
 const examples = readdirSync(join(root, "packages"))
   .filter((name) => existsSync(join(root, "packages", name, "examples")))
   .flatMap((name) =>
-    readdirSync(join(root, "packages", name, "examples")).map((file) => `${name}/${file}`),
+    readdirSync(join(root, "packages", name, "examples"))
+      .filter((file) => !file.startsWith("."))
+      .map((file) => `${name}/${file}`),
   );
 
 function run(example: string): Promise<string> {

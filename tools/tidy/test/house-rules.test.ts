@@ -1,11 +1,10 @@
 import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
-import { join } from "node:path";
-import { fileURLToPath } from "node:url";
+import { basename, join } from "node:path";
 import { describe, expect, it } from "vitest";
+import { packageFolders, root } from "../../run/workspace.mjs";
 
-const root = fileURLToPath(new URL("../../../", import.meta.url));
-const packages = readdirSync(join(root, "packages")).sort();
+const packages = packageFolders(["packages"]).map((folder) => basename(folder));
 
 /** Every file git knows or would add, as paths from the root. */
 function files(...patterns: readonly string[]): string[] {

@@ -1,0 +1,58 @@
+/** The licences of other people's code in what we ship, read from what the bundler has put in. */
+import { readdirSync, readFileSync } from "node:fs";
+import { join, resolve } from "node:path";
+import { manifestOf, root } from "./workspace.mjs";
+
+/** The name of the file with the notices, beside the code that they are about. */
+export const NOTICES_FILE = "THIRD-PARTY-NOTICES.txt";
+
+const PACKAGE_FOLDER = /^.*node_modules\/(?:@[^/]+\/)?[^/]+/;
+const LICENCE_FILE = /^(licen[sc]e|copying|notice)/i;
+
+/** One part of a file of notices. */
+export function noticeSection(title, text) {
+  const rule = "-".repeat(80);
+  return `${rule}\n${title}\n${rule}\n\n${text.replaceAll("\r\n", "\n").trim()}\n\n`;
+}
+
+/** Collects the packages of which some code is in the output of one or more builds. */
+export class Notices {
+  #folders = new Set();
+
+  /** For esbuild. */
+  plugin = {
+    name: "notices",
+    setup: (build) => {
+      const { absWorkingDir = "." } = build.initialOptions;
+      build.initialOptions.metafile = true;
+      build.onEnd(({ metafile }) => {
+        const outputs = Object.values(metafile?.outputs ?? {});
+        for (const [path, used] of outputs.flatMap(({ inputs }) => Object.entries(inputs))) {
+          const file = resolve(absWorkingDir, path).replaceAll("\\", "/");
+          const [folder] = PACKAGE_FOLDER.exec(file) ?? [];
+          if (folder !== undefined && used.bytesInOutput > 0) this.#folders.add(resolve(folder));
+        }
+        // After an installation from git, the project itself is below `node_modules`.
+        this.#folders.delete(resolve(root));
+      });
+    },
+  };
+
+  /**
+   * @returns the text for {@link NOTICES_FILE}; empty if the output has only our own code.
+   * @throws {Error} if a package has no text of its licence, since we may not ship it then.
+   */
+  text() {
+    if (this.#folders.size === 0) return "";
+    const sections = new Set([...this.#folders].map(packageSection).sort());
+    return `This software contains code of these packages.\n\n${[...sections].join("")}`;
+  }
+}
+
+function packageSection(folder) {
+  const { name, version, license } = manifestOf(".", folder);
+  const files = readdirSync(folder).filter((file) => LICENCE_FILE.test(file));
+  if (files.length === 0) throw new Error(`${name} is bundled, but ${folder} has no licence file`);
+  const texts = files.sort().map((file) => readFileSync(join(folder, file), "utf8"));
+  return noticeSection(`${name} ${version} (${license})`, texts.join("\n"));
+}

@@ -1,0 +1,54 @@
+import { execFileSync } from "node:child_process";
+import {
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  rmSync,
+  symlinkSync,
+  writeFileSync,
+} from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { packageFolders, root } from "../workspace.mjs";
+
+function emptyFolder(): string {
+  const folder = mkdtempSync(join(tmpdir(), "serf workspace-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return folder;
+}
+
+it("takes neither a .DS_Store nor a folder without a manifest for a package", () => {
+  const checkout = emptyFolder();
+  mkdirSync(join(checkout, "packages/swim"), { recursive: true });
+  mkdirSync(join(checkout, "packages/removed/dist"), { recursive: true });
+  writeFileSync(join(checkout, "packages/swim/package.json"), "{}");
+  writeFileSync(join(checkout, "packages/.DS_Store"), "");
+
+  expect(packageFolders(["packages"], checkout)).toEqual(["packages/swim"]);
+});
+
+it("knows a script that was started below a linked folder", () => {
+  const folder = emptyFolder();
+  const workspace = JSON.stringify(new URL("../workspace.mjs", import.meta.url));
+  mkdirSync(join(folder, "real"));
+  writeFileSync(
+    join(folder, "real/script.mjs"),
+    `import { isMain } from ${workspace};
+    console.log(JSON.stringify([isMain(import.meta.url), isMain(${workspace})]));`,
+  );
+  symlinkSync(join(folder, "real"), join(folder, "link"), "junction");
+
+  const output = execFileSync(process.execPath, [join(folder, "link/script.mjs")]);
+
+  expect(String(output).trim()).toBe("[true,false]");
+});
+
+it("leaves out only test files that exist", () => {
+  const named = readFileSync(join(root, "vitest.config.ts"), "utf8").match(
+    /(?<=")[\w/.-]+\.test\.ts/g,
+  );
+
+  expect(named?.filter((path) => !existsSync(join(root, path)))).toEqual([]);
+});

@@ -1,0 +1,5 @@
+/** The types of `workspace.mjs`, for tests. */
+export const root: string;
+export function packageFolders(groups?: readonly string[], checkout?: string): string[];
+export function manifestOf(folder: string, checkout?: string): Record<string, unknown>;
+export function isMain(moduleUrl: string): boolean;
