@@ -1,0 +1,187 @@
+/** The agents of `npm start`. `program` is the path of `serf.js`. */
+import { spawn } from "node:child_process";
+import { createServer } from "node:http";
+
+const members = ["alpha", "beta", "gamma"];
+const firstPorts = { bind: 7946, rpc: 7373, http: 8373, web: 8081 };
+const portTries = 200;
+const leaveLimitMs = 15_000;
+const starterLookMs = 500;
+const restMs = 1_500;
+const isWindows = process.platform === "win32";
+/** Works in every shell, while Windows has no command `uptime`. */
+const uptime = `node -p "'up ' + Math.round(os.uptime() / 60) + ' minutes'"`;
+
+/** Runs one agent in the foreground, and ends with its exit code. */
+export function runOne(program, args) {
+  // A separate process group, so that Ctrl-C reaches the agent only once, through this process. On
+  // Windows the console informs the agent itself.
+  const detached = !isWindows;
+  const child = spawn(process.execPath, [program, "agent", ...args], {
+    detached,
+    stdio: "inherit",
+  });
+  onStop((signal) => {
+    if (detached || signal !== "SIGINT") child.kill(signal);
+  });
+  child.on("exit", (code, signal) => process.exit(code ?? (signal ? 1 : 0)));
+}
+
+/**
+ * Calls `stop` for every signal that ends the program, and when npm, which has started it, is gone.
+ */
+function onStop(stop) {
+  for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) process.on(signal, () => stop(signal));
+  if (process.env.npm_lifecycle_event === undefined) return;
+  const starter = process.ppid;
+  const watch = setInterval(() => {
+    if (process.ppid === starter) return;
+    clearInterval(watch);
+    stop("SIGINT");
+  }, starterLookMs).unref();
+}
+
+function isFree(port) {
+  return new Promise((resolve) => {
+    const server = createServer();
+    server.once("error", () => resolve(false));
+    server.listen(port, "127.0.0.1", () => server.close(() => resolve(true)));
+  });
+}
+
+/** @returns the first free port from `from` on that is not in `taken`. */
+async function freePort(from, taken) {
+  for (let port = from; port < from + portTries; port += 1) {
+    if (!taken.has(port) && (await isFree(port))) {
+      taken.add(port);
+      return port;
+    }
+  }
+  throw new Error(`no free port between ${from} and ${from + portTries} on 127.0.0.1`);
+}
+
+/** A member's web service. `/break` makes it answer 500, until `/repair`. */
+function serveWeb(name, port) {
+  let isBroken = false;
+  const server = createServer(({ url }, response) => {
+    if (url === "/break" || url === "/repair") isBroken = url === "/break";
+    response.writeHead(isBroken && url !== "/break" ? 500 : 200, { "content-type": "text/plain" });
+    response.end(`${name} ${isBroken ? "is broken" : "works"}\n`);
+  });
+  return new Promise((resolve, reject) => {
+    server.once("error", reject).listen(port, "127.0.0.1", resolve);
+  });
+}
+
+/** Runs three agents until the user stops them, and then ends the process. */
+export async function runCluster(program) {
+  const taken = new Set();
+  const nodes = [];
+  for (const name of members) {
+    const bind = `127.0.0.1:${await freePort(firstPorts.bind, taken)}`;
+    const rpc = `127.0.0.1:${await freePort(firstPorts.rpc, taken)}`;
+    const webPort = await freePort(firstPorts.web, taken);
+    await serveWeb(name, webPort);
+    nodes.push({ name, bind, rpc, webPort });
+  }
+  const http = `127.0.0.1:${await freePort(firstPorts.http, taken)}`;
+  console.log(`Starting a cluster of ${nodes.length} full nodes on this machine ...\n`);
+  let leaving = false;
+  const running = new Set();
+  const killed = [];
+  // Set before the first agent starts, so that Ctrl-C during the start stops all of them.
+  onStop(() => {
+    if (leaving) return;
+    leaving = true;
+    console.log("\nLetting every node leave gracefully ...");
+    for (const child of running) void child.leave();
+    setTimeout(() => {
+      for (const child of running) child.kill("SIGKILL");
+    }, leaveLimitMs).unref();
+  });
+  process.on("exit", () => {
+    for (const child of running) child.kill("SIGKILL");
+  });
+  for (const [index, node] of nodes.entries()) {
+    if (leaving) return;
+    const args = [`-node=${node.name}`, `-bind=${node.bind}`, `-rpc-addr=${node.rpc}`];
+    args.push("-profile=local", `-tag=role=${index === 0 ? "web" : "db"}`);
+    args.push(`-service=web:${node.webPort}:/health`);
+    args.push(`-event-handler=query:uptime=${uptime}`);
+    args.push(index > 0 ? `-join=${nodes[0].bind}` : `-http-addr=${http}`);
+    const child = startNode(program, node, args);
+    running.add(child);
+    child.on("exit", (code) => {
+      running.delete(child);
+      if (!leaving) console.log(`${node.name} ended with exit code ${code}.`);
+      else if (code !== 0) killed.push(node.name);
+      if (running.size > 0) return;
+      if (killed.length > 0) console.log(`\nStopped without leaving: ${killed.join(", ")}.`);
+      else if (leaving) console.log("\nAll nodes have left. Bye.");
+      process.exit(leaving && killed.length === 0 ? 0 : 1);
+    });
+    await child.ready;
+  }
+  // The members still tell of each other. What to do next comes after that.
+  await new Promise((resolve) => setTimeout(resolve, restMs));
+  if (leaving) return;
+  sayHowToTalk(nodes, http);
+}
+
+/** Starts an agent in a separate process group, so that Ctrl-C reaches only this process. */
+function startNode(program, node, args) {
+  const apart = { detached: true, windowsHide: true };
+  const child = spawn(process.execPath, [program, "agent", ...args], {
+    ...apart,
+    stdio: ["ignore", "pipe", "pipe"],
+  });
+  // By a command, since on Windows every signal to another process kills it.
+  child.leave = async () => {
+    await child.ready;
+    const words = [program, "leave", `-rpc-addr=${node.rpc}`];
+    spawn(process.execPath, words, { ...apart, stdio: "ignore" });
+  };
+  child.ready = new Promise((resolve) => {
+    child.once("exit", resolve);
+    let rest = "";
+    const print = (chunk) => {
+      const lines = (rest + chunk).split("\n");
+      rest = lines.pop() ?? "";
+      for (const line of lines) {
+        console.log(`${node.name.padEnd(5)} | ${line}`);
+        if (line.includes("Log data will now stream")) resolve();
+      }
+    };
+    child.stdout.setEncoding("utf8").on("data", print);
+    child.stderr.setEncoding("utf8").on("data", print);
+  });
+  return child;
+}
+
+function sayHowToTalk(nodes, http) {
+  const serf = isWindows ? String.raw`.\serf` : "./serf";
+  // With a blank: PowerShell splits `-flag=127.0.0.1` at the first dot.
+  const at = ({ rpc }) => ` -rpc-addr ${rpc}`;
+  const address = nodes[0].rpc === `127.0.0.1:${firstPorts.rpc}` ? "" : at(nodes[0]);
+  const [, second, last] = nodes;
+  const web = `http://127.0.0.1:${second.webPort}`;
+  console.log(`
+The cluster is running. Look at it:  http://${http}/ui/
+
+Talk to it from another terminal in this folder:
+
+  ${serf} members${address}
+  ${serf} event${address} deploy v1
+  ${serf} query${address} -no-ack uptime
+  ${serf} leave${at(last)}        (${last.name} leaves; the others notice)
+
+Each member runs the service "web". Break ${second.name}'s, and watch it leave the list:
+
+  curl ${web}/break
+  ${serf} services${address} web        (two seconds later: critical, and why)
+  curl ${web}/repair
+  ${serf} drain${at(second)}        (out for maintenance, until the same with -off)
+
+Ctrl-C here lets every node leave gracefully.
+`);
+}
