@@ -39,6 +39,9 @@ apt-get install --yes "$(realpath "$1")" >/dev/null
 ! systemctl is-active --quiet serf || fail "an agent that nobody has configured does not start"
 echo "ok: an agent that nobody has configured does not start"
 
+serf licenses | grep -q "LIBRARY GENERAL PUBLIC LICENSE" || fail "it has the licence of JavaScriptCore"
+echo "ok: it has the licence of JavaScriptCore"
+
 config=/etc/serf/test.json
 echo '{"node_name": "one", "event_handlers": ["user:hello=touch /var/lib/serf/hello"]}' >"$config"
 systemctl enable --now serf 2>/dev/null
@@ -68,6 +71,9 @@ before=$(main_process)
 apt-get install --yes --reinstall "$(realpath "$1")" >/dev/null
 until_true "an upgrade starts the agent again" has_new_process
 until_true "after an upgrade it rejoins the cluster" both_alive
+lines=$(journalctl --unit serf --no-pager | grep -c "Gracefully shutting down" || true)
+[ "$lines" = 0 ] || fail "a restart does not leave the cluster"
+echo "ok: a restart does not leave the cluster"
 systemctl stop serf
 [ "$(systemctl show serf --property Result --value)" = success ] || fail "it stops without an error"
 serf members -rpc-addr=127.0.0.1:7374 -name=one | grep -q left || fail "a stop leaves the cluster"

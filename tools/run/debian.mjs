@@ -4,12 +4,14 @@
  *
  * It uses Debian's own tools: install them with `apt-get install debhelper`.
  */
+import { execFileSync } from "node:child_process";
 import { chmodSync, copyFileSync, cpSync, mkdirSync, mkdtempSync, readdirSync } from "node:fs";
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join, resolve } from "node:path";
-import { fail, root, run } from "./prepare.mjs";
+import { fail, prepare, root, run, toolScript } from "./prepare.mjs";
 
+await prepare();
 const [, , given] = process.argv;
 const program = resolve(given ?? join(root, "dist", "serf"));
 if (given === undefined) {
@@ -19,6 +21,8 @@ if (given === undefined) {
 const manifest = JSON.parse(readFileSync(join(root, "apps/cli/package.json"), "utf8"));
 // Debian sorts a version with a tilde before the release itself.
 const version = manifest.version.replace("-", "~");
+const { DEBFULLNAME, DEBEMAIL } = process.env;
+const maintainer = `${DEBFULLNAME || "The maintainers of serf-ts"} <${DEBEMAIL || "nobody@localhost"}>`;
 const folder = mkdtempSync(join(tmpdir(), "serf-debian-"));
 const source = join(folder, "source");
 try {
@@ -26,7 +30,13 @@ try {
   copyFileSync(program, join(source, "serf"));
   chmodSync(join(source, "serf"), 0o755);
   copyFileSync(join(root, "packaging", "debian", "agent.json"), join(source, "agent.json"));
-  copyFileSync(join(root, "LICENSE"), join(source, "debian", "copyright"));
+  const control = join(source, "debian", "control");
+  writeFileSync(
+    control,
+    readFileSync(control, "utf8").replace("@MAINTAINER@", () => maintainer),
+  );
+  writeFileSync(join(source, "serf.1"), manualPage());
+  writeFileSync(join(source, "debian", "copyright"), copyright());
   writeFileSync(join(source, "debian", "changelog"), changelog());
   const status = run("dpkg-buildpackage", ["--build=binary", "--no-sign"], { cwd: source });
   if (status !== 0) fail("No Debian package was made: see the lines above.");
@@ -39,6 +49,20 @@ try {
   rmSync(folder, { recursive: true, force: true });
 }
 
+function manualPage() {
+  const script = join(root, "tools", "site", "src", "print-manual-page.ts");
+  return execFileSync(process.execPath, [toolScript("tsx", "tsx"), script], { cwd: root });
+}
+
+/** The program's own notices. Debian keeps one copy of the long licences for all packages. */
+function copyright() {
+  const notices = execFileSync(join(source, "serf"), ["licenses"], { encoding: "utf8" });
+  return notices.replaceAll(
+    /(^The text of (LGPL-2\.1|LGPL-2|Apache-2\.0).*\n-{80}\n\n)[^]*?(?=^-{80}$)/gm,
+    "$1See /usr/share/common-licenses/$2.\n\n",
+  );
+}
+
 /** Debian reads the version from here. The changes are described in the release notes. */
 function changelog() {
   const date = new Date().toUTCString().replace("GMT", "+0000");
@@ -46,6 +70,6 @@ function changelog() {
 
   * Release ${version}.
 
- -- The maintainers of serf-ts <root@localhost>  ${date}
+ -- ${maintainer}  ${date}
 `;
 }

@@ -17,6 +17,10 @@ if (words[0] === "agent" && !words.some((word) => /^--?(h|help|v|version)$/.test
   setTimeout(() => {
     require("../../apps/cli/src/one-file/start-pages.ts").giveBackStartPages();
   }, 2_000).unref();
+} else if (words[0] === "licenses") {
+  // A package has these in a file beside the code.
+  process.stdout.on("error", ({ code }) => process.exit(code === "EPIPE" ? 0 : 1));
+  process.stdout.write(require("../../dist/LICENSES.txt"));
 } else {
   require("../../apps/cli/dist/bundle/serf.cjs");
 }

@@ -49,7 +49,7 @@ export async function commandsPage(): Promise<string> {
 }
 
 /** Flags that most commands have in common are shown once. */
-function sharedFlags(commands: readonly Command[]): readonly FlagSpec[] {
+export function sharedFlags(commands: readonly Command[]): readonly FlagSpec[] {
   const counts = new Map<FlagSpec, number>();
   for (const flag of commands.flatMap((command) => command.flags)) {
     counts.set(flag, (counts.get(flag) ?? 0) + 1);
