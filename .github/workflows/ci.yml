@@ -31,7 +31,12 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
+          # Tests build earlier releases from the history.
+          fetch-depth: 0
       - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
       - run: .ci/run
       - name: The digest of a whole scenario
         run: |
@@ -41,6 +46,27 @@ jobs:
         with:
           name: digest-${{ matrix.node }}
           path: digest-${{ matrix.node }}.txt
+
+  other-systems:
+    name: ${{ matrix.system }}
+    runs-on: ${{ matrix.system }}
+    timeout-minutes: 45
+    strategy:
+      fail-fast: false
+      matrix:
+        system: [windows-2025, macos-15]
+    steps:
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          persist-credentials: false
+      - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
+        with:
+          node-version: 24
+          package-manager-cache: false
+      - run: npm test
+        env:
+          # As on a developer's machine: the long tests need Linux.
+          CI: ""
 
   same-timeline:
     name: One timeline on every Node
@@ -92,8 +118,9 @@ jobs:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends debhelper podman
+      - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends debhelper lintian podman
       - run: npm run build:executable
       - run: npm run build:debian -- dist/serf
+      - run: lintian --fail-on error dist/serf-ts_*.deb
       - run: sudo packaging/debian/test.sh dist/serf-ts_*.deb
       - run: sudo packaging/container/test.sh dist/serf

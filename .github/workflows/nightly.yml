@@ -43,12 +43,21 @@ jobs:
             run: apt-get update -qq && apt-get install -y -qq serf nftables iproute2 && npx vitest run doctor.nightly --testTimeout=600000
           - what: properties from another seed
             run: PROPERTY_SEED=random npx vitest run packages
+          - what: the rehearsal of a release
+            run: npm run release:rehearse
+          - what: Windows' Node under Wine
+            run: apt-get update -qq && apt-get install -y -qq --no-install-recommends wine64 wine && npm run test:windows
           - what: mutants
             run: npm run mutate
     steps:
       - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
         with:
           persist-credentials: false
-      - run: git config --global --add safe.directory "$GITHUB_WORKSPACE"
+          # Tests build earlier releases from the history, and a release reads it.
+          fetch-depth: 0
+      - run: git config --global --add safe.directory "*"
+      - uses: mamba-org/setup-micromamba@d7c9bd84e824b79d2af72a2d4196c7f4300d3476 # v3.0.0
+        with:
+          init-shell: none
       - run: node tools/run/prepare.mjs
       - run: ${{ matrix.run }}

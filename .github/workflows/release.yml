@@ -2,7 +2,8 @@
 # publishes what npm does not have yet.
 #
 # npm has to name this workflow as the trusted publisher of each package; no token is kept anywhere.
-# A new package is published once by hand: docs/releasing.md.
+# A new package is published once by hand, and `npm run release:rehearse` tries the same commands:
+# docs/releasing.md.
 name: Release
 
 on:
@@ -16,7 +17,7 @@ permissions: {}
 concurrency: release
 
 jobs:
-  # Whatever runs code from the repository or from npm does it here, without a right to change anything.
+  # Whatever runs code from npm does it here, without a right to change anything.
   pack:
     if: github.event.workflow_run.conclusion == 'success' && github.event.workflow_run.event == 'push'
     runs-on: ubuntu-24.04
@@ -41,6 +42,9 @@ jobs:
       - run: npm run pack:packages
       - run: sudo apt-get update -qq && sudo apt-get install -y -qq --no-install-recommends debhelper
       - run: npm run build:debian
+        env:
+          DEBFULLNAME: ${{ vars.DEBFULLNAME }}
+          DEBEMAIL: ${{ vars.DEBEMAIL }}
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:
           name: packages
@@ -51,6 +55,7 @@ jobs:
           name: programs
           path: |
             dist/serf
+            dist/LICENSES.txt
             dist/*.deb
           if-no-files-found: error
 
@@ -68,13 +73,15 @@ jobs:
         with:
           ref: ${{ github.event.workflow_run.head_sha }}
           persist-credentials: false
+          # The change log names the commit of each changeset.
+          fetch-depth: 0
       - uses: actions/setup-node@820762786026740c76f36085b0efc47a31fe5020 # v7.0.0
         with:
           node-version: 24
           package-manager-cache: false
-      - run: npx --yes "$(node -p 'require("./package.json").packageManager')" install --frozen-lockfile --ignore-scripts
+      - run: node tools/run/prepare.mjs --no-build
       - run: |
-          npx changeset version
+          npm run release:version
           git add --all
           git diff --cached --binary >"$RUNNER_TEMP/versions.patch"
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
@@ -115,7 +122,17 @@ jobs:
     permissions:
       # Proves to npm which repository and workflow the packages come from.
       id-token: write
+      contents: read
     steps:
+      # Only these files, which use no code from npm.
+      - uses: actions/checkout@3d3c42e5aac5ba805825da76410c181273ba90b1 # v7.0.1
+        with:
+          ref: ${{ github.event.workflow_run.head_sha }}
+          persist-credentials: false
+          sparse-checkout: |
+            /tools/run/publish.mjs
+            /tools/run/workspace.mjs
+          sparse-checkout-cone-mode: false
       - uses: actions/download-artifact@3e5f45b2cfb9172054b4087a40e8e0b5a5461e7c # v8.0.1
         with:
           name: packages
@@ -125,27 +142,7 @@ jobs:
           # Comes with npm 11.6; publishing without a token needs 11.5.1.
           node-version: ^24.8
           package-manager-cache: false
-      - name: Every package exists, since a trusted publisher cannot create one
-        run: |
-          missing=0
-          for file in packages/*.tgz; do
-            tar -xzf "$file" package/package.json
-            name=$(node -p 'require("./package/package.json").name')
-            if ! npm view "$name" name >/dev/null; then
-              echo "::error::npm does not know $name. Publish $file once by hand: docs/releasing.md"
-              missing=1
-            fi
-          done
-          exit "$missing"
-      - name: Publish what npm does not have yet
-        run: |
-          for file in packages/*.tgz; do
-            tar -xzf "$file" package/package.json
-            package=$(node -p 'const it = require("./package/package.json"); it.name + "@" + it.version')
-            if [ -z "$(npm view "$package" version 2>/dev/null)" ]; then
-              npm publish --access public "./$file"
-            fi
-          done
+      - run: node tools/run/publish.mjs packages
 
   programs:
     name: The programs that need no Node
@@ -170,4 +167,4 @@ jobs:
           mv serf serf-linux-x64
           sha256sum serf-linux-x64 serf-ts_*.deb >SHA256SUMS
           gh release view "v$version" >/dev/null 2>&1 ||
-            gh release create "v$version" --target "$COMMIT" --generate-notes serf-linux-x64 serf-ts_*.deb SHA256SUMS
+            gh release create "v$version" --target "$COMMIT" --generate-notes serf-linux-x64 serf-ts_*.deb SHA256SUMS LICENSES.txt

@@ -5,7 +5,9 @@ import { describe, expect, it } from "vitest";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const folder = join(root, ".github/workflows");
-const names = readdirSync(folder).sort();
+const names = readdirSync(folder)
+  .filter((name) => !name.startsWith("."))
+  .sort();
 const { scripts } = JSON.parse(readFileSync(join(root, "package.json"), "utf8")) as {
   readonly scripts: Readonly<Record<string, string>>;
 };
@@ -47,13 +49,19 @@ describe("workflows", () => {
     expect(engines.node).toBe(">=20.19");
   });
 
-  it("of a release changes nothing in a job that runs the project's code", () => {
+  it("of a release changes nothing in a job that runs code from npm", () => {
     const text = readFileSync(join(folder, "release.yml"), "utf8");
     const jobs = text.split(/^ {2}(?=[\w-]+:$)/m).slice(1);
     const publishing = jobs.filter((job) => /id-token: write/.test(job));
 
     expect(publishing).toHaveLength(1);
-    expect(publishing[0]).not.toMatch(/actions\/checkout|npm (?:install|ci)/);
+    expect(publishing[0]?.match(/run: .*/g)).toEqual(["run: node tools/run/publish.mjs packages"]);
+    const checkedOut = publishing[0]?.match(/(?<=^ +\/)tools\S+/gm) ?? [];
+    const imports = checkedOut.flatMap(
+      (path) => readFileSync(join(root, path), "utf8").match(/(?<=from ")(?!node:)[^"]+/g) ?? [],
+    );
+    expect(checkedOut).toEqual(["tools/run/publish.mjs", "tools/run/workspace.mjs"]);
+    expect(imports).toEqual(["./workspace.mjs"]);
     const working = jobs.filter((each) => /npm run|npx|changeset version/.test(each));
     expect(working).toHaveLength(2);
     for (const job of working) expect(job).not.toMatch(/: write/);

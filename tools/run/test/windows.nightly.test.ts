@@ -1,0 +1,226 @@
+/**
+ * `npm run test:windows`: the packed program and libraries on Windows' Node, beside a Linux agent.
+ * Wine is not Windows. It shows that our code for Windows runs, not that Windows behaves the same.
+ */
+import { execFileSync } from "node:child_process";
+import { Resolver } from "node:dns/promises";
+import {
+  copyFileSync,
+  existsSync,
+  readdirSync,
+  readFileSync,
+  rmSync,
+  writeFileSync,
+} from "node:fs";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it } from "vitest";
+import { freePort } from "../../interop/src/free-port.ts";
+import { ourProgram } from "../../interop/src/programs.ts";
+import { outputOf, patienceMs, RunningProgram } from "../../interop/src/running-program.ts";
+import { root } from "../workspace.mjs";
+import { Wine, type WineProgram } from "./support/wine.ts";
+
+const SERF = String.raw`C:\My Cluster\node_modules\@x\serf-cli\bin\serf.js`;
+const PIPE = String.raw`unix:\\.\pipe\serf`;
+
+const wine = new Wine();
+const path = (name: string): string => join(wine.folder, name);
+const read = (name: string): string =>
+  existsSync(path(name)) ? readFileSync(path(name), "utf8") : "";
+const eventually = <T>(look: () => T | Promise<T>) =>
+  expect.poll(look, { timeout: patienceMs, interval: 250 });
+
+/** Runs Node to its end. @returns what it has printed. */
+async function node(words: readonly string[], exitCode = 0): Promise<string> {
+  const program = wine.node(...words);
+  expect([await program.ends(), program.output]).toEqual([exitCode, expect.any(String)]);
+  return program.output;
+}
+
+beforeAll(() => {
+  wine.install();
+  execFileSync(process.execPath, [join(root, "tools/run/pack.mjs"), path("packed")]);
+  const files = readdirSync(path("packed")).map((name) => `./packed/${name}`);
+  writeFileSync(path("package.json"), "{}");
+  execFileSync("npm", ["install", "--no-audit", "--no-bin-links", ...files], { cwd: wine.folder });
+}, 900_000);
+
+afterAll(() => wine.remove());
+
+describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_000 }, async () => {
+  const [linuxBind, linuxRpc, bind, http, dns] = [
+    `127.0.0.1:${await freePort()}`,
+    `127.0.0.1:${await freePort()}`,
+    `127.0.0.1:${await freePort()}`,
+    `127.0.0.1:${await freePort()}`,
+    `127.0.0.1:${await freePort()}`,
+  ];
+  const config = {
+    node_name: "WIN-DESKTOP-7",
+    bind,
+    rpc_addr: PIPE,
+    http_addr: http,
+    dns_addr: dns,
+    start_join: [linuxBind],
+    snapshot_path: String.raw`C:\My Cluster\snapshot`,
+    handler_timeout: "10s",
+    event_handlers: [
+      String.raw`user:deploy=echo %SERF_USER_EVENT% on %SERF_SELF_NAME%> "C:\My Cluster\event.txt"`,
+      "query:system=node -p process.platform",
+      'user:hang=node -e "setTimeout(Date, 60000)"',
+    ],
+    services: [
+      { name: "web", port: 8080, check: { script: "if exist broken exit 2", timeout: "20s" } },
+      { name: "api", port: 8081, check: { http: `http://${http}/healthz`, timeout: "20s" } },
+    ],
+  };
+  /** As Notepad saves it. */
+  const save = (values: object): void =>
+    writeFileSync(
+      path("agent.json"),
+      `\uFEFF${JSON.stringify(values, null, 2).replaceAll("\n", "\r\n")}`,
+    );
+  const onWindows = (command: string, ...words: string[]): Promise<string> =>
+    node([SERF, command, `-rpc-addr=${PIPE}`, ...words]);
+  const onLinux = (command: string, ...words: string[]): Promise<string> =>
+    outputOf(ourProgram().executable, [
+      ...ourProgram().words,
+      command,
+      `-rpc-addr=${linuxRpc}`,
+      ...words,
+    ]);
+  let linux: RunningProgram;
+  let agent: WineProgram;
+
+  beforeAll(async () => {
+    linux = RunningProgram.serf(ourProgram(), [
+      "agent",
+      "-node=linux",
+      `-bind=${linuxBind}`,
+      `-rpc-addr=${linuxRpc}`,
+    ]);
+    await linux.sees("Serf agent running!");
+    save(config);
+    await node([SERF, "validate", "-config-file=agent.json"]);
+    agent = wine.node(SERF, "agent", "-config-file=agent.json");
+    await agent.sees(/Join completed/);
+  }, 240_000);
+
+  afterAll(() => linux.kill());
+
+  it("joins, and takes commands on a named pipe", async () => {
+    await eventually(() => onLinux("members")).toMatch(/WIN-DESKTOP-7 .* alive/);
+    expect(await onWindows("members")).toMatch(/linux .* alive/);
+  });
+
+  // Not tested: a pipe that is in use. Wine lets a second program listen on it.
+  it("says what to write instead of a socket file", async () => {
+    const address = String.raw`-rpc-addr=unix:C:\My Cluster\serf.sock`;
+
+    expect(await node([SERF, "agent", "-bind=127.0.0.1:0", address], 1)).toContain(`write ${PIPE}`);
+  });
+
+  it("runs the handlers of events and queries in cmd.exe", async () => {
+    await onLinux("event", "-coalesce=false", "deploy");
+
+    await eventually(() => read("event.txt")).toBe("deploy on WIN-DESKTOP-7\r\n");
+    expect(await onLinux("query", "-timeout=10s", "system")).toContain("'WIN-DESKTOP-7': win32");
+  });
+
+  it("ends a handler that hangs, and says that taskkill has failed, as Wine's does", async () => {
+    rmSync(path("event.txt"), { force: true });
+
+    await onLinux("event", "-coalesce=false", "hang");
+    await onLinux("event", "-coalesce=false", "deploy");
+
+    await agent.sees(/taskkill .* may still run/);
+    await eventually(() => read("event.txt")).toContain("deploy");
+  });
+
+  it("checks its services, and a template follows them", async () => {
+    writeFileSync(
+      path("web.liquid"),
+      "servers:{% for s in services.web %} {{ s.port }}{% endfor %}",
+    );
+    const template = String.raw`C:\My Cluster\web.liquid:C:\My Cluster\web.conf:copy /y web.conf used.conf`;
+    const render = wine.node(SERF, "render", `-rpc-addr=${PIPE}`, `-template=${template}`);
+    await eventually(() => onLinux("services", "api")).toContain("passing");
+    await eventually(() => read("used.conf")).toBe("servers: 8080");
+
+    writeFileSync(path("broken"), "");
+    await eventually(() => onLinux("services", "web")).toContain("critical");
+    rmSync(path("broken"));
+
+    await eventually(() => onLinux("services", "web")).toContain("passing");
+    render.pressCtrlC();
+    expect(await render.ends()).toBe(0);
+  });
+
+  it("answers DNS and HTTP", async () => {
+    const resolver = new Resolver();
+    resolver.setServers([dns]);
+
+    await eventually(() => resolver.resolveSrv("api.service.serf")).toMatchObject([{ port: 8081 }]);
+    expect(await (await fetch(`http://${http}/v1/members`)).text()).toContain('"linux"');
+    expect(await (await fetch(`http://${http}/ui/`)).text()).toContain("<html");
+  });
+
+  it("is examined by the doctor, without errors about /proc", async () => {
+    const doctor = wine.node(SERF, "doctor", `-rpc-addr=${PIPE}`);
+    await doctor.ends();
+
+    expect(doctor.output).toContain("2 members");
+    expect(doctor.output).not.toMatch(/ENOENT|\\proc/);
+  });
+
+  it("is drained, and used again", async () => {
+    await onWindows("drain", "-reason=Windows Update");
+    await eventually(() => onLinux("services", "api")).toMatch(/draining +Windows Update/);
+
+    await onWindows("drain", "-off");
+    await eventually(() => onLinux("services", "api")).toContain("passing");
+  });
+
+  it("reloads its configuration", async () => {
+    save({ ...config, tags: { role: "büro" } });
+
+    await onWindows("reload");
+
+    await eventually(() => onLinux("members")).toContain("role=büro");
+  });
+
+  it("leaves, and has written its snapshot", async () => {
+    await onWindows("leave");
+
+    expect(await agent.ends()).toBe(0);
+    await eventually(() => onLinux("members")).toMatch(/WIN-DESKTOP-7 .* left/);
+    expect(read("snapshot")).toContain(`alive: linux ${linuxBind}`);
+  });
+});
+
+describe("on Windows", { timeout: 240_000 }, () => {
+  it("@x/swim starts members", async () => {
+    copyFileSync(join(root, "packages/swim/examples/three-members.ts"), path("three.mjs"));
+
+    expect(await node(["three.mjs"])).toContain("still here: ann\n");
+  });
+
+  it("@x/serf starts a member in a thread", async () => {
+    copyFileSync(join(root, "examples/node-program/blocked.mjs"), path("blocked.mjs"));
+
+    expect(await node(["blocked.mjs", "busy", "127.0.0.1:0"])).toBe("busy is alive\n");
+  });
+
+  it("the cluster of npm start answers its query, and leaves at Ctrl-C", async () => {
+    copyFileSync(join(root, "tools/run/local-cluster.mjs"), path("local-cluster.mjs"));
+    const code = 'import("./local-cluster.mjs").then((it) => it.runCluster(process.argv[1]))';
+    const cluster = wine.node("--eval", code, SERF);
+    const words = await cluster.sees(/\.\\serf (query .*uptime)/);
+
+    expect(await node([SERF, ...words.split(" ")])).toMatch(/: up \d+ minutes/);
+    cluster.pressCtrlC();
+
+    expect(await cluster.ends()).toBe(0);
+    expect(cluster.output).toContain("All nodes have left");
+  });
+});
