@@ -8,8 +8,10 @@
  */
 export type {
   AgentLink,
+  ClusterCatalogue,
   ClusterMember,
   GatewayAgent,
+  KeptCatalogue,
   MissingMember,
   TrustedList,
 } from "./agent/gateway-agent.ts";

@@ -291,6 +291,13 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#context.registry.revision;
   }
 
+  /** The watcher is called during each change, so it must only take a note. @internal */
+  watchMembers(watcher: (name: string, member: Member | undefined) => void): () => void {
+    const { watchers } = this.#context.registry;
+    watchers.add(watcher);
+    return () => void watchers.delete(watcher);
+  }
+
   /** All members, including those that failed or left. */
   members(): readonly Member[] {
     return this.#membership.members();

@@ -62,6 +62,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "config",
       "discovery",
       "rpc/client",
+      "catalogue",
       "services",
       "services/checks",
       "doctor/facts",

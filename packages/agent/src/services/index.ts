@@ -4,7 +4,8 @@
  * @packageDocumentation
  */
 export * from "@x/serf/services";
+export type { FollowedServices, FollowServicesOptions } from "@x/serf/services/node";
+export { AgentCatalogue, type AgentView } from "../catalogue/agent-catalogue.ts";
+export { asksDirectly, followServices } from "../catalogue/follow-services.ts";
 export { CHECK_QUERY, fetchCheckOutputs } from "./check-query.ts";
 export type { AskCluster, CheckAnswers, CheckQuery } from "./check-query.ts";
-export { serviceJson } from "./service-json.ts";
-export type { AddressedMember, InstanceJson, ServiceJson } from "./service-json.ts";

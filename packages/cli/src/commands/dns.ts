@@ -12,7 +12,7 @@ export const dnsCommand: Command = {
   usageWords: "[options]",
   description:
     "Answers DNS queries about the members that a running agent knows, over UDP and TCP: " +
-    "NAME.node.serf, ROLE.service.serf, VALUE.KEY.tag.serf, and their addresses.",
+    "NAME.node.serf, [TAG.]SERVICE.service.serf, VALUE.KEY.tag.serf, and their addresses.",
   flags: [
     valueFlag("text", "dns-addr", "addr", "Address to listen on.", {
       shownDefault: `127.0.0.1:${DEFAULT_PORT}`,
@@ -21,6 +21,12 @@ export const dnsCommand: Command = {
     valueFlag("duration", "dns-ttl", "duration", "How long resolvers may keep an answer.", {
       shownDefault: "0s",
     }),
+    valueFlag(
+      "text",
+      "dns-prefer",
+      "key",
+      "Answer with the instances whose member has the agent's value of this tag, while one is usable.",
+    ),
     ...connectionFlags,
   ],
   run: (invocation) =>
@@ -33,6 +39,7 @@ export const dnsCommand: Command = {
         listen: parseListenAddress(address, DEFAULT_PORT),
         domain: textFlag(flags, "dns-domain") || "serf.",
         ttlSeconds: numberFlag(flags, "dns-ttl", 0) / 1_000,
+        preferredTag: textFlag(flags, "dns-prefer"),
         onFault,
         onWarning: (text) => onFault(`Warning: ${text}`),
       });

@@ -107,8 +107,10 @@ async function printAll(
   agent: RemoteAgent,
   jobs: readonly TemplateJob[],
 ): Promise<number> {
-  if (!agent.link.isReady) return refuse(terminal, agent);
-  const list = await agent.trusted();
+  const list = await agent.trusted().catch((error: unknown) => {
+    if (agent.link.isReady) throw error;
+  });
+  if (list === undefined || !agent.link.isReady) return refuse(terminal, agent);
   for (const job of jobs) {
     terminal.writeOut(`> ${job.spec.target}\n${shownText(terminal, job.render(list))}\n`);
   }

@@ -1,13 +1,23 @@
 /** Lists the services of a cluster, or the instances of one. */
 import { didYouMean, FlagError, jsonText, parseFlags } from "@x/agent/flags";
-import type { RpcClient } from "@x/agent/rpc-client";
-import { fetchCheckOutputs, isSameService, serviceJson, servicesOf } from "@x/agent/services";
+import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
+import {
+  type CatalogueView,
+  fetchCheckOutputs,
+  followServices,
+  isSameService,
+  serviceJson,
+} from "@x/agent/services";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
-import { instanceCells, lineText, usableText } from "../format/service-line.ts";
+import { instanceCells, lastResortNote, lineText, usableText } from "../format/service-line.ts";
 import { shownJson } from "../format/shown-text.ts";
+import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
+
+/** How long members have to send their documents, in milliseconds. */
+const DOCUMENTS_MS = 5_000;
 
 /** `serf services`. */
 export const servicesCommand: Command = {
@@ -32,11 +42,12 @@ export const servicesCommand: Command = {
     }
     if (positional.length > 1) return fail(terminal, usage(servicesCommand));
     const [name] = positional;
-    return withAgent(invocation, "Error retrieving services", (client) =>
-      name === undefined
-        ? listServices(client, invocation)
-        : listInstances(client, name, invocation),
-    );
+    return withAgent(invocation, "Error retrieving services", async (client) => {
+      const catalogue = await readCatalogue(client, terminal);
+      return name === undefined
+        ? listServices(catalogue, invocation)
+        : listInstances({ client, catalogue, name }, invocation);
+    });
   },
 };
 
@@ -49,13 +60,35 @@ function withLateFlags(invocation: Invocation): Invocation {
   return { ...invocation, flags, positional: [name, ...flags.positional] };
 }
 
-async function listServices(client: RpcClient, { terminal, flags }: Invocation): Promise<number> {
-  const services = servicesOf(await client.members());
+/** The catalogue as it is now. Members whose documents do not arrive are named. */
+async function readCatalogue(
+  client: RpcClient,
+  terminal: Terminal,
+): Promise<CatalogueView<RpcMember>> {
+  const catalogue = await followServices(client, { waitMs: DOCUMENTS_MS });
+  await catalogue.close();
+  for (const { members, refusal } of catalogue.missingDocuments()) {
+    const living = [...members].filter((name) => catalogue.member(name)?.status === "alive");
+    if (living.length === 0) continue;
+    const others = living.length > 1 ? ` and ${living.length - 1} more` : "";
+    const fault = refusal === undefined ? "does not arrive" : `is refused: ${refusal}`;
+    const text = `the services of ${living[0]}${others} may be incomplete: their document ${fault}`;
+    terminal.writeErr(`Warning: ${lineText(text)}\n`);
+  }
+  return catalogue;
+}
+
+function listServices(catalogue: CatalogueView, { terminal, flags }: Invocation): number {
+  const services = catalogue.services();
   if (textFlag(flags, "format") === "json") {
     const json = jsonText({ services: services.map((each) => serviceJson(each)) });
     terminal.writeOut(`${shownJson(terminal, json)}\n`);
   } else if (services.length > 0) {
-    const rows = services.map((each) => [lineText(each.name), usableText(each)]);
+    const rows = services.map((each) => [
+      lineText(each.name),
+      usableText(each),
+      ...lastResortNote(each),
+    ]);
     terminal.writeOut(`${formatColumns(rows)}\n`);
   } else if (terminal.isInteractive) {
     terminal.writeErr("No member has a service. Declare one with `serf agent -service=web:80`.\n");
@@ -64,24 +97,24 @@ async function listServices(client: RpcClient, { terminal, flags }: Invocation):
 }
 
 async function listInstances(
-  client: RpcClient,
-  name: string,
+  { client, catalogue, name }: { client: RpcClient; catalogue: CatalogueView; name: string },
   { terminal, flags }: Invocation,
 ): Promise<number> {
-  const services = servicesOf(await client.members());
-  const service =
-    services.find((each) => each.name === name) ??
-    services.find((each) => isSameService(each.name, name));
+  const service = catalogue.service(name);
   if (service === undefined) {
-    const names = services.map((each) => each.name);
+    const names = catalogue.services().map((each) => each.name);
     return fail(terminal, `No member has a service "${name}".${didYouMean(name, names)}`);
   }
   const outputs = await fetchCheckOutputs(service.instances, (query) => client.query(query));
   if (textFlag(flags, "format") === "json") {
     terminal.writeOut(`${shownJson(terminal, jsonText(serviceJson(service, outputs)))}\n`);
   } else {
-    const rows = serviceJson(service, outputs).instances.map(instanceCells);
-    terminal.writeOut(`${formatColumns(rows)}\n`);
+    const { instances } = serviceJson(service, outputs);
+    const hasIds = instances.some(({ id }) => !isSameService(id, name));
+    const rows = instances.map((each) =>
+      instanceCells(each).toSpliced(1, 0, ...(hasIds ? [lineText(each.id)] : [])),
+    );
+    terminal.writeOut(`${[formatColumns(rows), ...lastResortNote(service)].join("\n")}\n`);
   }
   return 0;
 }

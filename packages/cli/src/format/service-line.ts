@@ -1,19 +1,42 @@
 /** How `serf services` and `serf top` show services and their instances. */
 import { harmless } from "@x/agent/flags";
-import type { InstanceJson, Service } from "@x/agent/services";
+import {
+  type CatalogueService,
+  type InstanceJson,
+  lastResortText,
+  type Service,
+  shownState,
+} from "@x/agent/services";
 
 /** Usable and all instances: `2/3`. */
 export function usableText({ usableCount, instances }: Service): string {
   return `${usableCount}/${instances.length}`;
 }
 
-/** Member, address and state, and then the reason of a drain and the output of a check. */
+/** What a service's last resort is; nothing if it has none. */
+export function lastResortNote({ lastResort }: CatalogueService): readonly string[] {
+  return lastResort === undefined ? [] : [`last resort: ${lastResortText(lastResort)}`];
+}
+
+/** Member, address and state, and then what is known of a drain, a hold and a check. */
 export function instanceCells(instance: InstanceJson): readonly string[] {
-  const { name, address, state, reason = "", output } = instance;
+  const { name, address, state, reason = "", output, drain = {}, held_until: heldUntil } = instance;
   const isUnanswered = output === undefined && (state === "warning" || state === "critical");
-  const notes = [reason, output ?? (isUnanswered ? "(no answer from its check)" : "")];
+  const notes = [
+    instance.serving && state !== "passing" && state !== "warning" ? "gets traffic" : "",
+    reason,
+    [
+      drain.since && `since ${drain.since}`,
+      drain.until && `until ${drain.until}`,
+      drain.account && `by ${drain.account}`,
+    ]
+      .filter(Boolean)
+      .join(" "),
+    heldUntil === undefined || output?.startsWith("held until") ? "" : `held until ${heldUntil}`,
+    output ?? (isUnanswered ? "(no answer from its check)" : ""),
+  ];
   const note = notes.filter((each) => each !== "").join("; ");
-  return [name, address, state, ...(note === "" ? [] : [note])].map(lineText);
+  return [name, address, shownState(instance), ...(note === "" ? [] : [note])].map(lineText);
 }
 
 /** Text from another member, as a part of one line. */

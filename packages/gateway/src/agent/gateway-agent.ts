@@ -7,11 +7,23 @@
 import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
 import { type RpcAnswer, RpcError, type RpcKeyOutcome, type RpcMember } from "@x/agent/rpc-client";
+import type { CatalogueView } from "@x/serf/services";
 import type { Coordinate } from "@x/vivaldi";
 import type { RecordFeed } from "../records/record-feed.ts";
 
 /** A member, as all parts of the gateway use it. */
 export type ClusterMember = RpcMember;
+
+/** The services of the cluster, and who gets their traffic. */
+export type ClusterCatalogue = CatalogueView<ClusterMember>;
+
+/** An agent's catalogue. */
+export interface KeptCatalogue {
+  /** Always the same object. While the agent is not ready, it has the last list that could be trusted. */
+  readonly catalogue: ClusterCatalogue;
+  /** `false` until there has been such a list, with its documents. */
+  readonly isTrusted: boolean;
+}
 
 /** A query to the cluster. */
 export interface ClusterQuery {
@@ -53,7 +65,7 @@ export interface AgentLink {
   readonly doubt?: string;
 }
 
-/** The members from which DNS answers, files and lists of targets are made. */
+/** The members from which files are made. */
 export interface TrustedList {
   /** All members, sorted by name. */
   readonly members: readonly ClusterMember[];
@@ -61,9 +73,11 @@ export interface TrustedList {
   readonly suspects: ReadonlySet<string>;
   /**
    * Empty, unless the agent may be cut off: the members that failed lately, with the status
-   * `alive`. They are for answers that would be empty otherwise (`service-lists.ts`).
+   * `alive`. They are for answers that would be empty otherwise.
    */
   readonly lastResort: readonly ClusterMember[];
+  /** The catalogue that it was made of, which goes on changing. Absent: plain tags say everything. */
+  readonly catalogue?: ClusterCatalogue;
 }
 
 /** A member that the agent's snapshot knew, and that has not been seen since the agent's start. */
@@ -96,6 +110,8 @@ export interface GatewayAgent {
    * @returns the same object as before if nothing has changed.
    */
   trusted?(maxAgeMs?: number): Promise<TrustedList>;
+  /** Call it through `trustedCatalogue` or `currentCatalogue`, which have a default. */
+  catalogue?(maxAgeMs?: number): Promise<KeptCatalogue>;
   /** Empty if the agent does not know of any, as HashiCorp's never does. */
   missingMembers?(): Promise<readonly MissingMember[]>;
   stats(): Promise<AgentStats>;
@@ -124,6 +140,11 @@ export interface GatewayAgent {
   /** The agent's metrics; `undefined` for an agent in another process, which cannot send them. */
   metrics(): MetricsSnapshot | undefined;
   close(): Promise<void>;
+}
+
+/** The state of an agent that answers. */
+export function linkOf({ fault, doubt }: { fault: string; doubt: string | undefined }): AgentLink {
+  return { isReady: fault === "", isAnswering: true, fault, ...(doubt !== undefined && { doubt }) };
 }
 
 /** The text with which an agent refuses an event that it has no room for. */

@@ -5,12 +5,15 @@
  * is older than the question, and a thousand questions at the same time need only two calls.
  */
 import { isDeepStrictEqual } from "node:util";
+import type { AgentView } from "@x/agent/services";
 import { type ClusterMember, sortMembers } from "./gateway-agent.ts";
-import type { AgentView } from "./list-trust.ts";
+
+/** What an agent says at one moment, with all its members. */
+export type WholeView = AgentView<ClusterMember> & { readonly members: readonly ClusterMember[] };
 
 export class LatestMembers {
-  readonly #fetch: () => Promise<AgentView>;
-  readonly #onView: (view: AgentView) => void;
+  readonly #fetch: () => Promise<WholeView>;
+  readonly #onView: (view: WholeView) => void;
   #given: readonly ClusterMember[] | undefined;
   #sorted: readonly ClusterMember[] | undefined;
   #fetchedMs = Number.NEGATIVE_INFINITY;
@@ -21,7 +24,7 @@ export class LatestMembers {
    * @param fetch - gives the members in any order.
    * @param onView - called after each call, with the members sorted.
    */
-  constructor(fetch: () => Promise<AgentView>, onView: (view: AgentView) => void) {
+  constructor(fetch: () => Promise<WholeView>, onView: (view: WholeView) => void) {
     this.#fetch = fetch;
     this.#onView = onView;
   }

@@ -10,7 +10,11 @@ import type {
 } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
 import { addressText, RpcError, type RpcEvent, type RpcKeyOutcome } from "@x/agent/rpc-client";
+import { AgentCatalogue } from "@x/agent/services";
 import type { Member } from "@x/serf";
+import type { MemberNews } from "@x/serf/services";
+import { MemberNewsFeed, tryTcp } from "@x/serf/services/node";
+import { systemClock } from "@x/swim/internal";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord } from "./event-record.ts";
 import {
@@ -19,16 +23,16 @@ import {
   type ClusterMember,
   type ClusterQuery,
   type GatewayAgent,
+  type KeptCatalogue,
+  linkOf,
   type MissingMember,
   noRoomError,
-  sortMembers,
   type TrustedList,
 } from "./gateway-agent.ts";
-import { ListTrust } from "./list-trust.ts";
 import { LogFeeds, type LogSource } from "./log-feeds.ts";
 import { logRecord } from "./log-record.ts";
 import { askedMembers } from "./member-filter.ts";
-import { refuseWithoutList } from "./trusted-list.ts";
+import { listOf, refuseWithoutList } from "./trusted-list.ts";
 
 export interface LocalAgentParts {
   readonly agent: Pick<Agent, "backend" | "serf" | "rpcAddress">;
@@ -45,10 +49,9 @@ export class LocalAgent implements GatewayAgent {
   readonly #parts: LocalAgentParts;
   readonly #logs: LogFeeds;
   readonly #unsubscribe: () => void;
-  readonly #trust: ListTrust;
+  readonly #kept: AgentCatalogue<ClusterMember>;
+  readonly #feed: MemberNewsFeed;
   #observedMs = Number.NEGATIVE_INFINITY;
-  #revision = Number.NaN;
-  #members: readonly ClusterMember[] = [];
 
   readonly stats: GatewayAgent["stats"] = () => this.#do((backend) => backend.stats());
   readonly coordinate: GatewayAgent["coordinate"] = (name) =>
@@ -71,15 +74,21 @@ export class LocalAgent implements GatewayAgent {
   constructor(parts: LocalAgentParts) {
     this.#parts = parts;
     this.#logs = new LogFeeds((level, feed) => Promise.resolve(this.#followLog(level, feed)));
-    this.#trust = new ListTrust((text) => parts.log.log?.("WARN", "agent", text));
+    const { serf } = parts.agent;
+    this.#kept = new AgentCatalogue({
+      clock: systemClock,
+      ask: async ({ name, payload, ...query }) => serf.query(name, payload, query),
+      isDirect: () => true,
+      tryConnection: tryTcp,
+      warn: (text) => parts.log.log?.("WARN", "agent", text),
+    });
+    this.#feed = new MemberNewsFeed(serf, systemClock, (news) => this.#observe(news));
     this.events.onDrop = ({ isFirst }) => {
       parts.metrics.count?.(["serf", "lost_events"]);
       if (isFirst) parts.log.log?.("WARN", "agent", "Dropping events for a slow HTTP client");
     };
     this.#unsubscribe = parts.agent.backend.subscribeEvents((event) => {
       this.events.push(eventRecord(toRpcEvent(event)));
-      // The time of a failure must be known also if nobody asks for the list.
-      if (event.kind === "member-failed" || event.kind === "member-join") this.#observe();
     });
   }
 
@@ -88,18 +97,23 @@ export class LocalAgent implements GatewayAgent {
     if (state !== "alive") {
       return { isReady: false, isAnswering: true, fault: `this member is ${state}` };
     }
-    this.#observe();
-    return this.#trust.link;
+    this.#observe({});
+    return linkOf(this.#kept);
   }
 
   members(): Promise<readonly ClusterMember[]> {
-    return Promise.resolve(this.#currentMembers());
+    return Promise.resolve(this.#kept.catalogue.members());
+  }
+
+  async catalogue(maxAgeMs = 0): Promise<KeptCatalogue> {
+    if (performance.now() - this.#observedMs >= maxAgeMs) this.#observe({});
+    return this.#kept;
   }
 
   async trusted(maxAgeMs = 0): Promise<TrustedList> {
-    const isChanged = this.#parts.agent.backend.memberRevision !== this.#revision;
-    if (isChanged || performance.now() - this.#observedMs >= maxAgeMs) this.#observe();
-    return this.#trust.list ?? refuseWithoutList(this.link.fault);
+    await this.catalogue(maxAgeMs);
+    await this.#kept.started;
+    return this.#kept.isTrusted ? listOf(this.#kept.catalogue) : refuseWithoutList(this.link.fault);
   }
 
   missingMembers(): Promise<readonly MissingMember[]> {
@@ -144,26 +158,17 @@ export class LocalAgent implements GatewayAgent {
 
   async close(): Promise<void> {
     this.#unsubscribe();
+    this.#feed.close();
+    this.#kept.close();
     this.events.close();
     await this.#logs.close();
   }
 
-  #currentMembers(): readonly ClusterMember[] {
-    const { backend } = this.#parts.agent;
-    if (backend.memberRevision !== this.#revision) {
-      this.#revision = backend.memberRevision;
-      this.#members = sortMembers(backend.members().map(toClusterMember));
-      this.#observedMs = Number.NEGATIVE_INFINITY;
-    }
-    return this.#members;
-  }
-
-  #observe(): void {
-    const { serf, backend } = this.#parts.agent;
-    const members = this.#currentMembers();
+  /** Members bring their own news. Whether the agent is ready, and whom it suspects, must be asked. */
+  #observe(news: MemberNews<Member>): void {
     this.#observedMs = performance.now();
-    const view = { name: serf.localMember.name, members, knowledge: backend.readiness() };
-    this.#trust.observe(view, this.#observedMs);
+    const members = Array.from(news.members ?? [], toClusterMember);
+    this.#kept.observe({ ...news, members, knowledge: this.#parts.agent.backend.readiness() });
   }
 
   async #keys(

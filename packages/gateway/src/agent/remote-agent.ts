@@ -14,30 +14,34 @@ import {
   type RpcEvent,
   type Subscription,
 } from "@x/agent/rpc-client";
+import { AgentCatalogue, asksDirectly } from "@x/agent/services";
+import { tryTcp } from "@x/serf/services/node";
+import { systemClock } from "@x/swim/internal";
 import type { Coordinate } from "@x/vivaldi";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord } from "./event-record.ts";
 import { copyStream } from "./followed-stream.ts";
-import type {
-  AgentLink,
-  AgentStats,
-  ClusterAnswers,
-  ClusterMember,
-  ClusterQuery,
-  GatewayAgent,
-  MissingMember,
-  TrustedList,
+import {
+  type AgentLink,
+  type AgentStats,
+  type ClusterAnswers,
+  type ClusterMember,
+  type ClusterQuery,
+  type GatewayAgent,
+  type KeptCatalogue,
+  linkOf,
+  type MissingMember,
+  type TrustedList,
 } from "./gateway-agent.ts";
 import { LastAnswers } from "./last-answers.ts";
-import { LatestMembers } from "./latest-members.ts";
-import { type AgentView, ListTrust } from "./list-trust.ts";
+import { LatestMembers, type WholeView } from "./latest-members.ts";
 import { LogFeeds } from "./log-feeds.ts";
 import { askedMembers } from "./member-filter.ts";
 import { RemoteAnswers } from "./remote-answers.ts";
 import { RemoteEvents } from "./remote-events.ts";
 import { CONNECT_MS, type RemoteAddress, RemoteLink } from "./remote-link.ts";
 import { followRemoteLog } from "./remote-log.ts";
-import { refuseWithoutList } from "./trusted-list.ts";
+import { listOf, refuseWithoutList } from "./trusted-list.ts";
 import { WatchedConnection } from "./watched-connection.ts";
 
 export interface RemoteAgentOptions extends RemoteAddress {
@@ -50,10 +54,12 @@ export interface RemoteAgentOptions extends RemoteAddress {
  * could notice the difference, and long enough to answer a thousand questions with one call.
  */
 const DEFAULT_AGE_MS = 5;
-/** How long `trusted` waits before it gives the last list, in milliseconds. Resolvers wait 1 s or more. */
+/** How long `catalogue` waits before it gives the last list, in milliseconds. Resolvers wait 1 s or more. */
 const PATIENCE_MS = 250;
 /** How often the agent is asked whether it still answers, in milliseconds. */
 const HEARTBEAT_MS = 500;
+/** While nobody asks for it, the list may be this old for each member, in milliseconds. */
+const AGE_PER_MEMBER_MS = 5;
 
 /** While no agent answers it keeps its last data, and `link` has the reason. */
 export class RemoteAgent implements GatewayAgent {
@@ -61,7 +67,7 @@ export class RemoteAgent implements GatewayAgent {
   readonly #remote: RemoteAgentOptions;
   readonly #link: RemoteLink;
   readonly #members: LatestMembers;
-  readonly #trust: ListTrust;
+  readonly #kept: AgentCatalogue<ClusterMember>;
   readonly #stats: LastAnswers<AgentStats> = new LastAnswers(() => 1);
   readonly #coordinates: LastAnswers<Coordinate | undefined> = new LastAnswers(
     () => this.#members.last?.length ?? 0,
@@ -73,6 +79,7 @@ export class RemoteAgent implements GatewayAgent {
   readonly #heartbeat: NodeJS.Timeout;
   #connection: WatchedConnection | undefined;
   #name = "";
+  #isDirect = false;
   #missing: readonly MissingMember[] = [];
   /** What the operator was last told about a fault; empty = all is well. */
   #toldFault = "";
@@ -95,7 +102,14 @@ export class RemoteAgent implements GatewayAgent {
   private constructor(remote: RemoteAgentOptions) {
     this.#remote = remote;
     this.events = new RecordFeed(Date.now() * 1_000);
-    this.#trust = new ListTrust((text) => remote.onChange?.(text));
+    this.#kept = new AgentCatalogue({
+      clock: systemClock,
+      // An agent answers a query's request at once, and sends the members' answers between others.
+      ask: async (query) => this.#link.client?.query(query),
+      isDirect: () => this.#isDirect,
+      tryConnection: tryTcp,
+      warn: (text) => remote.onChange?.(text),
+    });
     this.#members = new LatestMembers(
       () => this.#fetchView(),
       (view) => this.#observe(view),
@@ -106,7 +120,7 @@ export class RemoteAgent implements GatewayAgent {
       onLost: (fault) => {
         this.#connection = undefined;
         this.#wasAway = true;
-        this.#trust.noteLoss();
+        this.#kept.noteLoss();
         this.#tell(this.#unreachable(fault).message);
       },
     });
@@ -133,7 +147,7 @@ export class RemoteAgent implements GatewayAgent {
     if (absence !== undefined) {
       return { isReady: false, isAnswering: false, fault: absence };
     }
-    return this.#trust.link;
+    return linkOf(this.#kept);
   }
 
   async members(maxAgeMs: number = DEFAULT_AGE_MS): Promise<readonly ClusterMember[]> {
@@ -146,7 +160,7 @@ export class RemoteAgent implements GatewayAgent {
     }
   }
 
-  async trusted(maxAgeMs: number = DEFAULT_AGE_MS): Promise<TrustedList> {
+  async catalogue(maxAgeMs: number = DEFAULT_AGE_MS): Promise<KeptCatalogue> {
     const patienceMs = PATIENCE_MS - (this.#connection?.waitedMs ?? PATIENCE_MS);
     if (patienceMs > 0 && !this.#members.isFresh(maxAgeMs)) {
       await new Promise<void>((resolve) => {
@@ -154,7 +168,13 @@ export class RemoteAgent implements GatewayAgent {
         void this.#refresh().then(() => resolve(clearTimeout(timer)));
       });
     }
-    return this.#trust.list ?? refuseWithoutList(this.link.fault);
+    return this.#kept;
+  }
+
+  async trusted(maxAgeMs?: number): Promise<TrustedList> {
+    await this.catalogue(maxAgeMs);
+    await this.#kept.started;
+    return this.#kept.isTrusted ? listOf(this.#kept.catalogue) : refuseWithoutList(this.link.fault);
   }
 
   async missingMembers(): Promise<readonly MissingMember[]> {
@@ -214,6 +234,7 @@ export class RemoteAgent implements GatewayAgent {
   async close(): Promise<void> {
     this.#isClosed = true;
     clearInterval(this.#heartbeat);
+    this.#kept.close();
     this.events.close();
     await Promise.all([this.#logs.close(), this.#link.close(), this.#closeOtherClients()]);
   }
@@ -228,7 +249,9 @@ export class RemoteAgent implements GatewayAgent {
       },
     });
     const events = await connection.call(allEvents);
-    this.#name = (await connection.call(() => client.stats()))["agent"]?.["name"] ?? "";
+    const stats = await connection.call(() => client.stats());
+    this.#name = stats["agent"]?.["name"] ?? "";
+    this.#isDirect = asksDirectly(stats);
     this.#connection = connection;
     if (this.#wasAway) this.events.pushGap("agent-connection-lost");
     this.#wasAway = false;
@@ -241,25 +264,26 @@ export class RemoteAgent implements GatewayAgent {
     await Promise.all([this.#members.within(0), this.stats()]);
   }
 
-  async #fetchView(): Promise<AgentView> {
+  async #fetchView(): Promise<WholeView> {
     // In this order, because an agent may become ready between the two calls.
     const [knowledge, members] = await this.#read(
       async (client) => [await client.readiness(), await client.members()] as const,
     );
     this.#missing = knowledge?.missingMembers ?? [];
-    return { name: this.#name, members, knowledge };
+    return { self: this.#name, members, isComplete: true, knowledge };
   }
 
-  #observe(view: AgentView): void {
-    this.#trust.observe(view, performance.now());
-    const { fault } = this.#trust.link;
+  #observe(view: WholeView): void {
+    this.#kept.observe(view);
+    const fault = this.#kept.listFault;
     this.#tell(fault && `The agent at ${this.#remote.address} is not ready: ${fault}`);
   }
 
-  /** No event says that an agent has become ready or is back, so the list is read until then. */
+  /** Events come up to three seconds late, and none says that an agent has become ready or is back. */
   #beat(): void {
     if (this.#connection?.waitedMs !== 0) return;
-    if (this.#toldFault !== "" || this.#trust.link.doubt !== undefined) void this.#refresh();
+    const ageMs = AGE_PER_MEMBER_MS * (this.#members.last?.length ?? 0);
+    if (this.#toldFault !== "" || !this.#members.isFresh(ageMs)) void this.#refresh();
     else this.stats().catch(this.#noteFailure);
   }
 

@@ -12,6 +12,7 @@ import { decodeName } from "@x/swim/wire";
 export const recordType = {
   A: 1,
   NS: 2,
+  CNAME: 5,
   SOA: 6,
   PTR: 12,
   TXT: 16,

@@ -46,7 +46,7 @@ export function addressRecords(bytes: Uint8Array): readonly DnsRecord[] {
   return [{ type: data.length === 4 ? recordType.A : recordType.AAAA, data }];
 }
 
-export function nameRecord(type: "PTR" | "NS", target: Labels): DnsRecord {
+export function nameRecord(type: "PTR" | "NS" | "CNAME", target: Labels): DnsRecord {
   return { type: recordType[type], data: nameBytes(target) };
 }
 
@@ -58,9 +58,16 @@ export function textRecord(text: string): DnsRecord {
   return { type: recordType.TXT, data: Buffer.concat(strings.flatMap(withLength)) };
 }
 
-/** All targets have the same priority and weight, 1. */
-export function serviceRecord(port: number, target: Labels, address: Uint8Array): DnsRecord {
-  const data = Buffer.concat([Uint8Array.of(0, 1, 0, 1, port >> 8, port), nameBytes(target)]);
+/** All targets have the same priority, 1. `address` is empty if it is not known. */
+export function serviceRecord(server: {
+  readonly port: number;
+  readonly weight: number;
+  readonly target: Labels;
+  readonly address: Uint8Array;
+}): DnsRecord {
+  const { port, weight, target, address } = server;
+  const numbers = Uint8Array.of(0, 1, weight >> 8, weight, port >> 8, port);
+  const data = Buffer.concat([numbers, nameBytes(target)]);
   const [targetAddress] = addressRecords(address);
   return { type: recordType.SRV, data, ...(targetAddress !== undefined && { targetAddress }) };
 }
@@ -74,6 +81,12 @@ export function soaRecord(
   for (const [index, value] of values.entries()) numbers.writeUInt32BE(value, 4 * index);
   const names = ["ns", "hostmaster"].map((first) => nameBytes([first, ...domain]));
   return { type: recordType.SOA, data: Buffer.concat([...names, numbers]) };
+}
+
+/** An answer must not have a record twice. Source: RFC 2181 §5. */
+export function distinct(records: readonly DnsRecord[]): readonly DnsRecord[] {
+  const keyOf = ({ type, data }: DnsRecord): string => String.fromCharCode(type, ...data);
+  return [...new Map(records.map((record) => [keyOf(record), record])).values()];
 }
 
 function withLength(bytes: Uint8Array): readonly Uint8Array[] {

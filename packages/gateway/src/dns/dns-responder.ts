@@ -1,5 +1,5 @@
 /** Turns the bytes of a question into the bytes of its answer. It has no socket and no timer. */
-import type { TrustedList } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import { DnsFault, type DnsQuestion, readQuestion, responseCode } from "./dns-message.ts";
 import { MESSAGE_BYTE_LIMIT, writeAnswer, writeFault } from "./dns-writer.ts";
@@ -40,10 +40,14 @@ export class DnsResponder {
   /**
    * No packet makes it throw.
    *
-   * @param list - `undefined` while no list of members can be trusted.
+   * @param catalogue - `undefined` while no list of members can be trusted.
    * @returns `undefined` if the packet gets no answer.
    */
-  respond(packet: Buffer, way: AnswerWay, list: TrustedList | undefined): Buffer | undefined {
+  respond(
+    packet: Buffer,
+    way: AnswerWay,
+    catalogue: ClusterCatalogue | undefined,
+  ): Buffer | undefined {
     let question: DnsQuestion;
     try {
       question = readQuestion(packet);
@@ -53,10 +57,15 @@ export class DnsResponder {
     }
     const answer =
       question.ednsVersion === 0
-        ? this.#zone.answer(question, list)
+        ? this.#zone.answer(question, catalogue)
         : { code: responseCode.badVersion };
     const limit = byteLimit(way, question);
     return writeAnswer(question, answer, { ttlSeconds: this.#ttlSeconds, limit });
+  }
+
+  /** Stops following the catalogue. */
+  close(): void {
+    this.#zone.close();
   }
 }
 

@@ -3,8 +3,8 @@ import { isIP } from "node:net";
 import { joinHostPort } from "@x/agent/flags";
 import { RpcError } from "@x/agent/rpc-client";
 import { addressBytes } from "@x/swim/wire";
-import type { GatewayAgent, TrustedList } from "../agent/gateway-agent.ts";
-import { trustedList } from "../agent/trusted-list.ts";
+import type { ClusterCatalogue, GatewayAgent } from "../agent/gateway-agent.ts";
+import { trustedCatalogue } from "../agent/trusted-list.ts";
 import type { ListenAddress } from "../listen-address.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import { type AnswerWay, DnsResponder } from "./dns-responder.ts";
@@ -28,6 +28,13 @@ export interface DnsServerOptions {
   /** The domain of the zone, such as `serf.`. */
   readonly domain: string;
   readonly ttlSeconds: number;
+  /**
+   * The key of a tag, such as `zone`. A service is answered with the instances whose member has the
+   * own member's value of it, while one of them is usable.
+   */
+  readonly preferredTag?: string | undefined;
+  /** The label that may stand before the domain, as in `web.service.dc1.serf.`. Default `dc1`. */
+  readonly datacenter?: string | undefined;
   /** Called with internal errors, for the operator; at most once a minute. */
   readonly onFault: (text: string) => void;
   /** Called if other machines can reach the server, and if they ask too often. */
@@ -62,7 +69,10 @@ export async function startDnsServer(options: DnsServerOptions): Promise<DnsServ
   return {
     address,
     domain: answers.domain,
-    close: async () => void (await Promise.all([udp.close(), tcp.close()])),
+    async close() {
+      await Promise.all([udp.close(), tcp.close()]);
+      answers.close();
+    },
   };
 }
 
@@ -93,18 +103,22 @@ class Answers {
   readonly #fault: (text: string) => void;
   readonly #warn: (text: string) => void;
 
-  constructor({ agent, listen: { host }, domain, ttlSeconds, ...reports }: DnsServerOptions) {
+  constructor({ agent, listen: { host }, onFault, onWarning, ...zone }: DnsServerOptions) {
     // A name, or one of the addresses 0.0.0.0 and ::, which stand for all addresses.
     const isUnknown = isIP(host) === 0 || /^[0.:]+$|%/.test(host);
     const serverAddress = isUnknown ? new Uint8Array() : addressBytes(host);
     this.#agent = agent;
-    this.#responder = new DnsResponder({ domain, serverAddress, ttlSeconds });
-    this.#fault = seldom(reports.onFault);
-    this.#warn = seldom((text) => reports.onWarning?.(text));
+    this.#responder = new DnsResponder({ ...zone, serverAddress });
+    this.#fault = seldom(onFault);
+    this.#warn = seldom((text) => onWarning?.(text));
   }
 
   get domain(): string {
     return this.#responder.domain;
+  }
+
+  close(): void {
+    this.#responder.close();
   }
 
   readonly onError = (error: unknown): void => this.#fault(`DNS: ${String(error)}`);
@@ -120,15 +134,15 @@ class Answers {
   };
 
   async #answer(packet: Buffer, way: AnswerWay): Promise<Buffer | undefined> {
-    let list: TrustedList | undefined;
+    let catalogue: ClusterCatalogue | undefined;
     try {
-      list = await trustedList(this.#agent, MEMBER_AGE_MS);
+      catalogue = await trustedCatalogue(this.#agent, MEMBER_AGE_MS);
     } catch (error) {
       // Without a list the answer is SERVFAIL. The agent's link has told the operator why.
       if (!(error instanceof RpcError)) this.onError(error);
     }
     try {
-      return this.#responder.respond(packet, way, list);
+      return this.#responder.respond(packet, way, catalogue);
     } catch (error) {
       this.onError(error);
       return undefined;

@@ -1,5 +1,5 @@
 /** Decides what the answer to a question is: records, none, an unknown name, or a refusal. */
-import type { TrustedList } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
 import { type DnsQuestion, recordType, responseCode } from "./dns-message.ts";
 import {
   addressRecords,
@@ -11,7 +11,9 @@ import {
   soaRecord,
 } from "./dns-records.ts";
 import { type DnsAnswer, QUESTION_NAME } from "./dns-writer.ts";
-import { MemberBranches, substituteLabel } from "./member-branches.ts";
+import { findAddress, substituteLabel } from "./host-names.ts";
+import { MemberBranches } from "./member-branches.ts";
+import { ServiceBranch } from "./service-branch.ts";
 
 export interface ZoneOptions {
   /** The domain of the zone, such as `serf.`. */
@@ -19,14 +21,20 @@ export interface ZoneOptions {
   /** The address of this server, for the zone's NS record; empty = unknown. */
   readonly serverAddress: Uint8Array;
   readonly ttlSeconds: number;
+  /** See `DnsServerOptions`. */
+  readonly preferredTag?: string | undefined;
+  readonly datacenter?: string | undefined;
 }
 
-/** What the zone has for one list of members. */
-interface Edition {
-  readonly branches: MemberBranches;
-  readonly soa: DnsRecord;
+/** What the zone has made of one catalogue. */
+interface Branches {
+  readonly catalogue: ClusterCatalogue;
+  readonly members: MemberBranches;
+  readonly services: ServiceBranch;
 }
 
+/** The branches after which the name of the datacenter may stand, as in Consul. */
+const DATACENTER_BRANCHES = new Set(["service", "node", "addr"]);
 const REFUSAL: DnsAnswer = { code: responseCode.refused };
 const REVERSE_DOMAINS: readonly Labels[] = [
   ["in-addr", "arpa"],
@@ -38,7 +46,9 @@ export class Zone {
   readonly #options: ZoneOptions;
   readonly #domain: Labels;
   readonly #domainBytes: Uint8Array;
-  #edition: Edition | undefined;
+  #branches: Branches | undefined;
+  /** Its serial number is the time at which a change was first noticed. */
+  #soa: { readonly revision: number; readonly record: DnsRecord } | undefined;
 
   /** @throws {RangeError} if the domain is invalid, or leaves no room for the names of members. */
   constructor(options: ZoneOptions) {
@@ -53,61 +63,105 @@ export class Zone {
     return `${this.#domain.join(".")}.`;
   }
 
-  /** @param list - `undefined` while no list of members can be trusted. */
-  answer({ labels, type, isInternet }: DnsQuestion, list: TrustedList | undefined): DnsAnswer {
+  /** @param catalogue - `undefined` while no list of members can be trusted. */
+  answer(question: DnsQuestion, catalogue: ClusterCatalogue | undefined): DnsAnswer {
+    const { labels, type, isInternet } = question;
     const isOwn = endsWith(labels, this.#domain);
     const isKnown = isOwn || REVERSE_DOMAINS.some((domain) => endsWith(labels, domain));
     const isTransfer = type === recordType.AXFR || type === recordType.IXFR;
     if (!isKnown || !isInternet || isTransfer) return REFUSAL;
-    if (list === undefined) return { code: responseCode.serverFailure };
-    const edition = this.#editionOf(list);
+    if (catalogue === undefined) return { code: responseCode.serverFailure };
+    const branches = this.#branchesOf(catalogue);
     const found = isOwn
-      ? this.#find(labels.slice(0, -this.#domain.length), edition)
-      : edition.branches.addresses.find(joined(labels.slice(0, -1)));
+      ? this.#find(labels.slice(0, -this.#domain.length), branches)
+      : branches.members.findReverse(joined(labels.slice(0, -1)));
     // Other servers know the addresses that belong to no member.
     if (found === undefined && !isOwn) return REFUSAL;
-    const records = (found ?? []).filter(
-      (record) => type === recordType.ANY || type === record.type,
-    );
+    const records = recordsOfType(found ?? [], type);
     if (records.length > 0) {
       return { code: responseCode.ok, records, isShuffled: type !== recordType.TXT };
     }
     return {
       code: found === undefined ? responseCode.unknownName : responseCode.ok,
-      authority: { name: isOwn ? this.#domainBytes : QUESTION_NAME, record: edition.soa },
+      authority: {
+        name: isOwn ? this.#domainBytes : QUESTION_NAME,
+        record: this.#soaOf(catalogue),
+      },
     };
   }
 
-  #editionOf(list: TrustedList): Edition {
-    if (this.#edition?.branches.list !== list) {
+  /** Stops following the catalogue. */
+  close(): void {
+    this.#branches?.members.close();
+    this.#branches = undefined;
+  }
+
+  #branchesOf(catalogue: ClusterCatalogue): Branches {
+    if (this.#branches?.catalogue === catalogue) return this.#branches;
+    this.close();
+    const { preferredTag = "" } = this.#options;
+    const services = new ServiceBranch(catalogue, { domain: this.#domain, preferredTag });
+    this.#branches = { catalogue, members: new MemberBranches(catalogue, this.#domain), services };
+    return this.#branches;
+  }
+
+  #soaOf({ revision }: ClusterCatalogue): DnsRecord {
+    if (this.#soa?.revision !== revision) {
       const serial = Math.floor(Date.now() / 1_000);
-      const soa = soaRecord(this.#domain, { serial, ttlSeconds: this.#options.ttlSeconds });
-      this.#edition = { branches: new MemberBranches(list, this.#domain), soa };
+      const record = soaRecord(this.#domain, { serial, ttlSeconds: this.#options.ttlSeconds });
+      this.#soa = { revision, record };
     }
-    return this.#edition;
+    return this.#soa.record;
   }
 
   /**
    * @param labels - those before the domain.
    * @returns `undefined` if the name does not exist.
    */
-  #find(labels: Labels, { branches, soa }: Edition): readonly DnsRecord[] | undefined {
+  #find(labels: Labels, branches: Branches): readonly DnsRecord[] | undefined {
     const name = joined(labels.slice(0, -1));
     switch (labels.at(-1)?.toLowerCase()) {
       case undefined:
-        return [soa, nameRecord("NS", ["ns", ...this.#domain])];
+        return [this.#soaOf(branches.catalogue), nameRecord("NS", ["ns", ...this.#domain])];
       case "ns":
         return name === "" ? addressRecords(this.#options.serverAddress) : undefined;
       case "node":
-        return branches.nodes.find(name);
+        return branches.members.findNode(name);
       case "service":
         return branches.services.find(name);
       case "tag":
-        return branches.tags.find(name);
+        return branches.members.findTag(name);
+      case "addr":
+        return findAddress(name);
+      case (this.#options.datacenter ?? "dc1").toLowerCase():
+        if (name === "") return [];
+        if (!DATACENTER_BRANCHES.has(labels.at(-2)?.toLowerCase() ?? "")) return undefined;
+        return this.#find(labels.slice(0, -1), branches);
       default:
         return undefined;
     }
   }
+}
+
+/**
+ * Instances with a host name have a CNAME record. An answer can have only one, and no other record
+ * beside it (RFC 1034 §3.6.2). So one is chosen, and only if no instance has an IP address.
+ */
+function recordsOfType(records: readonly DnsRecord[], type: number): readonly DnsRecord[] {
+  const aliases = records.filter((record) => record.type === recordType.CNAME);
+  const alias = aliases[Math.floor(Math.random() * aliases.length)];
+  const wantsAlias = isAddressType(type) || type === recordType.CNAME;
+  if (alias !== undefined && wantsAlias && !records.some((each) => isAddressType(each.type))) {
+    return [alias];
+  }
+  return records.filter(
+    (record) =>
+      record.type !== recordType.CNAME && (type === recordType.ANY || type === record.type),
+  );
+}
+
+function isAddressType(type: number): boolean {
+  return type === recordType.A || type === recordType.AAAA;
 }
 
 function joined(labels: Labels): string {

@@ -6,7 +6,8 @@
  */
 import type { MetricsSnapshot } from "@x/agent";
 import type { RpcMember } from "@x/agent/rpc-client";
-import { INSTANCE_STATES, servicesOf } from "@x/serf/services";
+import { type CatalogueService, INSTANCE_STATES, LAST_RESORTS, shownState } from "@x/serf/services";
+import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
 import { metricHelp } from "./metric-help.ts";
 
 export const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -17,7 +18,7 @@ export interface MetricsParts {
   readonly isReady: boolean;
   readonly isInDoubt: boolean;
   /** `undefined` if the agent was never reached. */
-  readonly members: readonly RpcMember[] | undefined;
+  readonly catalogue: ClusterCatalogue | undefined;
   readonly missingCount: number;
   /** The groups of `serf info`; empty if no agent can be reached. */
   readonly stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
@@ -56,7 +57,7 @@ const START_COUNTERS = [
 /** Creates the answer of `GET /metrics`. */
 export function metricsText(parts: MetricsParts): string {
   const page = new MetricsPage();
-  const { members, stats, snapshot } = parts;
+  const { catalogue, stats, snapshot } = parts;
   const upHelp = "Whether the agent answers; 0 = everything here is what was known last";
   page.add("serf_agent_up", "gauge", upHelp, [["", Number(parts.isAnswering)]]);
   const readyHelp = "Whether the list of members can be trusted, as in /readyz";
@@ -64,7 +65,10 @@ export function metricsText(parts: MetricsParts): string {
   const doubtHelp =
     "1 = the agent has met nobody, and is ready only because it has waited long enough";
   page.add("serf_agent_in_doubt", "gauge", doubtHelp, [["", Number(parts.isInDoubt)]]);
-  if (members !== undefined) addMembers(page, members);
+  if (catalogue !== undefined) {
+    addMembers(page, catalogue.members());
+    addServices(page, catalogue);
+  }
   const serf = stats["serf"] ?? {};
   for (const [key, name, help] of FIGURES) {
     if (serf[key] !== undefined) page.add(name, "gauge", help, [["", Number(serf[key])]]);
@@ -91,16 +95,46 @@ function addMembers(page: MetricsPage, members: readonly RpcMember[]): void {
     return [`{status="${status}"}`, count];
   });
   page.add("serf_members", "gauge", "Members by status", counts);
+}
+
+function addServices(page: MetricsPage, catalogue: ClusterCatalogue): void {
   // A label must be UTF-8, and Prometheus refuses a page on which two such names became equal.
-  const services = servicesOf(members).filter(({ name }) => !/\p{Surrogate}/u.test(name));
-  const instanceCounts = services.flatMap(({ name, instances }) =>
-    INSTANCE_STATES.map((state): Sample => {
-      const count = instances.filter((instance) => instance.state === state).length;
-      return [`{service="${labelValue(name)}",state="${state}"}`, count];
+  const services = catalogue.services().filter(({ name }) => !/\p{Surrogate}/u.test(name));
+  const samples = <Value extends string>(
+    label: string,
+    values: readonly Value[],
+    count: (service: CatalogueService, value: Value) => number,
+  ): readonly Sample[] =>
+    services.flatMap((service) =>
+      values.map((value): Sample => {
+        return [
+          `{service="${labelValue(service.name)}",${label}="${value}"}`,
+          count(service, value),
+        ];
+      }),
+    );
+  page.add(
+    "serf_service_instances",
+    "gauge",
+    "Instances of a service by state; passing and warning ones are usable",
+    samples("state", INSTANCE_STATES, ({ instances }, state) => {
+      return instances.filter((instance) => instance.state === state).length;
     }),
   );
-  const help = "Instances of a service by state; passing and warning ones are usable";
-  page.add("serf_service_instances", "gauge", help, instanceCounts);
+  page.add(
+    "serf_service_withheld_instances",
+    "gauge",
+    "Critical instances that are held for flapping, or on standby",
+    samples("reason", ["held", "standby"], ({ instances }, reason) => {
+      return instances.filter((instance) => shownState(instance) === reason).length;
+    }),
+  );
+  page.add(
+    "serf_service_last_resort",
+    "gauge",
+    "1 = the service has no usable instance, and this last resort gets its traffic",
+    samples("rule", LAST_RESORTS, ({ lastResort }, rule) => Number(lastResort === rule)),
+  );
 }
 
 /** A tag `role` may be any text. */

@@ -5,9 +5,9 @@
  */
 import { joinHostPort, sortedKeys } from "@x/agent/flags";
 import { readPort } from "@x/serf/services";
-import type { ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import { filterMembers } from "../agent/member-filter.ts";
-import { aliveOrLastResort, instancesOnAlive } from "../agent/service-lists.ts";
+import { asServed, type ClusterInstance, lastResortMembers } from "../agent/served-instances.ts";
 
 /** The port of Prometheus' node exporter, which most machines run. */
 export const NODE_EXPORTER_PORT = 9100;
@@ -35,26 +35,51 @@ export interface TargetChoice {
  *
  * @throws {RpcError} `remote`, with the error in an expression.
  */
-export function prometheusTargets(list: TrustedList, choice: TargetChoice): readonly TargetGroup[] {
-  const { service, tags } = choice;
-  if (service === undefined) {
-    return aliveOrLastResort(list, (members) =>
-      filterMembers(members, { tags }).flatMap((member) =>
-        targetGroup(member, portOf(member, choice, NODE_EXPORTER_PORT), {}),
-      ),
-    );
+export function prometheusTargets(
+  catalogue: ClusterCatalogue,
+  choice: TargetChoice,
+): readonly TargetGroup[] {
+  const { service: name, tags } = choice;
+  if (name === undefined) {
+    const targetsOf = (members: readonly ClusterMember[]): readonly TargetGroup[] =>
+      filterMembers(members, { tags }).flatMap((member) => {
+        const port = portOf(member, choice, NODE_EXPORTER_PORT);
+        return targetGroup(member, { host: member.address, port }, {});
+      });
+    const alive = targetsOf(catalogue.members().filter(({ status }) => status === "alive"));
+    return alive.length > 0 ? alive : targetsOf(lastResortMembers(catalogue));
   }
-  const instances = instancesOnAlive(list, service);
+  const service = catalogue.service(name);
+  const serving = new Set(service?.serving);
+  const instances = (service?.instances ?? []).filter(
+    (instance) => instance.member.status === "alive" || serving.has(instance),
+  );
   const members = instances.map(({ member }) => member);
   const matching = new Set(filterMembers(members, { tags }));
   return instances
     .filter(({ member }) => matching.has(member))
-    .flatMap((instance) =>
-      targetGroup(instance.member, portOf(instance.member, choice, instance.port), {
-        __meta_serf_service: instance.service,
-        __meta_serf_service_state: instance.state,
-      }),
-    );
+    .flatMap((instance) => {
+      const { member, host, port } = instance;
+      const lastResort = serving.has(instance) ? service?.lastResort : undefined;
+      const labels = {
+        ...instanceLabels(asServed(instance)),
+        ...(lastResort !== undefined && { __meta_serf_service_last_resort: lastResort }),
+      };
+      return targetGroup(member, { host, port: portOf(member, choice, port) }, labels);
+    });
+}
+
+/** The tags have a comma at both ends too, so that an expression can look for `,TAG,`, as with Consul. */
+function instanceLabels(instance: ClusterInstance): Readonly<Record<string, string>> {
+  const { service, state, id, weight, serviceTags, meta } = instance;
+  return {
+    __meta_serf_service: service,
+    __meta_serf_service_state: state,
+    __meta_serf_service_id: id,
+    __meta_serf_service_weight: String(weight),
+    ...(serviceTags.length > 0 && { __meta_serf_service_tags: `,${serviceTags.join()},` }),
+    ...labelsOf("__meta_serf_service_meta_", meta),
+  };
 }
 
 /** With a tag for the port, members without this tag are left out, unless `port` says more. */
@@ -69,14 +94,23 @@ function portOf(
 
 function targetGroup(
   member: ClusterMember,
-  port: number | undefined,
+  { host, port }: Pick<ClusterInstance, "host" | "port">,
   moreLabels: Readonly<Record<string, string>>,
 ): readonly TargetGroup[] {
   if (port === undefined) return [];
-  const tags = Object.entries(sortedKeys(member.tags)).map(([key, value]): [string, string] => [
-    `__meta_serf_tag_${key.replaceAll(/[^a-zA-Z0-9_]/g, "_")}`,
-    value,
-  ]);
-  const labels = { __meta_serf_node: member.name, ...moreLabels, ...Object.fromEntries(tags) };
-  return [{ targets: [joinHostPort(member.address, port)], labels }];
+  const tags = labelsOf("__meta_serf_tag_", member.tags);
+  const labels = { __meta_serf_node: member.name, ...moreLabels, ...tags };
+  return [{ targets: [joinHostPort(host, port)], labels }];
+}
+
+function labelsOf(
+  prefix: string,
+  texts: Readonly<Record<string, string>>,
+): Readonly<Record<string, string>> {
+  return Object.fromEntries(
+    Object.entries(sortedKeys(texts)).map(([key, value]) => [
+      prefix + key.replaceAll(/[^a-zA-Z0-9_]/g, "_"),
+      value,
+    ]),
+  );
 }

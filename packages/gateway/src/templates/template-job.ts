@@ -3,8 +3,9 @@ import { readFile, rm, writeFile } from "node:fs/promises";
 import { goQuote, harmless } from "@x/agent/flags";
 import { shellWord } from "@x/agent/shell";
 import { replaceFile } from "@x/serf/node";
-import type { ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
-import { plainList } from "../agent/trusted-list.ts";
+import { isDrained } from "@x/serf/services";
+import type { ClusterCatalogue, ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
+import { catalogueOf } from "../agent/trusted-list.ts";
 import type { TextOrigin } from "./member-text.ts";
 import { type CommandOutcome, runCommand } from "./shell-command.ts";
 import { dueMarkOf, readSource, statsOf, withCandidate } from "./template-files.ts";
@@ -15,6 +16,8 @@ import { type MemberFailure, Template } from "./template.ts";
 const NEW_FILE_MODE = 0o644;
 /** The name of an HTML or XML file, or of a template for one. */
 const MARKUP_NAME = /\.(?:x?html?|xml|svg)(?:\.liquid)?$/i;
+/** Each takes two more renderings. */
+const EXAMINED_DRAIN_LIMIT = 2;
 
 export interface TemplateJobOptions {
   /**
@@ -46,6 +49,9 @@ export class TemplateJob {
   /** What was last written to a target that cannot be read again, such as the null device. */
   #written: Buffer | undefined;
   #isCommandDue = false;
+  /** The members that were drained at the last rendering. */
+  #examinedDrains: ReadonlySet<string> = new Set();
+  #hasReportedDrain = false;
 
   private constructor(spec: TemplateSpec, template: Template, options: TemplateJobOptions) {
     this.spec = spec;
@@ -73,18 +79,22 @@ export class TemplateJob {
     }
     this.#report(`${this.spec.source} was read again`);
     this.#reportedDoubts.clear();
+    this.#examinedDrains = new Set();
+    this.#hasReportedDrain = false;
     this.#reportDoubts();
   }
 
   /** Renders the template. Each reason for which a member is left out is reported once. */
   render(members: readonly ClusterMember[] | TrustedList): string {
-    const { text, refused, failures } = this.#template.render(listOf(members));
+    const catalogue = catalogueOf(members);
+    const { text, refused, failures } = this.#template.render(catalogue);
     const warnings = new Set([...refused.map(refusalText), ...failures.map(failureText)]);
     for (const warning of warnings) {
       if (!this.#reported.has(warning)) this.#report(`${this.spec.target}: ${warning}`);
     }
     this.#reported = warnings;
     this.#reportDoubts();
+    this.#reportIgnoredDrain(catalogue, text);
     return text;
   }
 
@@ -93,12 +103,15 @@ export class TemplateJob {
    * that failed the last time runs in any case.
    */
   async update(members: readonly ClusterMember[] | TrustedList): Promise<JobOutcome> {
-    const outcome = await this.write(listOf(members), {});
+    const outcome = await this.write(members, {});
     return (await TemplateJob.runDueCommands([this], undefined)) ? outcome : "failed";
   }
 
   /** Like `update`, but it leaves the command to `runDueCommands`. @internal */
-  async write(list: TrustedList, { doubt, signal }: WriteOptions): Promise<JobOutcome> {
+  async write(
+    list: readonly ClusterMember[] | TrustedList,
+    { doubt, signal }: WriteOptions,
+  ): Promise<JobOutcome> {
     const { target, command } = this.spec;
     try {
       const text = this.render(list);
@@ -169,6 +182,30 @@ export class TemplateJob {
     return runCommand(command, { signal, onLaterOutput: this.#report });
   }
 
+  /** A template over `members` goes on sending traffic to a drained member, unless it takes care. */
+  #reportIgnoredDrain(catalogue: ClusterCatalogue, text: string): void {
+    if (this.#hasReportedDrain) return;
+    const drained = catalogue
+      .members()
+      .filter((member) => member.status === "alive")
+      .filter(
+        (member) =>
+          isDrained(member) ||
+          catalogue.instancesOn(member.name).some(({ state }) => state === "draining"),
+      )
+      .map(({ name }) => name);
+    const fresh = drained.filter((name) => !this.#examinedDrains.has(name));
+    const examined = fresh.slice(0, EXAMINED_DRAIN_LIMIT);
+    this.#examinedDrains = new Set(drained);
+    const name = examined.find((each) => this.#template.ignoresDrain(catalogue, each, text));
+    if (name === undefined) return;
+    this.#hasReportedDrain = true;
+    this.#report(
+      `${this.spec.target}: member ${goQuote(name)} is drained, but this file lists it as before. ` +
+        'If the file sends traffic, loop over "services.NAME" instead of "members"',
+    );
+  }
+
   #reportDoubts(): void {
     for (const doubt of this.#template.doubts()) {
       if (!this.#reportedDoubts.has(doubt)) this.#report(`${this.spec.source}: ${doubt}`);
@@ -180,10 +217,6 @@ export class TemplateJob {
 async function readTemplate(spec: TemplateSpec): Promise<Template> {
   const isMarkup = MARKUP_NAME.test(spec.source) || MARKUP_NAME.test(spec.target);
   return new Template(await readSource(spec), spec.source, { isMarkup });
-}
-
-function listOf(members: readonly ClusterMember[] | TrustedList): TrustedList {
-  return "members" in members ? members : plainList(members);
 }
 
 function refusalText({ member, place, text }: TextOrigin): string {

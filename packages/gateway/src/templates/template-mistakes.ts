@@ -6,7 +6,7 @@ import { didYouMean, goQuote } from "@x/agent/flags";
 import type { MissingField } from "./missing-fields.ts";
 import { FIELDS } from "./template-scope.ts";
 
-const VARIABLES: readonly string[] = ["members", "services"];
+const VARIABLES: readonly string[] = ["members", "services", "self"];
 /** Liquid does not read what is in these blocks. */
 const UNREAD_BLOCK = /\{%-?\s*(raw|comment)\s*-?%\}[^]*?\{%-?\s*end\1\s*-?%\}/g;
 /** `{{ .Name }}`, `{{ $x := … }}`, a comment, `{{ range … }}`, or a call such as `{{ key "a" }}`. */
@@ -72,5 +72,5 @@ function missingText({ owner, field, known }: MissingField): string {
 }
 
 function unknownText(name: string): string {
-  return `there is no "${name}"; templates have "members" and "services"`;
+  return `there is no "${name}"; templates have "members" and "services", and the own member as "self"`;
 }

@@ -44,6 +44,8 @@ export interface TemplateRunnerOptions {
 /** Everything that decides what is in the files. */
 interface Basis {
   readonly list: TrustedList;
+  /** That of the list's catalogue: documents and tries change it while the members stay. */
+  readonly revision: number | undefined;
   readonly doubt: string | undefined;
 }
 
@@ -153,7 +155,7 @@ export class TemplateRunner {
     try {
       const list = await trustedList(agent, maxAgeMs);
       const { isReady, doubt } = agent.link;
-      return isReady ? { list, doubt } : undefined;
+      return isReady ? { list, revision: list.catalogue?.revision, doubt } : undefined;
     } catch (error) {
       if (error instanceof RpcError) return undefined;
       throw error;
@@ -170,6 +172,7 @@ export class TemplateRunner {
 function isSame(now: Basis, before: Basis | undefined): boolean {
   return (
     now.list.members === before?.list.members &&
+    now.revision === before.revision &&
     now.list.lastResort.length === before.list.lastResort.length &&
     (now.doubt === undefined) === (before.doubt === undefined)
   );

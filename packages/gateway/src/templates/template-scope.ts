@@ -1,11 +1,12 @@
-/** What a template can read: `members` and `services`. Texts that members have chosen are marked. */
-import { joinHostPort } from "@x/agent/flags";
+/** What a template can read: `members`, `services` and `self`. Texts that members have chosen are marked. */
+import { sortedKeys } from "@x/agent/flags";
 import { memberJson, type MemberJson } from "@x/agent/rpc-client";
-import { instancesOf } from "@x/serf/services";
-import type { ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
-import { type ClusterInstance, serviceLists } from "../agent/service-lists.ts";
-import { guarded, type MemberText } from "./member-text.ts";
+import { instanceAddress, type LastResort } from "@x/serf/services";
+import type { ClusterMember } from "../agent/gateway-agent.ts";
+import type { ClusterInstance } from "../agent/served-instances.ts";
+import { guarded, type MemberText, type TextOrigin } from "./member-text.ts";
 import type { MissingFields } from "./missing-fields.ts";
+import type { Scene, SceneMember } from "./template-scene.ts";
 
 type Text = string | MemberText;
 
@@ -20,16 +21,24 @@ export interface TemplateMember extends Omit<MemberJson, "name" | "tags"> {
   readonly services: OwnServices;
 }
 
-/** One service on one member. */
+/** An instance of a service in a template. */
 export interface TemplateInstance {
   /** In `services` the name of the member; in a member's `services` that of the service. */
   readonly name: Text;
+  readonly id: Text;
+  /** Its own IP address or host name, or else its member's address. */
   readonly ip: string;
-  /** `null` for a tag `role` without a tag `port`. */
+  /** `null` for an instance without a port. */
   readonly port: number | null;
   /** `ip:port`, IPv6 in brackets; without a port only the address. */
   readonly address: string;
   readonly state: string;
+  /** Why it is in `services` although it is not usable; otherwise `null`. */
+  readonly last_resort: LastResort | null;
+  readonly weight: number;
+  readonly service_tags: readonly Text[];
+  readonly meta: Table<Text>;
+  /** Those of the member. */
   readonly tags: Table<Text>;
 }
 
@@ -45,6 +54,11 @@ export const FIELDS: readonly string[] = [
   "services",
   "address",
   "state",
+  "id",
+  "last_resort",
+  "weight",
+  "service_tags",
+  "meta",
 ] satisfies readonly (keyof (TemplateMember & TemplateInstance))[];
 
 /** The services of one member, in every state: a list for loops and filters, and each by its name. */
@@ -55,7 +69,9 @@ export class OwnServices implements Iterable<TemplateInstance> {
     this.#instances = instances;
     for (const value of instances) {
       const name = String(value.name);
-      Object.defineProperty(this, name.toLowerCase(), { value, enumerable: true, writable: true });
+      // A name stands for the first of its instances.
+      if (Object.hasOwn(this, name.toLowerCase())) continue;
+      Object.defineProperty(this, name.toLowerCase(), { value, enumerable: true });
       if (!(name in this)) Object.defineProperty(this, name, { value });
     }
   }
@@ -69,23 +85,38 @@ export class OwnServices implements Iterable<TemplateInstance> {
   }
 }
 
-/** The variable `members`. */
-export function templateMembers(
-  members: readonly ClusterMember[],
+/**
+ * The variables of a template.
+ *
+ * @param spellings - the names of services that the template uses. They may have capitals, and they
+ *   are an empty list if there is no such service.
+ */
+export function templateScope(
+  { members: shown, self }: Scene,
+  spellings: readonly string[],
   missing: MissingFields,
-): readonly TemplateMember[] {
-  return missing.watch(
-    "the list of members",
-    members.map((member) => templateMember(member, missing)),
-  );
+): {
+  readonly members: readonly TemplateMember[];
+  readonly services: Table<readonly TemplateInstance[]>;
+  readonly self: TemplateMember | null;
+} {
+  const members = shown.map((each) => templateMember(each, missing));
+  return {
+    members: missing.watch("the list of members", members),
+    services: templateServices(shown, spellings, missing),
+    self: members[shown.findIndex(({ member }) => member.name === self)] ?? null,
+  };
 }
 
-function templateMember(member: ClusterMember, missing: MissingFields): TemplateMember {
-  const tags = templateTags(member);
-  const services = instancesOf(member).map((instance) =>
-    templateInstance(instance, mark(member, instance.service, "role"), tags, missing),
-  );
+function templateMember(
+  { member, instances }: SceneMember,
+  missing: MissingFields,
+): TemplateMember {
   const json = memberJson(member);
+  const tags = markedTable(member, json.tags, "tag");
+  const services = instances.map((instance) =>
+    templateInstance(instance, { name: mark(member, instance.service, "role"), tags }, missing),
+  );
   return missing.watch("a member", {
     ...json,
     protocol: missing.watch("a member's protocol", json.protocol),
@@ -96,32 +127,27 @@ function templateMember(member: ClusterMember, missing: MissingFields): Template
   });
 }
 
-/**
- * The usable instances of each service, by its name in lower case.
- *
- * @param spellings - the names that the template uses. They may have capitals, and they are an empty
- *   list if there is no such service.
- */
-export function templateServices(
-  list: TrustedList,
+/** The instances that get the traffic of each service, by its name in lower case. */
+function templateServices(
+  members: readonly SceneMember[],
   spellings: readonly string[],
   missing: MissingFields,
 ): Table<readonly TemplateInstance[]> {
-  const entries = Array.from(serviceLists(list), ([name, { instances, usable }]) => {
-    const origins = instances.map(({ member }) => ({
-      member: member.name,
-      place: "role",
-      text: name,
-    }));
-    const given = usable.map((instance) => {
-      const { member } = instance;
-      return templateInstance(
-        instance,
-        mark(member, member.name, "name"),
-        templateTags(member),
-        missing,
-      );
-    });
+  const groups = new Map<string, { origins: TextOrigin[]; given: TemplateInstance[] }>();
+  for (const { member, instances, serving } of members) {
+    for (const text of new Set(instances.map(({ service }) => service.toLowerCase()))) {
+      const group = groups.get(text) ?? { origins: [], given: [] };
+      group.origins.push({ member: member.name, place: "role", text });
+      groups.set(text, group);
+    }
+    const name = mark(member, member.name, "name");
+    const tags = markedTable(member, member.tags, "tag");
+    for (const [instance, lastResort] of serving) {
+      const given = templateInstance(instance, { name, tags, lastResort }, missing);
+      groups.get(instance.service.toLowerCase())?.given.push(given);
+    }
+  }
+  const entries = Array.from(groups, ([name, { origins, given }]) => {
     const pair = [guarded(name, origins), missing.watch("a list of instances", given)] as const;
     return missing.watch("a pair of a service's name and its instances", pair);
   });
@@ -135,28 +161,34 @@ export function templateServices(
 }
 
 function templateInstance(
-  { member: { address: ip }, port, state }: ClusterInstance,
-  name: Text,
-  tags: Table<Text>,
+  { member, id, host, port, state, weight, serviceTags, meta }: ClusterInstance,
+  shown: Pick<TemplateInstance, "name" | "tags"> & { readonly lastResort?: LastResort | undefined },
   missing: MissingFields,
 ): TemplateInstance {
-  const address =
-    port === undefined ? joinHostPort(ip, 0).replace(/:0$/, "") : joinHostPort(ip, port);
   return missing.watch("an instance of a service", {
-    name,
-    ip,
+    name: shown.name,
+    id: mark(member, id, "id of an instance"),
+    ip: host,
     port: port ?? null,
-    address,
+    address: instanceAddress({ host, port: port ?? 0 }).replace(/:0$/, ""),
     state,
-    tags,
+    last_resort: shown.lastResort ?? null,
+    weight,
+    service_tags: serviceTags.map((tag) => mark(member, tag, "tag of an instance")),
+    meta: markedTable(member, meta, "meta"),
+    tags: shown.tags,
   });
 }
 
-function templateTags(member: ClusterMember): Table<Text> {
+function markedTable(
+  member: ClusterMember,
+  texts: Readonly<Record<string, string>>,
+  kind: "tag" | "meta",
+): Table<Text> {
   return table(
-    Object.entries(memberJson(member).tags).map(([key, value]) => [
-      mark(member, key, "name of a tag"),
-      mark(member, value, `tag ${key}`),
+    Object.entries(sortedKeys(texts)).map(([key, value]) => [
+      mark(member, key, `name of a ${kind}`),
+      mark(member, value, `${kind} ${key}`),
     ]),
   );
 }

@@ -5,15 +5,24 @@
  * No member can break the file or stop its updates. It is left out if its text would reach the file
  * unquoted (`member-text.ts`), or if the template fails for it alone.
  */
+import { isDrained } from "@x/serf/services";
 import { Liquid, type Template as ParsedTemplate } from "liquidjs";
-import type { ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
-import { isWhollyUsable } from "../agent/service-lists.ts";
+import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
 import { registerGuardedFilters } from "./guarded-filters.ts";
 import { originsIn, type TextOrigin } from "./member-text.ts";
 import { MissingFields } from "./missing-fields.ts";
 import { limitedContext, templateLimits } from "./render-limits.ts";
 import { checkLanguage, checkNames, doubtsAbout, type TemplateNames } from "./template-mistakes.ts";
-import { templateMembers, templateServices } from "./template-scope.ts";
+import {
+  asAlive,
+  asLeft,
+  asUndrained,
+  only,
+  type Scene,
+  sceneOf,
+  varied,
+} from "./template-scene.ts";
+import { templateScope } from "./template-scope.ts";
 
 /** The search for members that make a template fail may take as long as this many renderings. */
 const SEARCH_RENDERINGS = 3;
@@ -84,15 +93,40 @@ export class Template {
   }
 
   /** @throws the template's error, unless it is enough to leave out some members. */
-  render(list: TrustedList): RenderedTemplate {
+  render(catalogue: ClusterCatalogue): RenderedTemplate {
+    return this.#render(sceneOf(catalogue));
+  }
+
+  /**
+   * Whether the file lists a drained member, and would be the same without the drain.
+   *
+   * @param text - what `render` has made of this catalogue.
+   */
+  ignoresDrain(catalogue: ClusterCatalogue, name: string, text: string): boolean {
+    const member = catalogue.member(name);
+    if (member === undefined) return false;
+    // A file may list one service of a member while another one is drained.
+    const readsServices =
+      this.#names.globals.includes("services") ||
+      this.#names.fields.some(([, field]) => field === "services");
+    if (readsServices && !isDrained(member)) return false;
+    const scene = sceneOf(catalogue);
+    const undrained = varied(scene, (each) => (each.member === member ? asUndrained(each) : each));
+    return (
+      this.#render(undrained).text === text &&
+      this.#render(only(scene, (other) => other !== name)).text !== text
+    );
+  }
+
+  #render(scene: Scene): RenderedTemplate {
     try {
-      return { ...this.#renderGuarded(list), failures: [] };
+      return { ...this.#renderGuarded(scene), failures: [] };
     } catch (error) {
-      const nobody = this.#renderGuarded(only(list, () => false));
-      const failures = this.#findFailures(list);
+      const nobody = this.#renderGuarded(only(scene, () => false));
+      const failures = this.#findFailures(scene);
       if (failures.length === 0) throw error;
       const names = new Set(failures.map(({ member }) => member));
-      const rest = this.#renderGuarded(only(list, (name) => !names.has(name)));
+      const rest = this.#renderGuarded(only(scene, (name) => !names.has(name)));
       // If it reaches a limit for every member that it lists, the mistake may be in the template.
       const isByText = failures.every(({ message }) => message.startsWith(DECODED_TEXT));
       if (!isByText && rest.text === nobody.text) throw error;
@@ -101,25 +135,24 @@ export class Template {
   }
 
   /** Renders each member alone. @returns nothing if that takes too long. */
-  #findFailures({ members, lastResort, suspects }: TrustedList): readonly MemberFailure[] {
+  #findFailures({ members, self }: Scene): readonly MemberFailure[] {
     const endMs = performance.now() + SEARCH_RENDERINGS * this.#renderMs;
     const failures: MemberFailure[] = [];
-    for (const member of members) {
+    for (const shown of members) {
       if (performance.now() > endMs) return [];
-      const alone = lastResort.find(({ name }) => name === member.name) ?? member;
       try {
-        this.#renderGuarded({ members: [alone], lastResort: [], suspects });
+        this.#renderGuarded({ members: [asAlive(shown)], self });
       } catch (error) {
-        failures.push({ member: member.name, message: (error as Error).message });
+        failures.push({ member: shown.member.name, message: (error as Error).message });
       }
     }
     return failures;
   }
 
   /** Renders the template, without the members whose texts would reach the file unquoted. */
-  #renderGuarded(list: TrustedList): Omit<RenderedTemplate, "failures"> {
+  #renderGuarded(scene: Scene): Omit<RenderedTemplate, "failures"> {
     const refused: TextOrigin[] = [];
-    for (let left = list; ;) {
+    for (let left = scene; ;) {
       const text = this.#renderList(left);
       if (this.#refused.length === 0) return { text, refused };
       const names = new Set(this.#refused.map(({ member }) => member));
@@ -132,28 +165,18 @@ export class Template {
    * Only the template knows which of `members` it lists. It lists no alive one, and shows no status,
    * if its text is the same after all have left. Only then does it get the last resort.
    */
-  #renderList(list: TrustedList): string {
-    const { members, lastResort } = list;
-    if (lastResort.length === 0) return this.#renderOnce(list, members);
-    const gone = members.map((member) => ({ ...member, status: "left" }));
-    const withoutAnybody = this.#renderOnce(list, gone);
-    const text = this.#renderOnce(list, members);
-    if (text !== withoutAnybody) return text;
-    const revived = new Map(lastResort.filter(isWhollyUsable).map((each) => [each.name, each]));
-    return this.#renderOnce(
-      list,
-      members.map((member) => revived.get(member.name) ?? member),
-    );
+  #renderList(scene: Scene): string {
+    if (!scene.members.some(({ isLastResort }) => isLastResort)) return this.#renderOnce(scene);
+    const withoutAnybody = this.#renderOnce(varied(scene, asLeft));
+    const text = this.#renderOnce(scene);
+    return text === withoutAnybody ? this.#renderOnce(varied(scene, asAlive)) : text;
   }
 
-  #renderOnce(list: TrustedList, members: readonly ClusterMember[]): string {
+  #renderOnce(scene: Scene): string {
     const spellings = this.#names.fields.flatMap(([variable, field]) =>
       variable === "services" ? [field] : [],
     );
-    const scope = {
-      members: templateMembers(members, this.#missing),
-      services: templateServices(list, [...new Set(spellings)], this.#missing),
-    };
+    const scope = templateScope(scene, [...new Set(spellings)], this.#missing);
     this.#refused = [];
     const context = limitedContext(this.#engine, scope, this.#renderMs);
     const text = String(this.#engine.renderSync(this.#parsed, context));
@@ -169,12 +192,4 @@ export class Template {
     }
     return value as string;
   }
-}
-
-function only(list: TrustedList, isKept: (name: string) => boolean): TrustedList {
-  return {
-    ...list,
-    members: list.members.filter(({ name }) => isKept(name)),
-    lastResort: list.lastResort.filter(({ name }) => isKept(name)),
-  };
 }

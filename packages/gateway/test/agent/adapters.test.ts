@@ -123,7 +123,7 @@ it("is not opened with another token", async () => {
 });
 
 it("counts and logs the events that a slow reader of this process misses", async () => {
-  const scripted = new ScriptedBackend();
+  const scripted = Object.assign(new ScriptedBackend(), { readiness: () => undefined });
   const backend = scripted as unknown as Agent["backend"];
   const { serf, rpcAddress } = agent;
   const metrics = new Metrics(() => Date.now(), "host");
@@ -148,7 +148,10 @@ it("counts and logs the events that a slow reader of this process misses", async
 });
 
 it("refuses an event for which the agent in this process has no room", async () => {
-  const full = Object.assign(new ScriptedBackend(), { hasRoomForEvent: false });
+  const full = Object.assign(new ScriptedBackend(), {
+    hasRoomForEvent: false,
+    readiness: () => undefined,
+  });
   const backend = full as unknown as Agent["backend"];
   const { serf, rpcAddress } = agent;
   const local = new LocalAgent({ ...parts, agent: { backend, serf, rpcAddress } });

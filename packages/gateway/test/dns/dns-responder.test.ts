@@ -1,9 +1,9 @@
+import { Catalogue, plainCatalogue } from "@x/serf/services";
 import { type Answer, decode, type DecodedPacket, encode } from "dns-packet";
 import { describe, expect, it } from "vitest";
-import type { TrustedList } from "../../src/agent/gateway-agent.ts";
-import { plainList } from "../../src/agent/trusted-list.ts";
+import type { ClusterCatalogue, ClusterMember } from "../../src/agent/gateway-agent.ts";
 import { type AnswerWay, DnsResponder } from "../../src/dns/dns-responder.ts";
-import { cutOffList, ip6, member } from "../support/members.ts";
+import { cutOffCatalogue, enter, ip6, member } from "../support/members.ts";
 
 const HOST = "IP-10-0-1-185.a-long-name-of-a-private-zone.eu-west-1.compute.internal";
 const responder = new DnsResponder({
@@ -22,7 +22,11 @@ function question(name: string | readonly Buffer[], type: string, ednsBytes = 0)
   return Buffer.concat([packet.subarray(0, 12), ...bytes, packet.subarray(12)]);
 }
 
-function respond(list: TrustedList | undefined, packet: Buffer, way: AnswerWay = "tcp"): Buffer {
+function respond(
+  list: ClusterCatalogue | undefined,
+  packet: Buffer,
+  way: AnswerWay = "tcp",
+): Buffer {
   return responder.respond(packet, way, list) ?? Buffer.alloc(0);
 }
 
@@ -34,7 +38,11 @@ function dataOf(records: readonly Answer[] = []): readonly string[] {
 }
 
 /** The sorted data of the records, or the response code if there are none. */
-function ask(list: TrustedList | undefined, name: string, type = "A"): readonly string[] | string {
+function ask(
+  list: ClusterCatalogue | undefined,
+  name: string,
+  type = "A",
+): readonly string[] | string {
   const reply = decode(respond(list, question(name, type))) as DecodedPacket & { rcode: string };
   return reply.answers?.length === 0 ? reply.rcode : dataOf(reply.answers).toSorted();
 }
@@ -42,7 +50,7 @@ function ask(list: TrustedList | undefined, name: string, type = "A"): readonly 
 const at = (last: number) => ({ address: [10, 0, 0, last] });
 
 describe("names with dots", () => {
-  const list = plainList([
+  const list = plainCatalogue([
     member(HOST, { role: "api.v2", port: "80", "service.web": "81:passing", dc: "eu.west" }),
   ]);
 
@@ -73,7 +81,7 @@ describe("names with dots", () => {
   it.each(["x".repeat(64), "a..b", "a.".repeat(127), "🦀".repeat(63), "host.example.com."])(
     "give %s a target that has its address",
     (name) => {
-      const odd = plainList([member(name, { "service.web": "80:passing" })]);
+      const odd = plainCatalogue([member(name, { "service.web": "80:passing" })]);
 
       const [target = ""] = ask(odd, "web.service.serf", "SRV");
 
@@ -93,21 +101,24 @@ describe("a question with any bytes", () => {
     const labels = [label, Buffer.from("node"), Buffer.from("SERF")];
     const packet = question(labels, "A");
 
-    const found = respond(plainList([member(name)]), packet);
-    const unknown = respond(plainList([]), packet);
+    const found = respond(plainCatalogue([member(name)]), packet);
+    const unknown = respond(plainCatalogue([]), packet);
 
     expect(found.subarray(12, packet.length)).toEqual(packet.subarray(12));
     expect(dataOf(decode(found).answers)).toEqual(["10.0.0.1"]);
     expect(decode(unknown)).toMatchObject({ rcode: "NXDOMAIN", authorities: [{ name: "serf" }] });
   });
 
-  it.each([undefined, plainList([])])("gets no answer if it is an answer or too short", (list) => {
-    const answer = respond(list, question("serf", "SOA"));
+  it.each([undefined, plainCatalogue([])])(
+    "gets no answer if it is an answer or too short",
+    (list) => {
+      const answer = respond(list, question("serf", "SOA"));
 
-    expect(
-      [answer, Buffer.of(0), Buffer.alloc(0)].map((packet) => respond(list, packet).length),
-    ).toEqual([0, 0, 0]);
-  });
+      expect(
+        [answer, Buffer.of(0), Buffer.alloc(0)].map((packet) => respond(list, packet).length),
+      ).toEqual([0, 0, 0]);
+    },
+  );
 });
 
 describe("services", () => {
@@ -119,7 +130,7 @@ describe("services", () => {
     member("e", { "service.web": "85:passing", "serf.drain.web": "", role: "db" }, at(5)),
     member("f", { "service.old": "86:passing" }, { ...at(6), status: "failed" }),
   ];
-  const list = plainList(members);
+  const list = plainCatalogue(members);
 
   it.each([
     ["_web._tcp.service.serf", "SRV", ["a.node.serf:81", "b.node.serf:82"]],
@@ -137,8 +148,11 @@ describe("services", () => {
   });
 
   it("leave out suspected members while another instance is usable", () => {
-    const suspecting = (...names: string[]) =>
-      ask({ ...list, suspects: new Set(names) }, "web.service.serf", "SRV");
+    const catalogue = plainCatalogue(members);
+    const suspecting = (...suspects: string[]) => {
+      catalogue.update({ suspects }, 0);
+      return ask(catalogue, "web.service.serf", "SRV");
+    };
 
     expect(suspecting("a")).toEqual(["b.node.serf:82"]);
     expect(suspecting("a", "b")).toEqual(["a.node.serf:81", "b.node.serf:82"]);
@@ -149,7 +163,7 @@ describe("services", () => {
       ...each,
       status: each.name === "b" ? "left" : "failed",
     }));
-    const cutOff = cutOffList([...failed, member("own", { role: "db" }, at(9))]);
+    const cutOff = cutOffCatalogue([...failed, member("own", { role: "db" }, at(9))]);
 
     expect(ask(cutOff, "web.service.serf", "SRV")).toEqual(["a.node.serf:81"]);
     expect(ask(cutOff, "x.dc.tag.serf")).toEqual(["10.0.0.1"]);
@@ -174,9 +188,101 @@ describe("services", () => {
   });
 });
 
+describe("instances", () => {
+  const catalogue = new Catalogue<ClusterMember>();
+  enter(catalogue, member("a", {}, at(1)), [
+    { service: "web", id: "blue", port: 81, serviceTags: ["V1", "all"], weight: 300 },
+    {
+      service: "web",
+      id: "green",
+      port: 82,
+      serviceTags: ["v2.1", "all"],
+      ownAddress: "172.17.0.5",
+    },
+    { service: "web", id: "red", port: 83, serviceTags: ["v3"], state: "critical" },
+    { service: "my_db", port: 5432, ownAddress: "db.example.com." },
+    { service: "six", port: 6, ownAddress: "fd00::6" },
+    { service: "job" },
+  ]);
+
+  it.each([
+    ["web.service.serf", "A", ["10.0.0.1", "172.17.0.5"]],
+    ["web.service.serf", "SRV", ["a.node.serf:81", "ac110005.addr.serf:82"]],
+    ["ac110005.addr.serf", "A", ["172.17.0.5"]],
+    ["v1.WEB.service.serf", "A", ["10.0.0.1"]],
+    ["v2.1.web.service.serf", "A", ["172.17.0.5"]],
+    ["1.web.service.serf", "A", "NOERROR"],
+    ["v3.web.service.serf", "A", "NOERROR"],
+    ["v4.web.service.serf", "A", "NXDOMAIN"],
+    ["_web._v1.service.serf", "SRV", ["a.node.serf:81"]],
+    ["_web._udp.service.serf", "SRV", ["a.node.serf:81", "ac110005.addr.serf:82"]],
+    ["_v1.service.serf", "SRV", "NOERROR"],
+    ["_web._v4.service.serf", "SRV", "NXDOMAIN"],
+    ["_nosuch._tcp.service.serf", "SRV", "NXDOMAIN"],
+    ["_my_db._tcp.service.serf", "SRV", ["db.example.com:5432"]],
+    ["my_db.service.serf", "A", ["db.example.com"]],
+    ["six.service.serf", "AAAA", ["fd00::6"]],
+    ["fd000000000000000000000000000006.addr.serf", "AAAA", ["fd00::6"]],
+    ["job.service.serf", "A", ["10.0.0.1"]],
+    ["job.service.serf", "SRV", "NOERROR"],
+    ["all.web.service.dc1.serf", "A", ["10.0.0.1", "172.17.0.5"]],
+    ["a.node.DC1.serf", "A", ["10.0.0.1"]],
+    ["web.service.dc2.serf", "A", "NXDOMAIN"],
+  ])("answer %s %s", (name, type, data) => {
+    expect(ask(catalogue, name, type)).toEqual(data);
+  });
+
+  it("have their weight in SRV, and their address beside it", () => {
+    const reply = decode(respond(catalogue, question("_web._v1.service.serf", "SRV")));
+
+    expect(reply).toMatchObject({
+      answers: [{ data: { weight: 300 } }],
+      additionals: [{ name: "a.node.serf", data: "10.0.0.1" }],
+    });
+  });
+
+  it("are those of the own zone while one of them is usable", () => {
+    const zone = { domain: "serf", serverAddress: new Uint8Array(), ttlSeconds: 0 };
+    const preferring = new DnsResponder({ ...zone, preferredTag: "zone" });
+    const zones = plainCatalogue([member("far", { zone: "b", role: "web" }, at(2))]);
+    const answer = (...members: ClusterMember[]) => {
+      zones.update({ self: "own", members }, 0);
+      const reply = preferring.respond(question("web.service.serf", "A"), "tcp", zones);
+      return dataOf(decode(reply ?? Buffer.alloc(0)).answers).toSorted();
+    };
+
+    expect([
+      answer(member("own"), member("near", { zone: "a", role: "web" }, at(3))),
+      answer(member("own", { zone: "a" })),
+      answer(member("near", { zone: "a", "service.web": "80:critical" }, at(3))),
+    ]).toEqual([["10.0.0.2", "10.0.0.3"], ["10.0.0.3"], ["10.0.0.2"]]);
+  });
+});
+
+it("follows members that come, change and are forgotten", () => {
+  const catalogue = plainCatalogue<ClusterMember>([]);
+  const names = ["a.example.node.serf", "example.node.serf", "x.dc.tag.serf", "y.dc.tag.serf"];
+  const answers = (...members: ClusterMember[]) => {
+    catalogue.update({ members, isComplete: true }, 0);
+    return names.map((name) => ask(catalogue, name)).join();
+  };
+
+  expect([
+    answers(),
+    answers(member("a.example", { dc: "x" })),
+    answers(member("a.example", { dc: "y" }, at(2))),
+    answers(),
+  ]).toEqual([
+    "NXDOMAIN,NXDOMAIN,NXDOMAIN,NXDOMAIN",
+    "10.0.0.1,NOERROR,10.0.0.1,NXDOMAIN",
+    "10.0.0.2,NOERROR,NXDOMAIN,10.0.0.2",
+    "NXDOMAIN,NXDOMAIN,NXDOMAIN,NXDOMAIN",
+  ]);
+});
+
 describe("an answer with many members", () => {
-  const many = (count: number, domain: string): TrustedList =>
-    plainList(
+  const many = (count: number, domain: string): ClusterCatalogue =>
+    plainCatalogue(
       Array.from({ length: count }, (_, index) =>
         member(
           `web-${index}${domain}`,

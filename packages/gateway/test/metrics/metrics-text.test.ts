@@ -1,18 +1,42 @@
 import { Metrics } from "@x/agent";
+import { plainCatalogue } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import { quantityMetrics } from "../../../agent/src/telemetry/quantity-names.ts";
+import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
 import { UNKNOWN_METRIC_HELP } from "../../src/metrics/metric-help.ts";
 import { type MetricsParts, metricsText } from "../../src/metrics/metrics-text.ts";
 import { hostileTexts, member } from "../support/members.ts";
 
-function linesOf(more: Partial<MetricsParts>): readonly string[] {
-  const parts = { isAnswering: true, isReady: true, members: [], missingCount: 0, stats: {} };
+function linesOf({
+  members = [],
+  ...more
+}: Partial<MetricsParts> & { members?: readonly ClusterMember[] }): readonly string[] {
+  const parts = {
+    isAnswering: true,
+    isReady: true,
+    catalogue: plainCatalogue(members),
+    missingCount: 0,
+    stats: {},
+  };
   return metricsText({ ...parts, isInDoubt: false, snapshot: undefined, ...more })
     .trimEnd()
     .split("\n");
 }
 
 describe("the page of metrics", () => {
+  it("counts held instances and standbys apart, and shows the last resort", () => {
+    const members = ["held", "standby", "standby"].map((state, index) =>
+      member(`m${index}`, { "service.db": "80:critical", "serf.withheld": `db:${state}` }),
+    );
+
+    expect(linesOf({ members }).filter((line) => /^serf_service.* [^0]$/.test(line))).toEqual([
+      'serf_service_instances{service="db",state="critical"} 3',
+      'serf_service_withheld_instances{service="db",reason="held"} 1',
+      'serf_service_withheld_instances{service="db",reason="standby"} 2',
+      'serf_service_last_resort{service="db",rule="held"} 1',
+    ]);
+  });
+
   it("counts the instances of each service in every state", () => {
     const members = [
       member("a", { "service.web": "80:passing" }),
@@ -20,7 +44,7 @@ describe("the page of metrics", () => {
       member("c", { role: "web" }, { status: "failed" }),
     ];
 
-    expect(linesOf({ members }).filter((line) => line.startsWith("serf_service"))).toEqual([
+    expect(linesOf({ members }).filter((line) => line.startsWith("serf_service_i"))).toEqual([
       'serf_service_instances{service="web",state="passing"} 1',
       'serf_service_instances{service="web",state="warning"} 0',
       'serf_service_instances{service="web",state="critical"} 0',
@@ -57,7 +81,7 @@ describe("the page of metrics", () => {
   });
 
   it("invents no members for an agent that was never reached", () => {
-    const lines = linesOf({ members: undefined, isAnswering: false, isReady: false });
+    const lines = linesOf({ catalogue: undefined, isAnswering: false, isReady: false });
 
     expect(lines.filter((line) => !line.startsWith("#"))).toEqual([
       "serf_agent_up 0",

@@ -1,4 +1,12 @@
-import type { ClusterMember, TrustedList } from "../../src/agent/gateway-agent.ts";
+import {
+  Catalogue,
+  type AnnouncedInstance,
+  announcement,
+  instanceFields,
+  type InstanceFieldsInput,
+} from "@x/serf/services";
+import { hashedDocument } from "@x/serf/services/node";
+import type { ClusterCatalogue, ClusterMember } from "../../src/agent/gateway-agent.ts";
 
 /** A member with an address of its own. */
 export function member(
@@ -40,11 +48,29 @@ export const hostileTexts: readonly string[] = [
   'a"b\\c\n# HELP x',
 ];
 
-/** The list of an agent that is cut off: the failed members are its last resort. */
-export function cutOffList(members: readonly ClusterMember[]): TrustedList {
-  const failed = members.filter(({ status }) => status === "failed");
-  const lastResort = failed.map((each) => ({ ...each, status: "alive" }));
-  return { members, suspects: new Set(), lastResort };
+/** The catalogue of the member `own`, which is cut off if all others have failed. */
+export function cutOffCatalogue(members: readonly ClusterMember[]): ClusterCatalogue {
+  const catalogue = new Catalogue<ClusterMember>();
+  catalogue.update({ self: "own", members }, 0);
+  return catalogue;
+}
+
+/** An instance in a test: it passes unless `state` says otherwise. */
+export type Offer = InstanceFieldsInput & Partial<Pick<AnnouncedInstance, "state">>;
+
+/** Enters a member with these instances, and its document. The own member is called `own`. */
+export function enter(
+  catalogue: Catalogue<ClusterMember>,
+  given: ClusterMember,
+  offers: readonly Offer[],
+): void {
+  const instances = offers.map(({ state = "passing", ...fields }) => {
+    return { fields: instanceFields(fields), state };
+  });
+  const { hash, bytes } = hashedDocument(instances.map(({ fields }) => fields));
+  const { tags } = announcement({ instances, hash, otherTags: given.tags });
+  catalogue.update({ self: "own", members: [{ ...given, tags: { ...given.tags, ...tags } }] }, 0);
+  catalogue.addDocument(hash, bytes, 0);
 }
 
 /** The bytes of `fd00::LAST`. */

@@ -1,9 +1,9 @@
 /** One member's values can neither break a file nor stop its updates. */
+import { plainCatalogue } from "@x/serf/services";
 import fc from "fast-check";
 import { Liquid } from "liquidjs";
 import { describe, expect, it } from "vitest";
 import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
-import { plainList } from "../../src/agent/trusted-list.ts";
 import { uniqueWord } from "../../src/templates/guarded-filters.ts";
 import { Template, type TemplateOptions } from "../../src/templates/template.ts";
 import { member } from "../support/members.ts";
@@ -13,7 +13,7 @@ const EVIL = "x;\nserver evil";
 /** Renders `body` for each member. */
 function each(body: string, members: readonly ClusterMember[], options?: TemplateOptions) {
   const source = `{% for m in members %}${body}{% endfor %}`;
-  return new Template(source, "t", options).render(plainList(members));
+  return new Template(source, "t", options).render(plainCatalogue(members));
 }
 
 function pair(good: string, bad: string): readonly ClusterMember[] {

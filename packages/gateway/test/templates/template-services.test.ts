@@ -1,17 +1,17 @@
+import { Catalogue, plainCatalogue } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
-import type { TrustedList } from "../../src/agent/gateway-agent.ts";
-import { plainList } from "../../src/agent/trusted-list.ts";
+import type { ClusterCatalogue, ClusterMember } from "../../src/agent/gateway-agent.ts";
 import { Template } from "../../src/templates/template.ts";
-import { cutOffList, ip6, member } from "../support/members.ts";
+import { cutOffCatalogue, enter, ip6, member } from "../support/members.ts";
 
 const NAMES = "{% for s in services.web %}{{ s.name }} {% endfor %}";
 
-function render(source: string, list: TrustedList): string {
+function render(source: string, list: ClusterCatalogue): string {
   return new Template(source, "t").render(list).text;
 }
 
 describe("services in a template", () => {
-  const list = plainList([
+  const list = plainCatalogue([
     member("a", { "service.web": "8080:passing", "service.my-db": "5432:critical" }),
     member("b", { "service.Web": "80:warning" }, { address: ip6(2) }),
     member("c", { "service.web": "80:critical", role: "web" }),
@@ -30,10 +30,15 @@ describe("services in a template", () => {
     );
     expect(JSON.parse(render("{{ services.WEB.first | json }}", list))).toEqual({
       name: "a",
+      id: "web",
       ip: "10.0.0.1",
       port: 8080,
       address: "10.0.0.1:8080",
       state: "passing",
+      last_resort: null,
+      weight: 1,
+      service_tags: [],
+      meta: {},
       tags: { "service.web": "8080:passing", "service.my-db": "5432:critical" },
     });
   });
@@ -60,7 +65,7 @@ describe("services in a template", () => {
   });
 
   const instanceLacks = (field: string): string =>
-    `an instance of a service has no "${field}". It has name, ip, port, address, state, tags`;
+    `an instance of a service has no "${field}". It has name, id, ip, port, address, state, last_resort, weight, service_tags, meta, tags`;
 
   it.each([
     ["{% for s in services.web %}{{ s.addr }}{% endfor %}", instanceLacks("addr")],
@@ -71,7 +76,7 @@ describe("services in a template", () => {
     ["{% assign s = services.web | first %}{{ s.host }}", instanceLacks("host")],
     ["{{ services.web | where: 'status', 'alive' | size }}", instanceLacks("status")],
     ["{{ services.web | map: 'addr' | join }}", instanceLacks("addr")],
-    ["{{ services.web | sort: 'weight' | size }}", instanceLacks("weight")],
+    ["{{ services.web | sort: 'rank' | size }}", instanceLacks("rank")],
     ["{{ members[0].services.web.status }}", instanceLacks("status")],
     ["{% for m in members %}{{ m.address }}{% endfor %}", 'a member has no "address". It has name'],
     ["{{ members[0].protocol.current }}", `a member's protocol has no "current"`],
@@ -88,11 +93,62 @@ describe("services in a template", () => {
   });
 
   it("keep a member with an odd name if the template makes a word of it", () => {
-    const odd = plainList(["a b", "web/2"].map((name) => member(name, { role: "web" })));
+    const odd = plainCatalogue(["a b", "web/2"].map((name) => member(name, { role: "web" })));
 
     expect(render(NAMES, odd)).toBe("web/2 ");
     expect(render(NAMES.replace("name", "name | word"), odd)).toBe("a__20b web__2f2 ");
   });
+});
+
+describe("instances in a template", () => {
+  const catalogue = new Catalogue<ClusterMember>();
+  enter(catalogue, member("own", { zone: "eu" }), [
+    { service: "web", id: "blue", port: 81, weight: 3, meta: { version: "2.4.1" } },
+    { service: "web", id: "green", port: 82, ownAddress: "fd00::5", serviceTags: ["v2"] },
+    { service: "api", port: 83, state: "held" },
+  ]);
+  enter(catalogue, member("odd"), [
+    { service: "app", id: "a; b", port: 84, serviceTags: ["Host(`x`)"], meta: { k: "}" } },
+  ]);
+
+  it.each([
+    [
+      "{% for s in services.web %}{{ s.id }} {{ s.ip }} {{ s.address }} {{ s.weight }};{% endfor %}",
+      "blue 10.0.0.1 10.0.0.1:81 3;green fd00::5 [fd00::5]:82 1;",
+    ],
+    ["{{ services.web[0].meta.version }} {{ services.web[1].service_tags | join }}", "2.4.1 v2"],
+    ["{% if services.app[0].service_tags contains 'Host(`x`)' %}yes{% endif %}", "yes"],
+    ["{{ self.name }} {{ self.tags.zone }} {{ self.services.web.id }}", "own eu blue"],
+    ["{{ services.api[0].state }} {{ services.api[0].last_resort }}", "critical held"],
+  ])("render %s", (source, text) => {
+    expect(render(source, catalogue)).toBe(text);
+  });
+
+  it.each(["id", "service_tags", "meta.k"])("leave out a member whose %s is no word", (field) => {
+    const source = `{% for s in services.app %}{{ s.${field} }}{% endfor %}`;
+
+    const { text, refused } = new Template(source, "t").render(catalogue);
+
+    expect([text, refused.map((origin) => origin.member)]).toEqual(["", ["odd"]]);
+  });
+});
+
+it.each([
+  ["{% for m in members %}{{ m.ip }} {% endfor %}", "serf.drain", true],
+  ["{% for m in members %}{{ m.ip }} {% endfor %}", "serf.drain.web", true],
+  ["{% for m in members %}{{ m.services.web.port }} {% endfor %}", "serf.drain", true],
+  ["{% for m in members %}{{ m.services.web.state }} {% endfor %}", "serf.drain", false],
+  ["{% for m in members %}{{ m.tags.nosuch }}{% endfor %}", "serf.drain", false],
+  [NAMES, "serf.drain", false],
+  [NAMES, "serf.drain.db", false],
+])("the template %s ignores the tag %s: %s", (source, tag, isIgnored) => {
+  const catalogue = plainCatalogue([
+    member("a", { "service.web": "80:passing", role: "db", [tag]: "" }),
+  ]);
+
+  const text = render(source, catalogue);
+
+  expect(new Template(source, "t").ignoresDrain(catalogue, "a", text)).toBe(isIgnored);
 });
 
 describe("a template beside an agent that is cut off", () => {
@@ -107,19 +163,19 @@ describe("a template beside an agent that is cut off", () => {
     '{{ members.size }}: {% for m in members %}{% if m.tags.role == "web" and m.status == "alive" %}{{ m.name }} {% endif %}{% endfor %}';
 
   it("lists those that were usable instead of nobody", () => {
-    const list = cutOffList([...others, member("own")]);
+    const list = cutOffCatalogue([...others, member("own")]);
 
     expect([render(NAMES, list), render(alive, list)]).toEqual(["good ", "5: good "]);
   });
 
   it("lists no failed member while its own is usable", () => {
-    const list = cutOffList([...others, member("own", { role: "web" })]);
+    const list = cutOffCatalogue([...others, member("own", { role: "web" })]);
 
     expect([render(NAMES, list), render(alive, list)]).toEqual(["own ", "5: own "]);
   });
 
   it("shows the true status to a template that prints it", () => {
-    expect(render("{{ members[2].status }}", cutOffList([...others, member("own")]))).toBe(
+    expect(render("{{ members[2].status }}", cutOffCatalogue([...others, member("own")]))).toBe(
       "failed",
     );
   });

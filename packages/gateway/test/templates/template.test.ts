@@ -1,5 +1,5 @@
+import { plainCatalogue } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
-import { plainList } from "../../src/agent/trusted-list.ts";
 import { Template } from "../../src/templates/template.ts";
 import { hostileTexts, member } from "../support/members.ts";
 
@@ -10,7 +10,7 @@ const members = [
 ];
 
 function render(source: string, list = members): string {
-  return new Template(source, "test.liquid").render(plainList(list)).text;
+  return new Template(source, "test.liquid").render(plainCatalogue(list)).text;
 }
 
 describe("Template", () => {
@@ -30,6 +30,11 @@ describe("Template", () => {
       services: [
         {
           name: "web",
+          id: "web",
+          last_resort: null,
+          weight: 1,
+          service_tags: [],
+          meta: {},
           ip: "10.0.0.1",
           port: 80,
           address: "10.0.0.1:80",
@@ -52,7 +57,7 @@ describe("Template", () => {
       {{ m.nmae }} {{ m.tags.nam }} {{ m["addr"] }} {{ forloop.last }} {{ web.size }}{% endfor %}`;
 
     expect(new Template(source, "t").doubts()).toEqual([
-      'there is no "memebrs"; templates have "members" and "services"',
+      'there is no "memebrs"; templates have "members" and "services", and the own member as "self"',
       'there is no field "nmae". Did you mean "name"?',
     ]);
   });
@@ -82,9 +87,10 @@ describe("Template", () => {
     const template = new Template("{% for m in members %}[{{ m.name }}]{% endfor %}", "t");
     const isWord = name.startsWith("🦀") || name.startsWith("..");
 
-    const { text, refused } = template.render(plainList([...members, member(name)]));
+    const { text, refused } = template.render(plainCatalogue([...members, member(name)]));
 
-    expect(text).toBe(isWord ? `[a][b][c][${name}]` : "[a][b][c]");
+    const names = ["a", "b", "c", ...(isWord ? [name] : [])].toSorted();
+    expect(text).toBe(names.map((each) => `[${each}]`).join(""));
     expect(refused).toEqual(isWord ? [] : [{ member: name, place: "name", text: name }]);
   });
 
@@ -104,7 +110,7 @@ describe("Template", () => {
       "80 web db ",
     ],
   ])("follows a text on its way through %s", (source, text) => {
-    const { text: rendered, refused } = new Template(source, "t").render(plainList(members));
+    const { text: rendered, refused } = new Template(source, "t").render(plainCatalogue(members));
 
     expect(rendered).toBe(text);
     expect(refused[0]).toEqual({ member: "a", place: "tag motto", text: "hello world" });
@@ -122,7 +128,7 @@ describe("Template", () => {
     ['{% case members[0].tags.motto %}{% when "hello world" %}yes{% endcase %}', "yes"],
     ["{{ members | where: 'tags.motto', 'hello world' | map: 'name' }}", "a"],
   ])("keeps the member when the template makes one word of it: %s", (source, text) => {
-    expect(new Template(source, "t").render(plainList(members))).toEqual({
+    expect(new Template(source, "t").render(plainCatalogue(members))).toEqual({
       text,
       refused: [],
       failures: [],
@@ -140,8 +146,9 @@ describe("Template", () => {
 
     expect(render("{{ members | map: 'tags' | map: 'm' | uniq | size }}", twins)).toBe("1");
     expect(
-      new Template("{{ members | map: 'tags' | map: 'm' | uniq }}", "t").render(plainList(twins))
-        .refused,
+      new Template("{{ members | map: 'tags' | map: 'm' | uniq }}", "t").render(
+        plainCatalogue(twins),
+      ).refused,
     ).toHaveLength(2);
   });
 });

@@ -79,6 +79,8 @@ export class MemberRegistry {
     left: new Set<RegistryEntry>(),
   };
 
+  /** Told of each change that is visible in a `Member`; `undefined` = it was erased. */
+  readonly watchers: Set<(name: string, member: Member | undefined) => void> = new Set();
   #revision = 0;
   #lastMetMs = -Infinity;
 
@@ -126,7 +128,7 @@ export class MemberRegistry {
     const known = this.#byName.get(member.name);
     if (known !== undefined) {
       known.swimMember = member;
-      this.#revision += 1;
+      this.#noteChange(known);
       this.#move(known, "alive", nowMs);
       return known;
     }
@@ -160,7 +162,7 @@ export class MemberRegistry {
     }
     const transition = entry.status === "leaving" || hasSigned ? "left" : "failed";
     entry.swimMember = member;
-    this.#revision += 1;
+    this.#noteChange(entry);
     this.#move(entry, transition, nowMs);
     return transition;
   }
@@ -170,7 +172,7 @@ export class MemberRegistry {
     const entry = this.#byName.get(member.name);
     if (entry === undefined) return undefined;
     entry.swimMember = member;
-    this.#revision += 1;
+    this.#noteChange(entry);
     return entry;
   }
 
@@ -207,8 +209,8 @@ export class MemberRegistry {
 
   erase(entry: RegistryEntry): void {
     if (this.#byName.get(entry.name) !== entry) return;
-    this.#revision += 1;
     this.#byName.delete(entry.name);
+    this.#noteChange(entry);
     for (const members of Object.values(this.#absent)) members.delete(entry);
     const last = this.#list.pop();
     if (last !== undefined && last !== entry) {
@@ -237,8 +239,13 @@ export class MemberRegistry {
     for (const members of Object.values(this.#absent)) members.delete(entry);
     if (status === "alive" || status === "none") entry.isPrunePending = false;
     else this.#absent[status].add(entry);
-    this.#revision += 1;
     entry.status = status;
     entry.changedAtMs = nowMs;
+    this.#noteChange(entry);
+  }
+
+  #noteChange({ name }: RegistryEntry): void {
+    this.#revision += 1;
+    for (const watcher of this.watchers) watcher(name, this.find(name)?.member);
   }
 }

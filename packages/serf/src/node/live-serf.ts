@@ -235,6 +235,9 @@ export class LiveSerf implements StartedSerf {
     return this.#events.subscribe(options);
   }
 
+  /** For `services/member-news.ts`. */
+  readonly watchMembers: Serf["watchMembers"] = (watcher) => this.#core.watchMembers(watcher);
+
   coordinate(name?: string): Coordinate | undefined {
     if (name !== undefined) checkArgument("name", name, text);
     return this.#core.coordinate(name);

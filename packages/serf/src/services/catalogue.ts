@@ -7,13 +7,13 @@
  *
  * Read `traffic-rule.ts` next.
  */
-import { ConnectionTries } from "./connection-tries.ts";
+import { ConnectionTries, TRIED_LIMIT } from "./connection-tries.ts";
 import { DocumentShelf, type MissingDocument } from "./document-shelf.ts";
-import { type Instance, memberHost, type TaggedMember } from "./instance.ts";
+import { type Instance, type TaggedMember } from "./instance.ts";
 import { decodeDocument } from "./service-document.ts";
 import { compare, type Listing, listedInstances, outdatedListing } from "./service-instances.ts";
 import { readDocumentTag } from "./state-tags.ts";
-import { type CatalogueService, ServiceEntry } from "./traffic-rule.ts";
+import { type CatalogueService, type LastResort, ServiceEntry } from "./traffic-rule.ts";
 
 /** How long after its failure a member may serve as the last resort, in milliseconds. */
 export const LAST_RESORT_MS = 3_600_000;
@@ -72,7 +72,7 @@ export class Catalogue<
   readonly #members = new Map<string, MemberEntry<Member>>();
   readonly #services = new Map<string, ServiceEntry<Member>>();
   readonly #shelf = new DocumentShelf();
-  readonly #tries = new ConnectionTries<Member>();
+  readonly #tries: ConnectionTries<Member>;
   readonly #alive = new Set<string>();
   /** When members were first seen as failed, the earliest first, for `LAST_RESORT_MS`. */
   readonly #failedMs = new Map<string, number>();
@@ -80,10 +80,15 @@ export class Catalogue<
   #change = { services: new Set<string>(), members: new Set<string>() };
   #self = "";
   #suspects: ReadonlySet<string> = new Set();
-  #isAlone = true;
+  #isAlone = false;
   #revision = 0;
   #sortedMembers: readonly Member[] | undefined;
   #sortedServices: readonly CatalogueService<Member>[] | undefined;
+
+  /** @param options - `makesTries`: whether the driver makes `wantedTries`. Default: there are none. */
+  constructor({ makesTries = false }: { readonly makesTries?: boolean } = {}) {
+    this.#tries = new ConnectionTries(makesTries ? TRIED_LIMIT : 0);
+  }
 
   get self(): string {
     return this.#self;
@@ -141,6 +146,11 @@ export class Catalogue<
     return () => void this.#listeners.delete(listener);
   }
 
+  /** The last resort that a service has now. This costs less than `service`. */
+  lastResortOf(name: string): LastResort | undefined {
+    return this.#services.get(name.toLowerCase())?.lastResort;
+  }
+
   /** The instances to which the driver should try a TCP connection, now and then again. */
   wantedTries(): Iterable<Instance<Member>> {
     return this.#tries.wanted;
@@ -159,7 +169,7 @@ export class Catalogue<
     const given = new Set<string>();
     for (const member of members) {
       given.add(member.name);
-      if (!isSameRecord(member, this.member(member.name))) this.#read(member, nowMs);
+      if (!isEqual(member, this.member(member.name))) this.#read(member, nowMs);
     }
     for (const name of isComplete ? this.#members.keys() : removed) {
       if (!given.has(name)) this.#remove(name, nowMs);
@@ -277,7 +287,7 @@ export class Catalogue<
     for (const name of this.#alive) {
       if (name !== this.#self && !this.#suspects.has(name)) return false;
     }
-    return true;
+    return this.#self !== "";
   }
 
   #publish(): void {
@@ -311,10 +321,7 @@ export interface MemberNews<Member extends TaggedMember = TaggedMember> {
   readonly suspects?: Iterable<string> | undefined;
 }
 
-/**
- * A catalogue of these members, without documents. Nothing makes its tries, so use its `serving` only
- * where no member has failed.
- */
+/** A catalogue of these members by their plain tags, in which failed members get no traffic. */
 export function plainCatalogue<Member extends TaggedMember>(
   members: Iterable<Member>,
 ): Catalogue<Member> {
@@ -339,14 +346,13 @@ function byName(left: { readonly name: string }, right: { readonly name: string 
   return compare(left.name, right.name);
 }
 
-/** HashiCorp's agent sends the tags of a member in another order each time. */
-function isSameRecord(member: TaggedMember, known: TaggedMember | undefined): boolean {
-  if (known === undefined || member === known) return member === known;
-  const tags = Object.entries(member.tags);
+/** Compares plain data. HashiCorp's agent sends the tags of a member in another order each time. */
+function isEqual(left: unknown, right: unknown): boolean {
+  if (left === right) return true;
+  if (typeof left !== "object" || typeof right !== "object" || !left || !right) return false;
+  const entries = Object.entries(left);
   return (
-    member.status === known.status &&
-    memberHost(member) === memberHost(known) &&
-    tags.length === Object.keys(known.tags).length &&
-    tags.every(([tag, value]) => known.tags[tag] === value)
+    entries.length === Object.keys(right).length &&
+    entries.every(([key, value]) => isEqual(value, Reflect.get(right, key)))
   );
 }

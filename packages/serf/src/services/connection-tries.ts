@@ -15,10 +15,16 @@ export const TRIED_LIMIT = 64;
 export class ConnectionTries<Member extends TaggedMember> {
   /** The services that have nothing better. */
   readonly #needy = new Set<ServiceEntry<Member>>();
+  readonly #limit: number;
   #wanted: ReadonlyMap<Instance<Member>, ServiceEntry<Member>> = new Map();
   #refused = new WeakSet<Instance<Member>>();
   #isAlone = false;
   #isSettled = true;
+
+  /** @param limit - 0 for a reader that makes no tries. */
+  constructor(limit: number) {
+    this.#limit = limit;
+  }
 
   get wanted(): Iterable<Instance<Member>> {
     return this.#wanted.keys();
@@ -60,15 +66,16 @@ export class ConnectionTries<Member extends TaggedMember> {
     const wanted = new Map<Instance<Member>, ServiceEntry<Member>>();
     const turns = Array.from(this.#needy, (entry) => [entry, this.#candidates(entry)] as const);
     for (const [entry, candidates] of turns) {
+      if (wanted.size === this.#limit) break;
       const next = candidates.next();
       if (next.done === true) continue;
-      if (wanted.set(next.value, entry).size === TRIED_LIMIT) break;
+      wanted.set(next.value, entry);
       turns.push([entry, candidates]);
     }
     return wanted;
   }
 
-  /** Another address is not tried: any member could make every reader connect to it. */
+  /** Another address is not tried, or a member could make every reader connect to it. */
   *#candidates(entry: ServiceEntry<Member>): Generator<Instance<Member>> {
     for (const instance of entry.stranded()) {
       const { port, host, member } = instance;

@@ -34,6 +34,8 @@ export type {
 } from "./instance.ts";
 export { decodeDocument, encodeDocument } from "./service-document.ts";
 export type { ServiceDocument } from "./service-document.ts";
+export { instanceJson, serviceJson } from "./service-json.ts";
+export type { AddressedMember, InstanceJson, ServiceJson, ShownDetails } from "./service-json.ts";
 export { instancesOf, isDrained } from "./service-instances.ts";
 export type { Service } from "./service-instances.ts";
 export {
@@ -53,5 +55,5 @@ export {
 export type { AnnouncedService, CheckState, TagChange } from "./service-tags.ts";
 export { DOCUMENT_TAG, isStateTag, readDocumentTag } from "./state-tags.ts";
 export type { DocumentTag } from "./state-tags.ts";
-export { lastResortText, wouldBeUsable } from "./traffic-rule.ts";
+export { LAST_RESORTS, lastResortText, wouldBeUsable } from "./traffic-rule.ts";
 export type { CatalogueService, LastResort } from "./traffic-rule.ts";

@@ -1,6 +1,6 @@
 /** What an instance of a service is: the fields that its member declares, and what readers add. */
 import type { Tags } from "../member.ts";
-import { type CheckState, drainReason } from "./service-tags.ts";
+import { type CheckState, drainReason, drainTagOf } from "./service-tags.ts";
 
 /** Any record of a member: that of the library, of the RPC client or of the HTTP API. */
 export interface TaggedMember {
@@ -85,6 +85,8 @@ export interface Instance<Member extends TaggedMember = TaggedMember>
   readonly host: string;
   /** Why `check` is `critical` although the service may work. */
   readonly withheld: "held" | "standby" | undefined;
+  /** As `drainReason`, without a drain of the whole member. */
+  readonly ownDrainReason: string | undefined;
 }
 
 /** Joins what a member announces with the member's status and drains. */
@@ -95,19 +97,24 @@ export function instanceOn<Member extends TaggedMember>(
   const { fields, state: said } = announced;
   const withheld = said === "held" || said === "standby" ? said : undefined;
   const check = checkOf(said);
-  const ownReason = said === "drained" ? (announced.drainReason ?? "") : undefined;
-  const reason = ownReason ?? drainReason(member.tags, fields.service);
+  const ownDrainReason =
+    said === "drained" ? (announced.drainReason ?? "") : drainTagOf(member.tags, fields.service);
+  const reason = ownDrainReason ?? drainReason(member.tags);
   const state = absenceOf(member) ?? (reason === undefined ? check : "draining");
   const isUsable = state === "passing" || state === "warning";
   const host = fields.ownAddress ?? memberHost(member);
-  return { ...fields, member, host, state, check, withheld, isUsable, drainReason: reason };
+  const drains = { drainReason: reason, ownDrainReason };
+  return { ...fields, ...drains, member, host, state, check, withheld, isUsable };
 }
 
 /** The word for people: `state`, but `held` or `standby` where that is why it is `critical`. */
 export function shownState({
   state,
   withheld,
-}: Pick<Instance, "state" | "withheld">): InstanceState | "held" | "standby" {
+}: Pick<Instance, "state"> & Partial<Pick<Instance, "withheld">>):
+  | InstanceState
+  | "held"
+  | "standby" {
   return state === "critical" ? (withheld ?? state) : state;
 }
 

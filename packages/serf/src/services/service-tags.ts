@@ -112,7 +112,12 @@ export function endDrain(service?: string): TagChange {
  * @returns `undefined` if it is not drained. A reason may be empty.
  */
 export function drainReason(tags: Tags, service?: string): string | undefined {
+  return (service === undefined ? undefined : drainTagOf(tags, service)) ?? tags[DRAIN_TAG];
+}
+
+/** The value of the tag that drains this service alone. */
+export function drainTagOf(tags: Tags, service: string): string | undefined {
   const wanted = drainTagName(service);
-  const own = Object.keys(tags).find((tag) => isDrainTag(tag) && isSameService(tag, wanted));
-  return tags[own ?? DRAIN_TAG];
+  const tag = Object.keys(tags).find((each) => isDrainTag(each) && isSameService(each, wanted));
+  return tag === undefined ? undefined : tags[tag];
 }

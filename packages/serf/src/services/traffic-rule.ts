@@ -17,7 +17,10 @@ import { compare, type Service } from "./service-instances.ts";
 export const REPLACED_MS = 30_000;
 
 /** Why instances that are not usable get traffic. */
-export type LastResort = "held" | "failed-member" | "fail-open";
+export const LAST_RESORTS = ["held", "failed-member", "fail-open"] as const;
+
+/** See {@link LAST_RESORTS}. */
+export type LastResort = (typeof LAST_RESORTS)[number];
 
 /** A service as the catalogue has it. The object never changes: a change makes a new one. */
 export interface CatalogueService<
@@ -74,6 +77,11 @@ export class ServiceEntry<Member extends TaggedMember> {
   /** Whether the instances of failed members are the best that it has. */
   get needsStranded(): boolean {
     return this.#usableCount + this.#heldCount === 0 && this.#stranded.size > 0;
+  }
+
+  /** As `service.lastResort`, without sorting a service that has a usable instance. */
+  get lastResort(): LastResort | undefined {
+    return this.#usableCount > 0 ? undefined : this.service.lastResort;
   }
 
   get service(): CatalogueService<Member> {

@@ -1,13 +1,13 @@
 /** The door of the gateway's DNS server. */
+import { plainCatalogue } from "@x/serf/services";
 import { type Answer, encode, type RecordType } from "dns-packet";
-import { plainList } from "../../../../packages/gateway/src/agent/trusted-list.ts";
 import { dnsLimits } from "../../../../packages/gateway/src/dns/dns-limits.ts";
 import { DnsResponder } from "../../../../packages/gateway/src/dns/dns-responder.ts";
 import { hostileTexts, ip6, member } from "../../../../packages/gateway/test/support/members.ts";
 import type { Door } from "./door.ts";
 
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
-const LIST = plainList(
+const LIST = plainCatalogue(
   [HOST, "x".repeat(255), "a..b", ...hostileTexts].map((name, index) =>
     member(
       name,

@@ -320,6 +320,14 @@ export class RpcClient implements AsyncDisposable {
     });
   }
 
+  /** Opens another connection to the same agent, also after this one has ended. @internal */
+  async connectAgain(options: Cancellable): Promise<RpcClient> {
+    const connect = this.#connectAgain;
+    if (connect === undefined)
+      throw new RpcError("client-closed", "the agent's address is unknown");
+    return new RpcClient(await connect(options), connect);
+  }
+
   /** Closes the connection. Waiting calls fail with `client-closed`, and streams end. */
   close(): Promise<void> {
     return this.#session.close();

@@ -1,7 +1,7 @@
 /** Routes for Prometheus. */
 import { readPort } from "@x/serf/services";
 import * as z from "zod";
-import { trustedList } from "../../agent/trusted-list.ts";
+import { currentCatalogue, trustedCatalogue } from "../../agent/trusted-list.ts";
 import { metricsText, METRICS_TYPE } from "../../metrics/metrics-text.ts";
 import { NODE_EXPORTER_PORT, prometheusTargets } from "../../metrics/prometheus-targets.ts";
 import { jsonAnswer, textAnswer } from "../exchange.ts";
@@ -32,14 +32,14 @@ const targetsRoute = route({
   }),
   replies: {
     200: {
-      description: "One group for each member",
+      description: "One group for each member or instance",
       schema: z.array(z.object({ targets: z.array(z.string()), labels: texts })),
     },
     503: { description: "No list of members could be trusted so far" },
   },
   async answer({ agent, query: { service, port, tag, "port-tag": portTag } }) {
     const choice = { service, port, portTag, tags: Object.fromEntries(tag) };
-    return jsonAnswer(prometheusTargets(await trustedList(agent), choice));
+    return jsonAnswer(prometheusTargets(await trustedCatalogue(agent), choice));
   },
 });
 
@@ -49,9 +49,9 @@ const metricsRoute = route({
   summary: "Metrics of the agent and its cluster, for Prometheus",
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
   async answer({ agent, certificateEndMs }) {
-    const members = await unlessAway(agent.members(), undefined);
+    const catalogue = await unlessAway(currentCatalogue(agent), undefined);
     const { doubt, missing, ...state } = await agentState(agent);
-    const parts = { ...state, isInDoubt: doubt !== "", members, missingCount: missing.length };
+    const parts = { ...state, isInDoubt: doubt !== "", catalogue, missingCount: missing.length };
     const text = metricsText({ ...parts, snapshot: agent.metrics() });
     return textAnswer(text + certificateGauge(certificateEndMs), METRICS_TYPE);
   },

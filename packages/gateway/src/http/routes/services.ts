@@ -1,32 +1,53 @@
 /** Routes for services, and for draining the agent's own member. */
-import { serviceJson } from "@x/agent/services";
-import { endDrain, INSTANCE_STATES, isServiceName, servicesOf, startDrain } from "@x/serf/services";
+import {
+  endDrain,
+  INSTANCE_STATES,
+  type InstanceJson,
+  type ServiceJson,
+  isServiceName,
+  LAST_RESORTS,
+  serviceJson,
+  startDrain,
+} from "@x/serf/services";
 import * as z from "zod";
-import { serviceLists } from "../../agent/service-lists.ts";
-import { plainList, trustedList } from "../../agent/trusted-list.ts";
-import { jsonAnswer } from "../exchange.ts";
+import { asServed } from "../../agent/served-instances.ts";
+import { currentCatalogue, trustedCatalogue } from "../../agent/trusted-list.ts";
+import { jsonAnswer, jsonHeaders } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";
 import { type Route, route } from "../route.ts";
 import { texts } from "../schemas.ts";
+import { servicesText } from "./services-text.ts";
 import { sharedOutputs } from "./shared-outputs.ts";
+
+const time = z.string().optional();
 
 const instanceSchema = z.object({
   name: z.string().describe("The member"),
-  ip: z.string(),
-  port: z.int().nullable().describe("null for a tag role without a tag port"),
+  id: z.string().describe("Unique on its member"),
+  ip: z.string().describe("Its own IP address or host name, or else its member's address"),
+  port: z.int().nullable().describe("null for an instance without a port"),
   address: z.string().describe("IP:PORT, IPv6 in brackets"),
   state: z.enum(INSTANCE_STATES),
-  tags: texts,
+  withheld: z.enum(["held", "standby"]).optional().describe("Why its check counts as critical"),
+  serving: z.boolean().describe("Whether it gets traffic, also as a last resort"),
+  weight: z.int(),
+  service_tags: z.array(z.string()),
+  meta: texts,
+  tags: texts.describe("Those of the member"),
   reason: z.string().optional().describe("Why it is drained"),
   output: z.string().optional().describe("What its check said, if that does not pass"),
-});
+  since: time.describe("Since when its check has not passed; all times as in RFC 3339"),
+  held_until: time,
+  drain: z.object({ since: time, until: time, account: z.string().optional() }).optional(),
+} satisfies Record<keyof InstanceJson, z.ZodType>);
 
 const serviceSchema = z.object({
   name: z.string(),
   usable: z.int().describe("How many instances are passing or warning"),
   total: z.int(),
+  last_resort: z.enum(LAST_RESORTS).optional().describe("Who gets traffic while none is usable"),
   instances: z.array(instanceSchema),
-});
+} satisfies Record<keyof ServiceJson, z.ZodType>);
 
 const servicesRoute = route({
   method: "get",
@@ -39,8 +60,8 @@ const servicesRoute = route({
     },
   },
   async answer({ agent }) {
-    const services = servicesOf(await agent.members());
-    return jsonAnswer({ services: services.map((service) => serviceJson(service)) });
+    const body = await servicesText((await currentCatalogue(agent)).services());
+    return { status: 200, headers: jsonHeaders, body };
   },
 });
 
@@ -52,7 +73,7 @@ const serviceRoute = route({
     usable: z
       .stringbool()
       .default(false)
-      .describe("true: only the instances that may get traffic, without outputs"),
+      .describe("true: only the usable instances, without outputs"),
   }),
   replies: {
     200: { description: "As serf services -format=json NAME", schema: serviceSchema },
@@ -62,17 +83,19 @@ const serviceRoute = route({
   async answer({ agent, params: { name: asked = "" }, query }) {
     // Who asks for usable instances sends traffic there, and is better off with an old list than
     // with a wrong one.
-    const list = query.usable ? await trustedList(agent) : plainList(await agent.members());
-    const { instances = [], usable = [] } = serviceLists(list).get(asked.toLowerCase()) ?? {};
-    const name = instances[0]?.service;
-    if (name === undefined) {
+    const catalogue = await (query.usable ? trustedCatalogue(agent) : currentCatalogue(agent));
+    const service = catalogue.service(asked);
+    if (service === undefined) {
       const text = `There is no service ${JSON.stringify(asked)}: GET /v1/services lists them`;
       throw new HttpProblem(404, text);
     }
-    const service = { name, instances, usableCount: usable.length };
     if (!query.usable) return jsonAnswer(serviceJson(service, await sharedOutputs(agent, service)));
-    const json = serviceJson({ ...service, instances: usable });
-    return jsonAnswer({ ...json, total: instances.length });
+    // To an agent that is cut off, the instances that were usable are its last trusted list.
+    const { lastResort, serving, instances: all } = service;
+    const isTrusted = !lastResort || (lastResort === "failed-member" && catalogue.isAlone);
+    const instances = isTrusted ? serving.map(asServed) : [];
+    const usable = { ...service, instances, serving: instances, usableCount: instances.length };
+    return jsonAnswer({ ...serviceJson(usable), total: all.length });
   },
 });
 

@@ -4,10 +4,10 @@
  * Fetching them takes a query, which reaches every member. Clients that only read must not be able
  * to flood the cluster with those.
  */
-import type { Service } from "@x/serf/services";
+import type { CatalogueService } from "@x/serf/services";
 import { checkOutputs } from "../../agent/check-output.ts";
 import type { ClusterMember, GatewayAgent } from "../../agent/gateway-agent.ts";
-import type { ClusterInstance } from "../../agent/service-lists.ts";
+import type { ClusterInstance } from "../../agent/served-instances.ts";
 
 /** How long outputs are used again while no check changes its state, in milliseconds. */
 const KEPT_MS = 1_000;
@@ -21,7 +21,7 @@ const fetched = new WeakMap<GatewayAgent, Map<string, Outputs>>();
 /** As `checkOutputs`. */
 export async function sharedOutputs(
   agent: GatewayAgent,
-  { name, instances }: Service<ClusterMember>,
+  { name, instances }: CatalogueService<ClusterMember>,
 ): Promise<ReadonlyMap<ClusterInstance, string>> {
   const troubled = instances.filter(({ check }) => check !== "passing");
   const key = JSON.stringify([name, troubled.map(({ member, check }) => [member.name, check])]);

@@ -1,0 +1,118 @@
+/**
+ * The catalogue of an agent's cluster, made only from lists that can be trusted.
+ *
+ * A wrong empty list takes a site down, so it is worse than an old one. A list is wrong while a
+ * restarted agent has not found its cluster. The catalogue then stays as it was.
+ */
+import type { CatalogueView, MemberNews, TaggedMember } from "@x/serf/services";
+import { CatalogueDriver, type CatalogueDriverOptions, START_WAIT_MS } from "@x/serf/services/node";
+import { harmless } from "../log/log-line.ts";
+import type { Readiness } from "../readiness.ts";
+
+/** How long an agent with unknown settings has to find its cluster again, in milliseconds. */
+export const REJOIN_MS = 60_000;
+
+const NO_LIST = "the agent has not listed its members yet";
+const NO_DOCUMENTS = "the services of some members are still being fetched or tried";
+
+/** What an agent says at one moment. @internal */
+export interface AgentView<Member extends TaggedMember> extends MemberNews<Member> {
+  readonly members?: readonly Member[];
+  /** `undefined` for an agent whose settings are unknown. Its `members` must be complete. */
+  readonly knowledge: Pick<Readiness, "isReady" | "isInDoubt" | "reason" | "suspects"> | undefined;
+}
+
+/** See the top of the file. @internal */
+export class AgentCatalogue<Member extends TaggedMember> {
+  readonly #options: CatalogueDriverOptions;
+  readonly #driver: CatalogueDriver<Member>;
+  readonly #waitMs: number;
+  #fault = NO_LIST;
+  #doubt: string | undefined;
+  #start: Promise<void> | undefined;
+  #hasStarted = false;
+  #mayHaveRestarted = false;
+  #aloneSinceMs: number | undefined;
+
+  /** @param waitMs - how long the first trusted list waits for its documents. */
+  constructor(options: CatalogueDriverOptions, waitMs: number = START_WAIT_MS) {
+    this.#options = { ...options, warn: (text) => options.warn(harmless(text)) };
+    this.#driver = new CatalogueDriver(this.#options);
+    this.#waitMs = waitMs;
+  }
+
+  /** Until a list could be trusted, it has what the agent said last. */
+  get catalogue(): CatalogueView<Member> {
+    return this.#driver.catalogue;
+  }
+
+  /** Whether `catalogue` is of a list that could be trusted, now or earlier. */
+  get isTrusted(): boolean {
+    return this.#hasStarted;
+  }
+
+  /** Resolves when the first trusted list has its documents, or at once if there is none yet. */
+  get started(): Promise<void> {
+    return this.#start ?? Promise.resolve();
+  }
+
+  /** Why the agent's present list cannot be trusted; empty if it can. */
+  get listFault(): string {
+    return this.#fault;
+  }
+
+  /** Why traffic must not follow the catalogue's changes yet; empty if it may. */
+  get fault(): string {
+    return this.#fault || (this.#hasStarted ? "" : NO_DOCUMENTS);
+  }
+
+  /** Why files that exist must stay as they are, although the agent is ready. */
+  get doubt(): string | undefined {
+    return this.#doubt;
+  }
+
+  /** The connection was lost. The next view may be that of a new process. */
+  noteLoss(): void {
+    this.#mayHaveRestarted = true;
+    this.#fault = NO_LIST;
+  }
+
+  observe(view: AgentView<Member>): void {
+    const { knowledge } = view;
+    if (knowledge === undefined) this.#fault = this.#rejoinFault(view);
+    else this.#fault = knowledge.isReady ? "" : knowledge.reason || "it has met no other member";
+    this.#doubt = knowledge?.isInDoubt === true ? knowledge.reason : undefined;
+    if (this.#fault !== "" && this.#start !== undefined) return;
+    this.#driver.update({ ...view, suspects: knowledge?.suspects ?? [] });
+    if (this.#fault !== "" || this.#start !== undefined) return;
+    this.#hasStarted = this.#driver.isComplete;
+    this.#start = this.#driver.whenComplete(this.#waitMs).then(() => {
+      this.#hasStarted = true;
+    });
+  }
+
+  close(): void {
+    this.#driver.close();
+  }
+
+  /** Only a restart makes an agent forget members that have not left or been removed. */
+  #rejoinFault({ self, members = [] }: AgentView<Member>): string {
+    const isLost =
+      this.#mayHaveRestarted &&
+      members.length <= 1 &&
+      this.catalogue.members().some(({ name, status }) => name !== self && status !== "left");
+    if (isLost) {
+      const nowMs = this.#options.clock.nowMs();
+      this.#aloneSinceMs ??= nowMs;
+      if (nowMs - this.#aloneSinceMs < REJOIN_MS) {
+        return "the agent lists only itself, so it has probably restarted and not joined yet";
+      }
+      this.#options.warn(
+        `The agent has listed only itself for ${REJOIN_MS / 1_000} s: using that list`,
+      );
+    }
+    this.#mayHaveRestarted = false;
+    this.#aloneSinceMs = undefined;
+    return "";
+  }
+}

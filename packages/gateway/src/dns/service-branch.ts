@@ -1,0 +1,144 @@
+/**
+ * The records below `service.serf.`: the instances that the catalogue gives traffic.
+ *
+ *     NAME     TAG.NAME     _NAME._tcp     _NAME._udp     _NAME._TAG
+ */
+import { type CatalogueService, isIpAddress } from "@x/serf/services";
+import { addressBytes } from "@x/swim/wire";
+import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
+import type { ClusterInstance } from "../agent/served-instances.ts";
+import { recordType } from "./dns-message.ts";
+import {
+  addressRecords,
+  distinct,
+  type DnsRecord,
+  type Labels,
+  nameRecord,
+  serviceRecord,
+} from "./dns-records.ts";
+import { addressTarget, memberTarget } from "./host-names.ts";
+
+/** Source: RFC 2782. */
+const SRV_NAME = /^_(.+?)\._(.+)$/s;
+const PROTOCOLS = new Set(["tcp", "udp"]);
+
+type ClusterService = CatalogueService<ClusterMember>;
+
+/** The records of one service by tag, and what else they depend on. */
+interface Made {
+  readonly suspects: ReadonlySet<string>;
+  readonly place: string | undefined;
+  readonly byTag: Map<string | undefined, readonly DnsRecord[]>;
+}
+
+/** How the branch makes its records. */
+export interface ServiceBranchOptions {
+  readonly domain: Labels;
+  /** The key of a tag: members with the own member's value of it are preferred. Empty = none. */
+  readonly preferredTag: string;
+}
+
+export class ServiceBranch {
+  readonly #catalogue: ClusterCatalogue;
+  readonly #options: ServiceBranchOptions;
+  readonly #made = new WeakMap<ClusterService, Made>();
+  /** So a change of one instance of a large service does not encode the names of all again. */
+  readonly #instanceRecords = new WeakMap<ClusterInstance, readonly DnsRecord[]>();
+
+  constructor(catalogue: ClusterCatalogue, options: ServiceBranchOptions) {
+    this.#catalogue = catalogue;
+    this.#options = options;
+  }
+
+  /** @param name - in lower case. @returns `undefined` if it does not exist. */
+  find(name: string): readonly DnsRecord[] | undefined {
+    const [, service, tag = ""] = SRV_NAME.exec(name) ?? [];
+    const servers = service && this.#records(service, PROTOCOLS.has(tag) ? undefined : tag);
+    if (servers) return servers.filter(({ type }) => type === recordType.SRV);
+    // A name with dots is that of a tag `role`. In any other, the tag has all labels but the last.
+    const dot = name.lastIndexOf(".");
+    return (
+      this.#records(name, undefined) ??
+      (dot < 0 ? undefined : this.#records(name.slice(dot + 1), name.slice(0, dot))) ??
+      (this.#isParent(name) ? [] : undefined)
+    );
+  }
+
+  /** A resolver may ask label by label, and stops at a name that does not exist. Source: RFC 8020. */
+  #isParent(name: string): boolean {
+    if (/^(?:_[^.]*)?$/.test(name)) return true;
+    const end = `.${name.replace(/\._(?:tcp|udp)$/, "")}`;
+    const isBelow = (below: string): boolean => below.toLowerCase().endsWith(end);
+    const last = this.#catalogue.service(name.slice(name.lastIndexOf(".") + 1));
+    const hasTagBelow = ({ service, serviceTags }: ClusterInstance): boolean =>
+      serviceTags.some((tag) => isBelow(`${tag}.${service}`));
+    return last?.instances.some(hasTagBelow) || [...this.#catalogue.serviceNames()].some(isBelow);
+  }
+
+  #records(name: string, tag: string | undefined): readonly DnsRecord[] | undefined {
+    const service = this.#catalogue.service(name);
+    if (service === undefined) return undefined;
+    const { suspects, self } = this.#catalogue;
+    const place = this.#placeOf(this.#catalogue.member(self));
+    let made = this.#made.get(service);
+    if (made?.suspects !== suspects || made.place !== place) {
+      made = { suspects, place, byTag: new Map() };
+      this.#made.set(service, made);
+    }
+    const known = made.byTag.get(tag);
+    if (known !== undefined) return known;
+    const hasTag = ({ serviceTags }: ClusterInstance): boolean =>
+      tag === undefined || serviceTags.some((each) => each.toLowerCase() === tag);
+    if (!service.instances.some(hasTag)) return undefined;
+    const trusted = ifAny(service.serving.filter(hasTag), (i) => !suspects.has(i.member.name));
+    const given = ifAny(
+      trusted,
+      ({ isUsable, member }) => isUsable && place !== undefined && this.#placeOf(member) === place,
+    );
+    const records = distinct(given.flatMap((instance) => this.#recordsOf(instance)));
+    made.byTag.set(tag, records);
+    return records;
+  }
+
+  #placeOf(member: ClusterMember | undefined): string | undefined {
+    const { preferredTag } = this.#options;
+    const isKnown = preferredTag !== "" && member && Object.hasOwn(member.tags, preferredTag);
+    return isKnown ? member.tags[preferredTag] : undefined;
+  }
+
+  #recordsOf(instance: ClusterInstance): readonly DnsRecord[] {
+    let records = this.#instanceRecords.get(instance);
+    if (records === undefined) {
+      const { port, weight } = instance;
+      const { target, address } = this.#hostOf(instance);
+      records = [
+        ...(address.length > 0 ? addressRecords(address) : [nameRecord("CNAME", target)]),
+        ...(port === undefined ? [] : [serviceRecord({ port, weight, target, address })]),
+      ];
+      this.#instanceRecords.set(instance, records);
+    }
+    return records;
+  }
+
+  /** The address of a host name is not known here, and empty. */
+  #hostOf({ member, host }: ClusterInstance): { target: Labels; address: Uint8Array } {
+    const { domain } = this.#options;
+    if (host === member.address) {
+      return { target: memberTarget(member.name, domain), address: member.addressBytes };
+    }
+    if (!isIpAddress(host)) {
+      return { target: host.replace(/\.$/, "").split("."), address: new Uint8Array() };
+    }
+    const address = addressBytes(host);
+    return { target: addressTarget(address, domain), address };
+  }
+}
+
+/** The instances that are better, if there is one; else all. */
+function ifAny(
+  instances: readonly ClusterInstance[],
+  isBetter: (instance: ClusterInstance) => boolean,
+): readonly ClusterInstance[] {
+  const better = instances.filter(isBetter);
+  return better.length > 0 ? better : instances;
+}

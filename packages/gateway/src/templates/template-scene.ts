@@ -1,0 +1,70 @@
+/** The members and instances that one rendering shows: those of a catalogue, or a variation of them. */
+import { isDrainTag, type LastResort } from "@x/serf/services";
+import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
+import { asServed, type ClusterInstance, lastResortMembers } from "../agent/served-instances.ts";
+
+/** A member with its instances. */
+export interface SceneMember {
+  readonly member: ClusterMember;
+  readonly instances: readonly ClusterInstance[];
+  /** Those that get traffic, and why if they are not usable. */
+  readonly serving: readonly (readonly [ClusterInstance, LastResort | undefined])[];
+  /** Whether it has failed, and may be shown as alive where a file would list nobody. */
+  readonly isLastResort: boolean;
+}
+
+export interface Scene {
+  /** Sorted by name. */
+  readonly members: readonly SceneMember[];
+  /** The name of the own member. */
+  readonly self: string;
+}
+
+export function sceneOf(catalogue: ClusterCatalogue): Scene {
+  const lastResorts = new Map(
+    catalogue
+      .services()
+      .flatMap(({ serving, lastResort }) => serving.map((each) => [each, lastResort] as const)),
+  );
+  const presumed = new Set(lastResortMembers(catalogue));
+  const members = catalogue.members().map((member) => {
+    const instances = catalogue.instancesOn(member.name);
+    const serving = instances
+      .filter((instance) => lastResorts.has(instance))
+      .map((instance) => [asServed(instance), lastResorts.get(instance)] as const);
+    return { member, instances, serving, isLastResort: presumed.has(member) };
+  });
+  return { members, self: catalogue.self };
+}
+
+/** Without the members whose names are not kept. */
+export function only(scene: Scene, isKept: (name: string) => boolean): Scene {
+  return { ...scene, members: scene.members.filter(({ member }) => isKept(member.name)) };
+}
+
+/** With some members replaced. */
+export function varied(scene: Scene, vary: (shown: SceneMember) => SceneMember): Scene {
+  return { ...scene, members: scene.members.map(vary) };
+}
+
+/** The member in `members` as if it had left. `services` stays as it is. */
+export function asLeft(shown: SceneMember): SceneMember {
+  const instances = shown.instances.map((each) => ({ ...each, state: "left" as const }));
+  return { ...shown, member: { ...shown.member, status: "left" }, instances };
+}
+
+/** The member in `members` as it was before it failed, if it is a last resort. */
+export function asAlive(shown: SceneMember): SceneMember {
+  if (!shown.isLastResort) return shown;
+  const member = { ...shown.member, status: "alive" };
+  return { ...shown, member, instances: shown.instances.map(asServed) };
+}
+
+/** An alive member as it would be without its drains. */
+export function asUndrained(shown: SceneMember): SceneMember {
+  const tags = Object.entries(shown.member.tags).filter(([tag]) => !isDrainTag(tag));
+  const member = { ...shown.member, tags: Object.fromEntries(tags) };
+  const instances = shown.instances.map((each) => ({ ...each, member, state: each.check }));
+  const usable = instances.filter(({ check }) => check !== "critical");
+  return { ...shown, member, instances, serving: usable.map((each) => [each, undefined]) };
+}

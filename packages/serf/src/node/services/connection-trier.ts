@@ -1,0 +1,93 @@
+/** Makes the TCP connections that show whether the instances of failed members still work. */
+import { connect } from "node:net";
+import type { Clock } from "@x/swim/node";
+import type { Catalogue } from "../../services/catalogue.ts";
+import type { Instance, TaggedMember } from "../../services/instance.ts";
+import { Alarm } from "./alarm.ts";
+
+/** Long enough for the system to repeat one lost packet, which it does after a second. */
+const CONNECT_MS = 1_500;
+/** The pause between tries in the first minute, in milliseconds. Later it is a minute. */
+const EARLY_PAUSE_MS = 10_000;
+const MINUTE_MS = 60_000;
+
+/** Opens a connection, and closes it. @returns whether it was accepted. */
+export type TryConnection = (host: string, port: number, signal: AbortSignal) => Promise<boolean>;
+
+/** A {@link TryConnection} with a real socket. */
+export function tryTcp(host: string, port: number, signal: AbortSignal): Promise<boolean> {
+  return new Promise((resolve) => {
+    const socket = connect({ host, port, timeout: CONNECT_MS });
+    const end = (isAccepted: boolean): void => {
+      signal.removeEventListener("abort", fail);
+      socket.destroy();
+      resolve(isAccepted);
+    };
+    const fail = (): void => end(false);
+    signal.addEventListener("abort", fail);
+    socket.on("connect", () => end(true));
+    socket.on("timeout", fail).on("error", fail);
+  });
+}
+
+/** What the trier needs. */
+export interface ConnectionTrierOptions {
+  readonly clock: Clock;
+  readonly tryConnection: TryConnection;
+  /** Called when the first try of an instance has succeeded. A failure changes the catalogue. */
+  readonly onFirstSuccess: () => void;
+}
+
+/** See the top of the file. */
+export class ConnectionTrier<Member extends TaggedMember> {
+  readonly #catalogue: Catalogue<Member>;
+  readonly #options: ConnectionTrierOptions;
+  readonly #running = new Map<Instance<Member>, AbortController>();
+  readonly #unproven = new Set<Instance<Member>>();
+
+  constructor(catalogue: Catalogue<Member>, options: ConnectionTrierOptions) {
+    this.#catalogue = catalogue;
+    this.#options = options;
+  }
+
+  /** Whether an instance is listed whose first try has not ended. */
+  get isWaiting(): boolean {
+    return this.#unproven.size > 0;
+  }
+
+  /** Starts and ends tries. Call it after each change of the catalogue. */
+  look(): void {
+    const wanted = new Set(this.#catalogue.wantedTries());
+    for (const instance of this.#running.keys()) if (!wanted.has(instance)) this.#stop(instance);
+    for (const instance of wanted) if (!this.#running.has(instance)) this.#start(instance);
+  }
+
+  close(): void {
+    for (const instance of this.#running.keys()) this.#stop(instance);
+  }
+
+  #start(instance: Instance<Member>): void {
+    const { clock, tryConnection, onFirstSuccess } = this.#options;
+    const stop = new AbortController();
+    const startMs = clock.nowMs();
+    const tryOnce = async (): Promise<void> => {
+      const triedMs = clock.nowMs();
+      const isAccepted = await tryConnection(instance.host, instance.port ?? 0, stop.signal);
+      if (stop.signal.aborted) return;
+      if (!isAccepted) return this.#catalogue.noteFailedTry(instance);
+      alarm.set(triedMs + (triedMs - startMs < MINUTE_MS ? EARLY_PAUSE_MS : MINUTE_MS));
+      if (this.#unproven.delete(instance)) onFirstSuccess();
+    };
+    const alarm = new Alarm(clock, () => void tryOnce());
+    stop.signal.addEventListener("abort", () => alarm.cancel());
+    this.#running.set(instance, stop);
+    this.#unproven.add(instance);
+    void tryOnce();
+  }
+
+  #stop(instance: Instance<Member>): void {
+    this.#running.get(instance)?.abort();
+    this.#running.delete(instance);
+    this.#unproven.delete(instance);
+  }
+}

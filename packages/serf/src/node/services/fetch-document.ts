@@ -1,0 +1,87 @@
+/** Asks one member for all pages of a document. */
+import {
+  DOCUMENT_QUERY,
+  type DocumentPage,
+  documentQuestion,
+  readDocumentAnswer,
+} from "../../services/document-query.ts";
+import { checkDocumentSize } from "../../services/service-document.ts";
+import type { QueryAnswer } from "../running-serf.ts";
+import { documentHash } from "./hashed-document.ts";
+
+/** How long a member has to answer, in milliseconds. */
+const ANSWER_MS = 2_000;
+/** How many pages are asked for at a time. */
+const WINDOW = 10;
+/** A member that has begun to answer is given up after this many rounds without a further page. */
+const STALL_LIMIT = 3;
+/** An answer names its offset, so later pages are shorter than the first, by at most this many bytes. */
+const OFFSET_BYTES = 5;
+
+/** A query to the members that it names. */
+export interface MemberQuery {
+  readonly name: string;
+  readonly payload: Uint8Array;
+  readonly filterNodes: readonly string[];
+  readonly timeoutMs: number;
+}
+
+/** Answers until the query's deadline, or until `close`. */
+export interface MemberAnswers extends AsyncIterable<QueryAnswer> {
+  close(): unknown;
+}
+
+/** Sends a query. @returns `undefined` if that is not possible now. */
+export type AskMember = (query: MemberQuery) => Promise<MemberAnswers | undefined>;
+
+/**
+ * @param ask - gets `isLater` for all pages but the first. Only a query that is gossiped needs them.
+ * @returns bytes that have this hash; `undefined` if the member does not answer.
+ * @throws {RangeError} if it sends too much, or other bytes; else what `ask` or its answers throw.
+ */
+export async function fetchDocument(
+  { hash, member }: { readonly hash: string; readonly member: string },
+  ask: (query: MemberQuery, page: { readonly isLater: boolean }) => ReturnType<AskMember>,
+): Promise<Uint8Array | undefined> {
+  const fetchPage = async (offset: number): Promise<DocumentPage | undefined> => {
+    const payload = documentQuestion(hash, offset);
+    const query = { name: DOCUMENT_QUERY, payload, filterNodes: [member], timeoutMs: ANSWER_MS };
+    const response = await firstResponse(await ask(query, { isLater: offset > 0 }), member);
+    return response && readDocumentAnswer(response, hash, offset);
+  };
+  const first = await fetchPage(0);
+  if (first === undefined) return undefined;
+  const { totalBytes } = first;
+  checkDocumentSize(totalBytes);
+  const bytes = new Uint8Array(totalBytes);
+  bytes.set(first.bytes.subarray(0, totalBytes));
+  const stride = Math.max(1, first.bytes.length - OFFSET_BYTES);
+  for (let end = first.bytes.length, stallCount = 0; end < totalBytes;) {
+    const offsets = Array.from({ length: WINDOW }, (_, index) => end + index * stride);
+    const pages = await Promise.all(offsets.filter((each) => each < totalBytes).map(fetchPage));
+    stallCount = pages[0] === undefined ? stallCount + 1 : 0;
+    if (stallCount === STALL_LIMIT) return undefined;
+    for (const [index, page] of pages.entries()) {
+      const offset = offsets[index] ?? totalBytes;
+      if (page === undefined || offset > end) break;
+      bytes.set(page.bytes.subarray(0, totalBytes - offset), offset);
+      end = offset + page.bytes.length;
+    }
+  }
+  if (documentHash(bytes) !== hash) throw new RangeError("its bytes do not have its hash");
+  return bytes;
+}
+
+async function firstResponse(
+  answers: MemberAnswers | undefined,
+  member: string,
+): Promise<Uint8Array | undefined> {
+  try {
+    for await (const answer of answers ?? []) {
+      if (answer.kind === "response" && answer.from === member) return answer.payload;
+    }
+    return undefined;
+  } finally {
+    await answers?.close();
+  }
+}

@@ -1,0 +1,109 @@
+/** A catalogue that is kept current, as programs get it from `followServices`. */
+import type { CatalogueChange, CatalogueView } from "../../services/catalogue.ts";
+import type { Instance, TaggedMember } from "../../services/instance.ts";
+
+/** How `followServices` starts, and whom it tells of trouble. */
+export interface FollowServicesOptions {
+  /** How long to wait for the documents of the living members at the start. Default 9 000. */
+  readonly waitMs?: number | undefined;
+  /**
+   * Whether it tries TCP connections to the instances of failed members when a service has no other,
+   * and gives traffic to those that accept. Default `true`, except on a test network.
+   */
+  readonly makesTries?: boolean | undefined;
+  /** Called when a document cannot be had, a last resort begins or ends, or the agent is away. */
+  readonly onWarning?: ((text: string) => void) | undefined;
+}
+
+/** The catalogue of a cluster, kept current until `close`. */
+export interface FollowedServices<Member extends TaggedMember = TaggedMember>
+  extends CatalogueView<Member>, AsyncDisposable {
+  /**
+   * The changes from this call on, until `close`. Those that come while the loop is busy are joined
+   * into one, so none is lost and none waits in a queue.
+   */
+  changes(): AsyncIterable<CatalogueChange>;
+  /** The instances of a service that get traffic, by estimated round-trip time; unknown times last. */
+  nearest(service: string): Promise<readonly Instance<Member>[]>;
+  /** Leaves the member or client open. */
+  close(): Promise<void>;
+}
+
+/** Where a followed catalogue gets what it does not know itself. @internal */
+export interface FollowedSource {
+  /** The round-trip times from the own member to these, in milliseconds. */
+  rtts(members: readonly string[]): Promise<readonly (number | undefined)[]>;
+  close(): Promise<void>;
+}
+
+/** @internal */
+export function followedServices<Member extends TaggedMember>(
+  catalogue: CatalogueView<Member>,
+  source: FollowedSource,
+): FollowedServices<Member> {
+  const closing = new AbortController();
+  const close = async (): Promise<void> => {
+    closing.abort();
+    await source.close();
+  };
+  return {
+    get self() {
+      return catalogue.self;
+    },
+    get revision() {
+      return catalogue.revision;
+    },
+    get isAlone() {
+      return catalogue.isAlone;
+    },
+    get suspects() {
+      return catalogue.suspects;
+    },
+    service: (name) => catalogue.service(name),
+    services: () => catalogue.services(),
+    serviceNames: () => catalogue.serviceNames(),
+    member: (name) => catalogue.member(name),
+    members: () => catalogue.members(),
+    instancesOn: (member) => catalogue.instancesOn(member),
+    presumedAlive: () => catalogue.presumedAlive(),
+    missingDocuments: () => catalogue.missingDocuments(),
+    subscribe: (listener) => catalogue.subscribe(listener),
+    changes: () => changesOf(catalogue, closing.signal),
+    async nearest(service) {
+      const serving = catalogue.service(service)?.serving ?? [];
+      const rtts = await source.rtts(serving.map(({ member }) => member.name));
+      return serving
+        .map((instance, index) => ({ instance, rttMs: rtts[index] ?? Number.MAX_VALUE }))
+        .sort((left, right) => left.rttMs - right.rttMs)
+        .map(({ instance }) => instance);
+    },
+    close,
+    [Symbol.asyncDispose]: close,
+  };
+}
+
+function changesOf(catalogue: CatalogueView, closing: AbortSignal): AsyncIterable<CatalogueChange> {
+  let joined: { services: Set<string>; members: Set<string> } | undefined;
+  let wake = (): void => {};
+  const onClose = (): void => wake();
+  closing.addEventListener("abort", onClose);
+  const unsubscribe = catalogue.subscribe(({ services, members }) => {
+    joined ??= { services: new Set(), members: new Set() };
+    for (const name of services) joined.services.add(name);
+    for (const name of members) joined.members.add(name);
+    wake();
+  });
+  return (async function* () {
+    try {
+      while (!closing.aborted) {
+        const change = joined;
+        joined = undefined;
+        if (change !== undefined) yield change;
+        else await new Promise<void>((resolve) => (wake = resolve));
+      }
+    } finally {
+      unsubscribe();
+      closing.removeEventListener("abort", onClose);
+    }
+  })();
+}

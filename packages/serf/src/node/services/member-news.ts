@@ -1,0 +1,72 @@
+/**
+ * Brings the changes of a running member's list to a catalogue.
+ *
+ * Events would not do: they may wait seconds for others to be coalesced with, and there is none for a
+ * member that begins to leave.
+ */
+import type { Clock } from "@x/swim/node";
+import type { Member } from "../../member.ts";
+import type { Serf } from "../../serf.ts";
+import type { MemberNews } from "../../services/catalogue.ts";
+import type { RunningSerf } from "../running-serf.ts";
+import { Alarm } from "./alarm.ts";
+
+/** How often the list of a member in another thread is looked at, in milliseconds. */
+const LOOK_MS = 100;
+
+type WatchedSerf = Pick<RunningSerf, "localMember" | "members" | "memberRevision"> &
+  Partial<Pick<Serf, "watchMembers">>;
+
+/** See the top of the file. @internal */
+export class MemberNewsFeed {
+  readonly #serf: WatchedSerf;
+  readonly #onNews: (news: MemberNews<Member>) => void;
+  readonly #changed = new Map<string, Member | undefined>();
+  readonly #stop: () => void;
+  #revision = Number.NaN;
+
+  /** @param onNews - gets the whole list at once, and then what has changed. */
+  constructor(serf: WatchedSerf, clock: Clock, onNews: (news: MemberNews<Member>) => void) {
+    this.#serf = serf;
+    this.#onNews = onNews;
+    this.#stop =
+      serf.watchMembers?.((name, member) => this.#note(name, member)) ?? this.#startLooking(clock);
+    this.#sendAll();
+  }
+
+  close(): void {
+    this.#stop();
+    this.#changed.clear();
+  }
+
+  /** The changes of one packet or exchange arrive together, when the member has handled it. */
+  #note(name: string, member: Member | undefined): void {
+    if (this.#changed.size === 0) queueMicrotask(() => this.#sendChanged());
+    this.#changed.set(name, member);
+  }
+
+  #sendChanged(): void {
+    const changed = [...this.#changed];
+    if (changed.length === 0) return;
+    this.#changed.clear();
+    this.#onNews({
+      members: changed.flatMap(([, member]) => member ?? []),
+      removed: changed.filter(([, member]) => member === undefined).map(([name]) => name),
+    });
+  }
+
+  #sendAll(): void {
+    const { localMember, members, memberRevision } = this.#serf;
+    this.#revision = memberRevision;
+    this.#onNews({ self: localMember.name, members, isComplete: true });
+  }
+
+  #startLooking(clock: Clock): () => void {
+    const alarm = new Alarm(clock, () => {
+      alarm.set(clock.nowMs() + LOOK_MS);
+      if (this.#serf.memberRevision !== this.#revision) this.#sendAll();
+    });
+    alarm.set(clock.nowMs() + LOOK_MS);
+    return () => alarm.cancel();
+  }
+}
