@@ -1,13 +1,14 @@
 /**
- * Decides whether an agent's list of members can be trusted.
+ * Finds out whether an agent's list of members can be trusted, and why not.
  *
- * An agent that has just started knows only itself. If it was told where to join, this list is
- * probably wrong, and a load balancer that used it would lose all its servers.
+ * A load balancer that used the list of an agent that has just started would lose all its servers.
+ * `ClusterWait` has the rule; this file adds what the agent knows about its joins.
  */
 import type { SerfReport } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
-import { type AddressOutcome, endpointText, type LongTimer, startLongTimer } from "@x/swim/node";
+import { ClusterWait } from "@x/swim/internal";
+import { type AddressOutcome, endpointText, startLongTimer } from "@x/swim/node";
 import type { CompleteAgentConfig } from "./config/agent-config.ts";
 import type { LogLevel } from "./log/log-level.ts";
 import type { Readiness } from "./readiness.ts";
@@ -50,8 +51,7 @@ export class ReadinessWatch {
   readonly #suspects = new Set<string>();
   readonly #listeners = new Set<() => void>();
   readonly #isTold: boolean;
-  /** Runs while the agent is not ready. */
-  #timer: LongTimer | undefined;
+  readonly #wait: ClusterWait;
   #hasMetOthers: boolean;
   #wasInDoubt: boolean;
 
@@ -63,14 +63,18 @@ export class ReadinessWatch {
     this.#hasMetOthers = serf.members.length > 1;
     this.#isTold = this.#outcomes.size > 0 || config.discover !== "" || this.#missing.length > 0;
     this.#wasInDoubt = this.#isTold && !this.#hasMetOthers;
-    if (!this.#wasInDoubt) return;
     const timeoutMs = config.readyTimeoutMs;
-    this.#timer = startLongTimer(() => this.#timeOut(timeoutMs), timeoutMs, { keepsAlive: false });
+    this.#wait = new ClusterWait({
+      isTold: this.#wasInDoubt,
+      clock: { startTimer: (callback, ms) => startLongTimer(callback, ms, { keepsAlive: false }) },
+      timeoutMs,
+      onTimeout: () => this.#timeOut(timeoutMs),
+    });
   }
 
   get readiness(): Readiness {
     return {
-      isReady: this.#timer === undefined,
+      isReady: this.#wait.isReady,
       reason: this.#reason(),
       isToldWhereToJoin: this.#isTold,
       hasMetOthers: this.#hasMetOthers,
@@ -130,7 +134,7 @@ export class ReadinessWatch {
   }
 
   close(): void {
-    this.#timer?.cancel();
+    this.#wait.abandon(new Error("the agent has stopped"));
     this.#listeners.clear();
   }
 
@@ -141,13 +145,11 @@ export class ReadinessWatch {
   #meet(name: string): void {
     if (name === this.#options.serf.localMember.name) return;
     this.#hasMetOthers = true;
-    this.#timer?.cancel();
-    this.#timer = undefined;
+    this.#wait.end();
     this.#tell();
   }
 
   #timeOut(timeoutMs: number): void {
-    this.#timer = undefined;
     const text = `Ready without a cluster after ${durationText(timeoutMs)} (ready_timeout)`;
     this.#options.log("WARN", `${text}: ${this.#reason()}`);
     this.#tell();
@@ -160,7 +162,7 @@ export class ReadinessWatch {
 
   #isInDoubt(): boolean {
     if (this.#hasMetOthers || !this.#isTold) return false;
-    if (this.#timer !== undefined || this.#missing.length > 0) return true;
+    if (!this.#wait.isReady || this.#missing.length > 0) return true;
     // A setting without outcomes is still at its first attempt.
     return [...this.#outcomes.values()].some(
       (known) => known.size === 0 || [...known.values()].some(({ kind }) => kind !== "only-itself"),

@@ -1,6 +1,6 @@
 /** The errors of this package. Input from the network never throws: it is counted and reported. */
 
-/** Callers branch on the code, never on the text. */
+/** Callers branch on the code, never on the text. Later versions may add codes. */
 export type SerfErrorCode =
   /** No address of a `join` answered. `failures` has the reason for each. */
   | "join-failed"
@@ -27,10 +27,25 @@ export type SerfErrorCode =
   | "response-too-large"
   /** The query has ended. */
   | "past-deadline"
+  /** The one member that was asked is unknown. */
+  | "no-such-member"
+  /** It has failed or left. If that was during the call, its handler may have run. */
+  | "member-failed"
+  /** It has not answered in time. Its handler may have run, or still run. */
+  | "query-timeout"
+  /** Its handler has thrown, or it has refused the question. `cause` has that error's name, message and code. */
+  | "answer-failed"
+  /** Its answer is no MessagePack, or `parseAnswer` has refused it. */
+  | "answer-undecodable"
+  /** No member owns the key that was asked for, or the members disagree about it. */
+  | "no-owner"
   /** Key text that is not base64. */
   | "invalid-base64"
   /** The own name is empty, too long, or has characters that are not allowed. */
   | "invalid-name";
+
+/** The reference's words for a refused answer. Source: RPC specification §5.1, respond. */
+export const REFUSAL = "failed to respond to key query:";
 
 /** An operation of Serf failed. */
 export class SerfError extends Error {

@@ -10,6 +10,7 @@ import type { EventChain } from "./events/event-chain.ts";
 import { KEY_QUERIES, type KeyOperation, type KeyResponder } from "./keys/key-responder.ts";
 import type { RegistryEntry } from "./members/member-registry.ts";
 import { isDirect } from "./queries/direct-query.ts";
+import { INTERNAL_QUERY_PREFIX } from "./queries/query-parameters.ts";
 import type { DeliveredQuery } from "./queries/query-responder.ts";
 import type { SerfContext } from "./serf-context.ts";
 import type { QueryEvent } from "./serf-event.ts";
@@ -17,9 +18,6 @@ import { type MemberRecord, WireStatus } from "./wire/message.ts";
 import { encodeSerfMessage } from "./wire/message-codec.ts";
 
 const KEY_OPERATIONS = Object.keys(KEY_QUERIES) as KeyOperation[];
-
-/** Queries whose names have this prefix do not reach the application. */
-export const INTERNAL_QUERY_PREFIX = "_serf_";
 
 /** Answers internal queries, and passes the others to the user. */
 export class InternalQueries {
@@ -78,7 +76,18 @@ function eventOf({ message, payload, reply }: DeliveredQuery, nowMs: number): Qu
   const { lamportTime, id, name, sourceNode } = message;
   const { respond, deadlineMs } = reply;
   const timeoutMs = deadlineMs - nowMs;
-  return { kind: "query", lamportTime, id, name, payload, sourceNode, timeoutMs, respond };
+  const direct = isDirect(message) && { isDirect: true };
+  return {
+    kind: "query",
+    lamportTime,
+    id,
+    name,
+    payload,
+    sourceNode,
+    ...direct,
+    timeoutMs,
+    respond,
+  };
 }
 
 function memberRecord(entry: RegistryEntry): MemberRecord {

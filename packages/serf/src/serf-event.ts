@@ -37,10 +37,12 @@ export interface QueryEvent {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly sourceNode: string;
+  /** `true` if the query names a few members and came straight to this one. Its answer may have 64 KiB. */
+  readonly isDirect?: boolean;
   /** Milliseconds from delivery until answers are refused. */
   readonly timeoutMs: number;
   /** Answers once. @throws {SerfError} `response-already-sent` or `-too-large`, `past-deadline`. */
-  respond(payload: Payload): void;
+  respond(this: void, payload: Payload): void;
 }
 
 /** All events. Use `kind` to distinguish them. */

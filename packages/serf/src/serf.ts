@@ -388,6 +388,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   #enter(nowMs: number): SerfContext {
+    this.#responder.pauses.observe(this, nowMs);
     this.#context.nowMs = nowMs;
     return this.#context;
   }

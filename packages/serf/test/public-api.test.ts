@@ -27,6 +27,7 @@ it("exports exactly what the README promises, for Node.js", () => {
     "KeyringFileError",
     "RequestFilters",
     "SnapshotFile",
+    "announceService",
     "errnoText",
     "keyringFileText",
     "openSnapshot",

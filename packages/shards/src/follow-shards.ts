@@ -1,4 +1,5 @@
 /** Keeps {@link Shards} up to date with the members of a running cluster. */
+import type { LocalSerf } from "@x/serf/node";
 import { argumentKinds, checkOptions } from "@x/swim";
 import { systemClock } from "@x/swim/internal";
 import type { Clock, LongTimer } from "@x/swim/node";
@@ -10,6 +11,8 @@ export interface RunningMember<Member extends ListedMember> {
   readonly localMember: Member;
   readonly members: readonly Member[];
   readonly clock?: Clock;
+  readonly ready?: Promise<void>;
+  readonly isReady?: boolean;
   events(options: { readonly signal: AbortSignal }): AsyncIterable<{ readonly kind: string }>;
 }
 
@@ -24,6 +27,8 @@ export interface FollowShardsOptions<Member = ListedMember> extends Selection<Me
 
 const DEFAULT_SETTLE_MS = 250;
 const LONGEST_WAIT_FACTOR = 4;
+/** Even without any settling, gossip that was lost needs some rounds. */
+const SHORTEST_LAG_MS = 1_000;
 
 const { callback, number, record, text } = argumentKinds;
 const KINDS = {
@@ -36,6 +41,7 @@ const KINDS = {
 
 /**
  * Shares out keys among the living members of a cluster, until the member or the result is closed.
+ * Nobody owns anything until the member is `ready`.
  *
  * @throws {TypeError | RangeError} naming a wrong option.
  *
@@ -50,7 +56,12 @@ export function followShards<Member extends ListedMember>(
   checkFollowOptions(member.localMember, options);
   const { settleMs = DEFAULT_SETTLE_MS } = options;
   const { clock = systemClock } = member;
-  const shards = new Shards(member.localMember.name);
+  const shards = new Shards(member.localMember.name, {
+    serf: "query" in member ? (member as object as LocalSerf) : undefined,
+    service: options.service,
+    clock,
+    lagMs: Math.max(SHORTEST_LAG_MS, LONGEST_WAIT_FACTOR * settleMs),
+  });
   const { signal } = shards;
   let quiet: LongTimer | undefined;
   let latest: LongTimer | undefined;
@@ -62,7 +73,7 @@ export function followShards<Member extends ListedMember>(
   };
   const update = (): void => {
     stopTimers();
-    shards.update(candidates(member.members, options));
+    shards.update(member.isReady === false ? [] : candidates(member.members, options));
   };
   const follow = async (): Promise<void> => {
     try {
@@ -83,6 +94,8 @@ export function followShards<Member extends ListedMember>(
 
   update();
   void follow();
+  // It rejects when the member is closed, which ends `follow` too.
+  member.ready?.then(update, () => undefined);
   return shards;
 }
 

@@ -3,7 +3,11 @@
  *
  * Read next: `follow-shards.ts`, which feeds it.
  */
+import type { LocalSerf } from "@x/serf/node";
+import { instanceAddress, instancesOf, isSameService } from "@x/serf/services";
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
+import type { Clock } from "@x/swim/node";
+import { OwnerQuery, type OwnerQueryOptions } from "./owner-query.ts";
 import { Ownership } from "./ownership.ts";
 
 /** The step from one list of owners to another. */
@@ -22,6 +26,16 @@ export interface Stoppable {
   readonly signal?: AbortSignal;
 }
 
+/** What `followShards` knows about the member that it follows. @internal */
+export interface Followed {
+  /** `undefined` for a member of `@x/swim`. */
+  readonly serf: LocalSerf | undefined;
+  readonly service: string | undefined;
+  readonly clock: Clock;
+  /** How much later than another member this one may learn of a change. */
+  readonly lagMs: number;
+}
+
 const NOBODY = new Ownership([]);
 
 /**
@@ -33,11 +47,14 @@ export class Shards implements Disposable {
   readonly #closing = new AbortController();
   /** Called after each change, and at the end. */
   readonly #listeners = new Set<() => void>();
+  readonly #followed: Followed | undefined;
   #ownership = NOBODY;
+  #lastChange = { before: NOBODY, atMs: -Infinity };
 
   /** @param name - the name of this member. Programs with a running member use `followShards`. */
-  constructor(name: string) {
+  constructor(name: string, followed?: Followed) {
     this.#name = name;
+    this.#followed = followed;
   }
 
   /** The owners at this moment. The object never changes. */
@@ -69,10 +86,55 @@ export class Shards implements Disposable {
     return this.owner(key) === this.#name;
   }
 
+  /**
+   * Where a member offers a service, as `host:port`: `shards.address(shards.owner(key))`.
+   *
+   * @param service - default: the option `service` of `followShards`.
+   * @returns `undefined` if there is no such member, or it does not offer the service.
+   */
+  address(
+    name: string | undefined,
+    service: string | undefined = this.#followed?.service,
+  ): string | undefined {
+    const { serf } = this.#withSerf("address");
+    checkArgument("service", service, argumentKinds.text);
+    const member = name === undefined ? undefined : serf.member(name);
+    const instance =
+      member && instancesOf(member).find((each) => isSameService(each.service, service ?? ""));
+    return instance && instanceAddress(instance);
+  }
+
+  /**
+   * Declares a query that goes to the owner of a key.
+   *
+   * @example
+   * const visits = shards.query<null, number>("visits");
+   * void visits.answer((key) => count(key));
+   * console.log(await visits.ask("user:42", null));
+   */
+  query<Question = void, Answer = unknown>(
+    name: string,
+    options: OwnerQueryOptions<Question, Answer> = {},
+  ): OwnerQuery<Question, Answer> {
+    const { serf, clock, lagMs } = this.#withSerf("query");
+    const until = async (condition: () => boolean, limitMs: number, signal?: AbortSignal) => {
+      const done = new AbortController();
+      const timer = clock.startTimer(() => done.abort(), limitMs);
+      await this.#until(condition, signal, done);
+      timer.cancel();
+    };
+    const ownership = (): Ownership => this.#ownership;
+    const recentOwnership = (): Ownership | undefined =>
+      clock.nowMs() - this.#lastChange.atMs < lagMs ? this.#lastChange.before : undefined;
+    const shards = { name: this.#name, serf, clock, lagMs, ownership, recentOwnership, until };
+    return new OwnerQuery(shards, name, options);
+  }
+
   /** Replaces the members. Does nothing if they are the same, or after `close`. */
   update(names: Iterable<string>): void {
     const next = new Ownership(names);
     if (this.signal.aborted || hasSameMembers(next, this.#ownership)) return;
+    this.#lastChange = { before: this.#ownership, atMs: this.#followed?.clock.nowMs() ?? 0 };
     this.#ownership = next;
     for (const listener of this.#listeners) listener();
   }
@@ -129,6 +191,14 @@ export class Shards implements Disposable {
 
   [Symbol.dispose](): void {
     this.close();
+  }
+
+  #withSerf(call: string): Followed & { readonly serf: LocalSerf } {
+    const followed = this.#followed;
+    if (followed?.serf !== undefined) return { ...followed, serf: followed.serf };
+    throw new TypeError(
+      `${call} needs shards that follow a member of @x/serf: use followShards(serf)`,
+    );
   }
 
   async *#changesSince(first: Ownership, signal?: AbortSignal): AsyncGenerator<ShardChange> {

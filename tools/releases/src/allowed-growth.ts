@@ -20,6 +20,7 @@ export function isOnlyWritten(name: string): boolean {
 const ONLY_READ: Readonly<Record<string, readonly string[]>> = {
   "@x/agent/services": ["InstanceJson", "ServiceJson"],
   "@x/agent": ["LoadedConfig"],
+  "@x/serf/testing": ["SerfTestNetwork"],
 };
 
 /** See {@link ONLY_READ}. */

@@ -17,14 +17,22 @@ export type TagsInput = Tags | ReadonlyMap<string, string>;
 /** Tags as a plain object. @throws {TypeError} naming the argument, unless every value is text. */
 export function plainTags(name: string, tags: TagsInput): Tags {
   const isPlain = isRecord(tags) && !(Symbol.iterator in tags);
-  if (!isPlain && !(tags instanceof Map)) {
+  if (!isPlain && !isMap(tags)) {
     throw new TypeError(`${name} is ${shownValue(tags)}: give an object or a Map`);
   }
-  const plain = Object.fromEntries<unknown>(tags instanceof Map ? tags : Object.entries(tags));
+  const plain = Object.fromEntries<unknown>(isMap(tags) ? tags : Object.entries(tags));
+  if (isRecord(plain["set"]) || Array.isArray(plain["deleted"])) {
+    throw new TypeError(`${name} is a change with "set" and "deleted": give it to updateTags`);
+  }
   for (const [tag, value] of Object.entries(plain)) {
     checkArgument(`${name}[${JSON.stringify(tag)}]`, value, argumentKinds.text);
   }
   return plain as Tags;
+}
+
+/** Also true for a `Map` of another realm, as in some test runners. */
+function isMap(value: unknown): value is ReadonlyMap<string, unknown> {
+  return Object.prototype.toString.call(value) === "[object Map]";
 }
 
 function isRecord(value: unknown): value is object {

@@ -13,7 +13,9 @@ const OVERHEAD_BYTES = 192;
 export function eventBytes(event: {
   readonly kind?: string;
   readonly name?: string;
+  readonly sourceNode?: string;
   readonly payload?: Uint8Array | undefined;
 }): number {
-  return OVERHEAD_BYTES + (event.name?.length ?? 0) + (event.payload?.length ?? 0);
+  const nameBytes = (event.name?.length ?? 0) + (event.sourceNode?.length ?? 0);
+  return OVERHEAD_BYTES + nameBytes + (event.payload?.length ?? 0);
 }

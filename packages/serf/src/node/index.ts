@@ -8,12 +8,14 @@
  */
 export type { SnapshotRecoveryReport, StartSerfOptions } from "./start-options.ts";
 export { startSerf } from "./start-serf.ts";
+export { announceService, type AnnounceServiceOptions } from "./announce-service.ts";
 export type {
   Cancellable,
   CloseReason,
   JoinOptions,
   KeyManager,
   KeyOutcome,
+  LocalSerf,
   QueryAnswer,
   QueryOptions,
   RunningQuery,
@@ -28,6 +30,7 @@ export {
   writeKeyringFile,
   type KeyringFileErrorCode,
 } from "./keyring-file.ts";
+export type { SerfOverflow } from "./lost-events.ts";
 export { errnoText } from "./errno-text.ts";
 export { searchingSerf } from "./searching-serf.ts";
 export { JsonError, type JsonValue, readFirstJson, readJson } from "./json-reader.ts";

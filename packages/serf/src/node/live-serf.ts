@@ -7,7 +7,7 @@
  * Read next: `running-serf.ts` (the interface), `start-serf.ts` (creates one).
  */
 import { SwimError, type JoinOutcome, type JoinTarget } from "@x/swim";
-import { addressOutcomes, unresolvedOutcome } from "@x/swim/internal";
+import { addressOutcomes, type ClusterWait, unresolvedOutcome } from "@x/swim/internal";
 import {
   type Clock,
   endpointText,
@@ -36,16 +36,18 @@ import type { SerfEvent } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
 import type { Serf } from "../serf.ts";
 import { isDrainTag, type TagChange } from "../services/service-tags.ts";
+import { withAdvice } from "./advice.ts";
 import type { DeliveryGate } from "./delivery-gate.ts";
+import type { SerfOverflow } from "./lost-events.ts";
 import { QueryAnswers } from "./query-answers.ts";
 import type {
   Cancellable,
   CloseReason,
   JoinOptions,
   KeyManager,
+  LocalSerf,
   QueryOptions,
   RunningQuery,
-  StartedSerf,
 } from "./running-serf.ts";
 import type { SnapshotFile } from "./snapshot-file.ts";
 
@@ -58,18 +60,20 @@ export interface LiveSerfParts {
   readonly events: EventBuffer<SerfEvent | Overflow>;
   readonly snapshot: SnapshotFile | undefined;
   /** Only with a snapshot. */
-  readonly gate: DeliveryGate<SerfEvent> | undefined;
+  readonly gate: DeliveryGate<SerfEvent | SerfOverflow> | undefined;
+  readonly wait: ClusterWait;
   resolve(text: string, signal: AbortSignal | undefined): Promise<readonly JoinTarget[]>;
 }
 
 /** See the head of this file. */
-export class LiveSerf implements StartedSerf {
+export class LiveSerf implements LocalSerf {
   readonly #core: Serf;
   readonly #driver: LiveSerfParts["driver"];
   readonly #events: EventBuffer<SerfEvent | Overflow>;
   readonly #snapshot: SnapshotFile | undefined;
-  readonly #gate: DeliveryGate<SerfEvent> | undefined;
+  readonly #gate: LiveSerfParts["gate"];
   readonly #resolve: LiveSerfParts["resolve"];
+  readonly #clusterWait: ClusterWait;
   readonly #pending = new PendingCalls();
   readonly keys: KeyManager;
   readonly closed: Promise<void>;
@@ -83,6 +87,7 @@ export class LiveSerf implements StartedSerf {
     this.#events = parts.events;
     this.#snapshot = parts.snapshot;
     this.#gate = parts.gate;
+    this.#clusterWait = parts.wait;
     this.#resolve = (text, signal) => parts.resolve(text, signal);
     this.closed = new Promise((resolve) => {
       this.#markClosed = resolve;
@@ -113,6 +118,17 @@ export class LiveSerf implements StartedSerf {
   }
   get isEncrypted(): boolean {
     return this.#core.isEncrypted;
+  }
+  get ready(): Promise<void> {
+    return this.#clusterWait.ready;
+  }
+  get isReady(): boolean {
+    return this.#clusterWait.isReady;
+  }
+
+  member(name: string): Member | undefined {
+    checkArgument("name", name, text);
+    return this.#core.member(name);
   }
 
   async join(given: string | readonly string[], options: JoinOptions = {}): Promise<number> {
@@ -195,7 +211,7 @@ export class LiveSerf implements StartedSerf {
   userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {
     checkOptions("userEvent", options, { coalesce: flag });
     const coalesce = options.coalesce === true;
-    this.#call((nowMs) => this.#core.userEvent(name, payload, { coalesce }, nowMs));
+    this.#send(name, payload, (nowMs) => this.#core.userEvent(name, payload, { coalesce }, nowMs));
   }
 
   get hasRoomForEvent(): boolean {
@@ -221,7 +237,7 @@ export class LiveSerf implements StartedSerf {
         answers.push({ kind: "response", from, payload: response }),
       handleEnd: (): void => answers.end(),
     };
-    const handle = this.#call((nowMs) =>
+    const handle = this.#send(name, payload, (nowMs) =>
       this.#core.query(name, payload, parameters, listener, nowMs),
     );
     answers.begin(handle, () => this.#call(() => handle.close()));
@@ -230,7 +246,7 @@ export class LiveSerf implements StartedSerf {
 
   events(
     options: { bufferLimit?: number } & Cancellable = {},
-  ): AsyncIterable<SerfEvent | { readonly kind: "overflow"; readonly droppedCount: number }> {
+  ): AsyncIterable<SerfEvent | SerfOverflow> {
     checkOptions("events", options, { signal, bufferLimit: argumentKinds.number });
     return this.#events.subscribe(options);
   }
@@ -271,6 +287,7 @@ export class LiveSerf implements StartedSerf {
   async #close(): Promise<void> {
     this.#driver.call((nowMs) => this.#core.shutdown(nowMs));
     this.#pending.rejectAll(closedError());
+    this.#clusterWait.abandon(closedError());
     // Both must run even if one fails, so that a transport error does not lose the last lines of
     // the snapshot.
     const outcomes = await Promise.allSettled([
@@ -328,6 +345,19 @@ export class LiveSerf implements StartedSerf {
   #call<Result>(enter: (nowMs: number) => Result): Result {
     if (this.#closing !== undefined) throw closedError();
     return this.#driver.call(enter);
+  }
+
+  /** As `#call`, for an event or a query. */
+  #send<Result>(
+    name: string,
+    payload: Payload | undefined,
+    enter: (nowMs: number) => Result,
+  ): Result {
+    try {
+      return this.#call(enter);
+    } catch (error) {
+      throw withAdvice(error, name, payload);
+    }
   }
 
   #wait<Outcome>(

@@ -23,6 +23,7 @@ import {
   stat,
 } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
+import { errorCode } from "@x/swim/internal";
 import { isNullDevice, refuseSpecialFile } from "./special-file.ts";
 
 /** System errors that mean: no rename here, but the file itself may be writable. */
@@ -38,7 +39,7 @@ const RENAME_REFUSALS = new Set([
 
 /** Whether the rename was refused, but writing in place may still work. */
 export function isRenameRefused(error: unknown): boolean {
-  return error instanceof Error && "code" in error && RENAME_REFUSALS.has(String(error.code));
+  return RENAME_REFUSALS.has(errorCode(error));
 }
 
 /** A temporary name beside `path`. Nobody can guess it, so nobody can create a link there first. */
@@ -217,5 +218,5 @@ export async function syncDirectory(
 
 /** Whether `error` is a system error with this code. */
 export function hasCode(error: unknown, code: string): boolean {
-  return error instanceof Error && "code" in error && error.code === code;
+  return errorCode(error) === code;
 }

@@ -12,6 +12,7 @@ import type { MissingMember } from "../members/missing-members.ts";
 import type { PathProbe } from "../queries/path-probe.ts";
 import type { LamportTime, SerfEvent } from "../serf-event.ts";
 import type { TagChange } from "../services/service-tags.ts";
+import type { SerfOverflow } from "./lost-events.ts";
 
 /** Options of every call that waits. */
 export interface Cancellable {
@@ -29,6 +30,7 @@ export interface JoinOptions extends Cancellable {
 
 /** Which members to ask, for how long, and how the answers travel. */
 export interface QueryOptions extends Cancellable {
+  /** Up to 8 living members are asked directly. The query and each answer may then have 64 KiB. */
   readonly filterNodes?: readonly string[];
   /** Tag name → RE2 expression that must match somewhere in the tag's value. */
   readonly filterTags?: Tags;
@@ -55,6 +57,8 @@ export type QueryAnswer =
 /**
  * A running query. Iterate it to get acks and responses. The iteration ends at the deadline, or
  * earlier with `endEarly`.
+ *
+ * Before the first join it waits, for half of its timeout and 5 s at most. Meanwhile `expected` is empty.
  */
 export interface RunningQuery extends AsyncIterable<QueryAnswer> {
   readonly id: number;
@@ -146,11 +150,9 @@ export interface RunningSerf extends AsyncDisposable {
   query(name: string, payload?: Payload, options?: QueryOptions): RunningQuery;
   /**
    * The number of waiting events is limited. An `overflow` item tells a slow reader how many it
-   * missed.
+   * missed. One with a `reason` tells of user events that have not reached this member.
    */
-  events(
-    options?: { bufferLimit?: number } & Cancellable,
-  ): AsyncIterable<SerfEvent | { readonly kind: "overflow"; readonly droppedCount: number }>;
+  events(options?: { bufferLimit?: number } & Cancellable): AsyncIterable<SerfEvent | SerfOverflow>;
   readonly keys: KeyManager;
   /** The own coordinate if `name` is absent. `undefined` if unknown or switched off. */
   coordinate(name?: string): Coordinate | undefined;
@@ -166,7 +168,7 @@ export interface RunningSerf extends AsyncDisposable {
   close(): Promise<void>;
 }
 
-/** A member as this package starts it. It has everything that a stand-in for one may leave out. */
+/** A member with everything that a stand-in for a {@link RunningSerf} may leave out. */
 export interface StartedSerf extends RunningSerf {
   readonly closeReason: CloseReason | undefined;
   readonly hasRoomForEvent: boolean;
@@ -180,4 +182,18 @@ export interface StartedSerf extends RunningSerf {
    * @throws as `setTags`.
    */
   updateTags(change: Partial<TagChange>, options?: Cancellable): Promise<void>;
+}
+
+/** The member that runs in this program: what `startSerf` and `startSerfThread` return. */
+export interface LocalSerf extends StartedSerf {
+  /**
+   * Resolves when the list of members can be trusted. With `retryJoin`, or with members in its snapshot,
+   * that is when this member has met another one, or after `readyTimeoutMs`; otherwise at once.
+   * It rejects with `not-alive` if the member is closed before.
+   */
+  readonly ready: Promise<void>;
+  /** Whether `ready` has resolved. */
+  readonly isReady: boolean;
+  /** The member of this name, in any status; `undefined` if it is unknown. */
+  member(name: string): Member | undefined;
 }

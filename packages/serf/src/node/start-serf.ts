@@ -6,7 +6,7 @@
 import { hostname } from "node:os";
 import zlib from "node:zlib";
 import { Keyring, type SwimReport } from "@x/swim";
-import { joinResolver } from "@x/swim/internal";
+import { ClusterWait, hasRetryJoin, joinResolver, messageOf, systemClock } from "@x/swim/internal";
 import {
   fillRandom,
   nodeAead,
@@ -26,10 +26,12 @@ import type { SerfReport } from "../serf-report.ts";
 import { Serf } from "../serf.ts";
 import { readKeyringFile, writeKeyringFile } from "./keyring-file.ts";
 import { LiveSerf } from "./live-serf.ts";
-import type { StartedSerf } from "./running-serf.ts";
+import type { LocalSerf } from "./running-serf.ts";
 import { conflictWarner } from "./conflict-warner.ts";
 import { DeliveryGate } from "./delivery-gate.ts";
+import { overflowOf, type SerfOverflow } from "./lost-events.ts";
 import { openSnapshot } from "./open-snapshot.ts";
+import { makePrintable } from "./printable-event.ts";
 import { startSerfRetryJoin } from "./searching-serf.ts";
 import type { SnapshotFile } from "./snapshot-file.ts";
 import {
@@ -63,7 +65,15 @@ interface Opened {
  * serf.userEvent("deploy", "v1");
  * await serf.close();
  */
-export async function startSerf(options: StartSerfOptions = {}): Promise<StartedSerf> {
+export async function startSerf(options: StartSerfOptions = {}): Promise<LocalSerf> {
+  return startSerfTelling(options, () => undefined);
+}
+
+/** @param onOverflow - hears of missed events, in their place among the calls of `onEvent`. */
+export async function startSerfTelling(
+  options: StartSerfOptions,
+  onOverflow: (overflow: SerfOverflow) => void,
+): Promise<LocalSerf> {
   checkStartOptions(options);
   options.signal?.throwIfAborted();
   const keyring = await keyringOf(options);
@@ -73,7 +83,7 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<Started
   try {
     transport = options.transport ?? (await bindSockets(options));
     options.signal?.throwIfAborted();
-    live = launch({ options, transport, snapshot, keyring });
+    live = launch({ options, transport, snapshot, keyring }, onOverflow);
   } catch (error) {
     await transport?.close();
     await snapshot?.close(0n);
@@ -94,7 +104,7 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<Started
   }
 }
 
-function launch(opened: Opened): LiveSerf {
+function launch(opened: Opened, onOverflow: (overflow: SerfOverflow) => void): LiveSerf {
   const { options, transport, snapshot } = opened;
   const events = eventBufferOf(options);
   // The environment calls the driver, but must exist before it.
@@ -107,14 +117,18 @@ function launch(opened: Opened): LiveSerf {
     driver.call(action);
   };
   const core = new Serf(completeOptions(opened), environmentOf(opened, enter));
-  const deliver = (event: SerfEvent): void => {
-    options.onEvent?.(event);
+  const deliver = (event: SerfEvent | SerfOverflow): void => {
+    if (event.kind === "overflow") onOverflow(event);
+    else {
+      makePrintable(event);
+      options.onEvent?.(event);
+    }
     events.push(event);
   };
   const gate =
     snapshot === undefined
       ? undefined
-      : new DeliveryGate({
+      : new DeliveryGate<SerfEvent | SerfOverflow>({
           record: snapshot,
           sizeOf: eventBytes,
           deliver,
@@ -124,10 +138,21 @@ function launch(opened: Opened): LiveSerf {
               message: `${options.snapshotPath} is slow: ${reason}`,
             }),
         });
-  const { onReport = conflictWarner(core.options.name) } = options;
-  driver = new NodeDriver(core, transport, {
-    onEvent: gate === undefined ? deliver : (event) => gate.push(event),
+  const { onReport = conflictWarner(core.name) } = options;
+  const { alive = [], failed = [] } = snapshot?.recovered ?? {};
+  const wait = new ClusterWait({
+    isTold: hasRetryJoin(options) || [...alive, ...failed].some(([name]) => name !== core.name),
+    clock: transport.simulation?.clock ?? systemClock,
+    timeoutMs: options.readyTimeoutMs,
+  });
+  const raise: typeof deliver = gate === undefined ? deliver : (event) => gate.push(event);
+  driver = new NodeDriver<SerfEvent, SerfReport | SwimReport>(core, transport, {
+    onEvent: raise,
     onReport(report) {
+      // Events may wait for the snapshot, or for others to be coalesced with. Reports do not.
+      if (report.kind === "member-changed" && report.member.name !== core.name) wait.end();
+      const overflow = overflowOf(report);
+      if (overflow !== undefined) raise(overflow);
       onReport(report);
       // After a lost name conflict the core stops by itself. Then the sockets and files are closed
       // too.
@@ -144,10 +169,14 @@ function launch(opened: Opened): LiveSerf {
     events,
     snapshot,
     gate,
+    wait,
     resolve: joinResolver(transport, options.dnsConfigPath),
   });
   reportRecovery(opened);
-  driver.call((nowMs) => core.start(nowMs));
+  driver.call((nowMs) => {
+    core.start(nowMs);
+    if (hasRetryJoin(options)) core.expectCluster(nowMs);
+  });
   return live;
 }
 
@@ -278,8 +307,4 @@ function reportRecovery({ options, snapshot }: Opened): void {
     options.onSnapshotReport?.({ kind: "leave-ignored", message });
   }
   for (const message of problems) options.onSnapshotReport?.({ kind: "line-skipped", message });
-}
-
-function messageOf(error: unknown): string {
-  return error instanceof Error ? error.message : String(error);
 }

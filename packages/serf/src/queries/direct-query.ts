@@ -14,8 +14,9 @@ import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
+import { hasDone, type OutstandingQuery } from "./outstanding-query.ts";
 import type { QueryParameters } from "./query-parameters.ts";
-import { sendToMember } from "./send-to-member.ts";
+import { fitsDatagram, type Sending, sendToMember } from "./send-to-member.ts";
 
 /** A query that names more members is gossiped. */
 export const DIRECT_MEMBER_LIMIT = 8;
@@ -23,8 +24,8 @@ export const DIRECT_MEMBER_LIMIT = 8;
 /** Both bits of a direct query. */
 export const DIRECT_FLAGS: number = QueryFlag.noBroadcast | QueryFlag.direct;
 
-/** Numbers of queries are below this, as in the reference. */
-export const QUERY_ID_LIMIT = 0x8000_0000;
+/** The repeat after this many gossip intervals goes over TCP as well, in case datagrams do not get through. */
+const STREAM_STEP = 4;
 
 /** The shortest time between two steps of the clock for members of the reference. */
 const CLOCK_STEP_MS = 10_000;
@@ -32,6 +33,16 @@ const CLOCK_STEP_MS = 10_000;
 /** Whether a query has gone straight to the members that it names. */
 export function isDirect({ flags }: Pick<QueryMessage, "flags">): boolean {
   return (flags & DIRECT_FLAGS) === DIRECT_FLAGS;
+}
+
+/** A caller that asks for relays distrusts the direct path, so its query is gossiped. */
+export function namesFewMembers({
+  filterNodes = [],
+  relayFactor = 0,
+  probe,
+}: QueryParameters): boolean {
+  const isFew = filterNodes.length > 0 && filterNodes.length <= DIRECT_MEMBER_LIMIT;
+  return isFew && relayFactor === 0 && probe === undefined;
 }
 
 /** Whether this member is in the cluster, and so can answer. */
@@ -42,7 +53,6 @@ export function isPresent(entry: RegistryEntry | undefined): entry is RegistryEn
 /** What the asker of direct queries remembers. */
 export class DirectQueries {
   readonly #context: SerfContext;
-  #lastId: number | undefined;
   #clockStep: Timer | undefined;
   #nextStepMs = -Infinity;
 
@@ -50,31 +60,51 @@ export class DirectQueries {
     this.#context = context;
   }
 
+  /** Whether a query goes straight to its members. Gossip is better if this member cannot reach one of them. */
+  suits(parameters: QueryParameters): boolean {
+    const isReached = (name: string): boolean => isPresent(this.#context.registry.find(name));
+    return namesFewMembers(parameters) && (parameters.filterNodes ?? []).every(isReached);
+  }
+
   /**
-   * Whether a query goes straight to its members. Gossip is better if this member cannot reach one of them,
-   * and if the caller asks for relays, since it then distrusts the direct path.
+   * No gossip makes up for a lost datagram, so the query is repeated soon: after 1, 2, 4, 8, … gossip intervals.
+   *
+   * @param end - called if every member that has not answered is gone.
    */
-  suits({ filterNodes = [], relayFactor = 0, probe }: QueryParameters): boolean {
-    if (filterNodes.length === 0 || filterNodes.length > DIRECT_MEMBER_LIMIT) return false;
-    if (relayFactor > 0 || probe !== undefined) return false;
-    return filterNodes.every((name) => isPresent(this.#context.registry.find(name)));
-  }
-
-  /** Counts from a random start. Among thousands of queries with one time, random numbers would repeat. */
-  nextId(): number {
-    this.#lastId ??= Math.floor(this.#context.random() * QUERY_ID_LIMIT);
-    this.#lastId = (this.#lastId + 1) % QUERY_ID_LIMIT;
-    return this.#lastId;
-  }
-
-  /** @param path - `stream` also gets through where datagrams do not. */
-  send(names: Iterable<string>, encoded: Uint8Array, path: "any" | "stream", nowMs: number): void {
-    for (const name of names) {
-      const endpoint = this.#context.registry.find(name)?.swimMember.endpoint;
-      if (endpoint === undefined || name === this.#context.name) continue;
-      // A failure shows as a missing answer.
-      sendToMember(this.#context, { name, endpoint }, encoded, { path, nowMs, failed: () => {} });
-    }
+  send(
+    query: OutstandingQuery,
+    { names, encoded }: { readonly names: Iterable<string>; readonly encoded: Uint8Array },
+    nowMs: number,
+    end: () => void,
+  ): void {
+    const context = this.#context;
+    const { options, registry, timers } = context;
+    this.#transmit(names, encoded, "any", nowMs);
+    const stepMs = Math.min(
+      options.swim.gossipIntervalMs || Infinity,
+      (query.deadlineMs - nowMs) / 5,
+    );
+    let steps = 0;
+    const timer = timers.set(nowMs + stepMs, (atMs) => {
+      const silent = [...query.expected].filter(
+        (name) => !hasDone(query, name) && isPresent(registry.find(name)),
+      );
+      if (silent.length === 0)
+        return query.endsEarly && query.expected.size > 0 ? end() : undefined;
+      steps += 1;
+      timers.move(timer, atMs + stepMs);
+      if (!Number.isInteger(Math.log2(steps)) || options.reaskMemberLimit === 0) return;
+      this.#transmit(silent, encoded, "any", atMs);
+      if (steps === STREAM_STEP && fitsDatagram(context, encoded)) {
+        this.#transmit(silent, encoded, "stream", atMs);
+      }
+      context.report({
+        kind: "query-reasked",
+        name: query.message.name,
+        memberCount: silent.length,
+      });
+    });
+    query.timers.push(timer);
   }
 
   /**
@@ -88,5 +118,19 @@ export class DirectQueries {
       clocks.query.increment();
       this.#nextStepMs = atMs + CLOCK_STEP_MS;
     });
+  }
+
+  #transmit(
+    names: Iterable<string>,
+    encoded: Uint8Array,
+    path: Sending["path"],
+    nowMs: number,
+  ): void {
+    for (const name of names) {
+      const endpoint = this.#context.registry.find(name)?.swimMember.endpoint;
+      if (endpoint === undefined || name === this.#context.name) continue;
+      // A failure shows as a missing answer.
+      sendToMember(this.#context, { name, endpoint }, encoded, { path, nowMs, failed: () => {} });
+    }
   }
 }

@@ -3,6 +3,9 @@ import { argumentKinds, checkOptions, type ArgumentKind } from "../core/argument
 import type { Tags } from "../member.ts";
 import type { PathProbe } from "./path-probe.ts";
 
+/** Queries whose names have this prefix do not reach the application. */
+export const INTERNAL_QUERY_PREFIX = "_serf_";
+
 /** The parameters of a query. */
 export interface QueryParameters {
   readonly filterNodes?: readonly string[];
@@ -47,6 +50,11 @@ export function checkParameters(parameters: QueryParameters): void {
 export function nanoseconds(timeoutMs: number): bigint {
   const wanted = BigInt(Math.round(timeoutMs * 1_000)) * 1_000n;
   return wanted < LONGEST_TIMEOUT_NS ? wanted : LONGEST_TIMEOUT_NS;
+}
+
+/** The timeout of a query as it is on the wire, in milliseconds. */
+export function timeoutMsOf({ timeoutNs }: { readonly timeoutNs: bigint }): number {
+  return Number(timeoutNs) / 1_000_000;
 }
 
 /** @throws {RangeError} if it does not fit into one byte. */

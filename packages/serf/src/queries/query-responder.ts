@@ -17,7 +17,9 @@ import { NAME_BYTES_LIMIT } from "../members/name-rules.ts";
 import { DeadlineMap } from "./deadline-map.ts";
 import { isDirect } from "./direct-query.ts";
 import { FILTER_WORK_PER_SECOND, FilterBudget, FilterBudgetSpent } from "./filter-budget.ts";
+import { PauseWatch } from "./pause-watch.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
+import { timeoutMsOf } from "./query-parameters.ts";
 import { Reply, type SendReply } from "./reply.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
@@ -33,7 +35,7 @@ const RECENT_BYTES_LIMIT = 8 * 1_048_576;
 /** A direct query is remembered this much longer than its timeout, since a copy may be slow. */
 const LATE_COPY_MS = 2_000;
 
-/** How many queries get another try after the budget for filters did not allow a decision. */
+/** How many queries get another try, after a pause or when the budget for filters was spent. */
 const UNDECIDED_LIMIT = 256;
 
 const NO_PAYLOAD = new Uint8Array(0);
@@ -58,6 +60,7 @@ export type QueryReceiver = (query: DeliveredQuery, nowMs: number) => void;
 
 /** Checks received queries, sends acks, and passes the queries on to the handler. */
 export class QueryResponder {
+  readonly pauses: PauseWatch = new PauseWatch();
   readonly #context: SerfContext;
   readonly #courier: AnswerCourier;
   readonly #receiver: QueryReceiver;
@@ -99,26 +102,37 @@ export class QueryResponder {
       : this.#context.admit("query", this.#window, message, message.id);
     const isGossip = (message.flags & QueryFlag.noBroadcast) === 0;
     if (verdict === "duplicate" && !isGossip) {
-      if (!this.#undecided.delete(key)) this.#repeat(message, key, nowMs);
-      else if (this.#isMeant(message, nowMs)) this.#accept(message, key, nowMs);
+      if (this.#undecided.delete(key)) this.#decide(message, key, nowMs);
+      else this.#repeat(message, key, nowMs);
       return NOT_FORWARDED;
     }
     if (verdict === "duplicate") return queues.overhear("query", key);
     if (verdict !== "new") return NOT_FORWARDED;
     this.#context.measure("query", 1, message.name);
-    const forwarding = isGossip ? queues.forward("query", encoded, key) : NOT_FORWARDED;
-    if (this.#isMeant(message, nowMs)) this.#accept(message, key, nowMs);
+    const isNews = isGossip && !this.#mayBeExpired(message, nowMs);
+    const forwarding = isNews ? queues.forward("query", encoded, key) : NOT_FORWARDED;
+    this.#decide(message, key, nowMs);
     return forwarding;
+  }
+
+  #decide(message: QueryMessage, key: string, nowMs: number): void {
+    if (this.#mayBeExpired(message, nowMs)) setBounded(this.#undecided, key, true, UNDECIDED_LIMIT);
+    else if (this.#isMeant(message, nowMs)) this.#accept(message, key, nowMs);
+  }
+
+  #mayBeExpired(message: QueryMessage, nowMs: number): boolean {
+    const isOwn = message.sourceNode === this.#context.name;
+    return !isOwn && this.pauses.mayHaveWaited(timeoutMsOf(message), nowMs);
   }
 
   #admitDirect(message: QueryMessage, key: string, nowMs: number): "new" | "duplicate" {
     if (this.#seenDirect.find(key, nowMs) === true) return "duplicate";
-    this.#seenDirect.add(key, true, deadlineOf(message, nowMs) + LATE_COPY_MS, nowMs);
+    this.#seenDirect.add(key, true, nowMs + timeoutMsOf(message) + LATE_COPY_MS, nowMs);
     return "new";
   }
 
   #accept(message: QueryMessage, key: string, nowMs: number): void {
-    const deadlineMs = deadlineOf(message, nowMs);
+    const deadlineMs = nowMs + timeoutMsOf(message);
     const asker = this.#keptAsker(message);
     const kept = asker && { asker, ack: undefined, answer: undefined, repeatsLeft: REPEAT_LIMIT };
     if (kept !== undefined) this.#recent.add(key, kept, deadlineMs, nowMs);
@@ -187,10 +201,6 @@ export class QueryResponder {
     if (kept.answer !== undefined) this.#courier.sendAgain(kept.asker, kept.answer, nowMs);
     this.#context.report({ kind: "answer-repeated", id: message.id });
   }
-}
-
-function deadlineOf(message: QueryMessage, nowMs: number): number {
-  return nowMs + Number(message.timeoutNs) / 1_000_000;
 }
 
 /** Each asker counts its direct queries for itself. */

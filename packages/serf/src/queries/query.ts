@@ -3,17 +3,13 @@
  *
  * Some features go beyond the reference, without a change on the wire. A query knows which members
  * should answer, ends as soon as all have answered, names the missing ones, and asks them again
- * directly after a part of the timeout. A member that has received the query before ignores the
- * copy (same time, same number), or sends its lost answer again (`query-responder.ts`).
- *
- * A query that names a few members is not gossiped at all (`direct-query.ts`).
+ * (`reask.ts`). A query that names a few members is not gossiped at all (`direct-query.ts`).
  *
  * Deviation: answers are matched by time *and* number. In the reference, two queries with the same
  * time overwrite each other.
  *
  * Source: Serf specification §10.1, §10.5; its weaknesses 16 to 18.
  */
-import type { Timer } from "@x/swim";
 import { retransmitLimit } from "@x/gossip-broadcast";
 import { SerfError } from "../errors.ts";
 import {
@@ -29,13 +25,26 @@ import {
   DirectQueries,
   isDirect,
   isPresent,
-  QUERY_ID_LIMIT,
+  namesFewMembers,
 } from "./direct-query.ts";
 import { FilterBudget, FilterBudgetSpent } from "./filter-budget.ts";
+import {
+  isComplete,
+  type OutstandingQuery,
+  type QueryEnd,
+  type QueryListener,
+  wantsAcks,
+} from "./outstanding-query.ts";
 import { sendProbe } from "./path-probe.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
-import { checkParameters, nanoseconds, type QueryParameters } from "./query-parameters.ts";
-import { fitsDatagram } from "./send-to-member.ts";
+import {
+  checkParameters,
+  INTERNAL_QUERY_PREFIX,
+  nanoseconds,
+  type QueryParameters,
+  timeoutMsOf,
+} from "./query-parameters.ts";
+import { planReasks } from "./reask.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
@@ -52,23 +61,15 @@ import { encodeSerfMessage } from "../wire/message-codec.ts";
 /** The lowest protocol version that may send queries. Source: Serf specification §16 rule 3. */
 const QUERY_PROTOCOL_MIN = 4;
 
-/** This query has no answers, only acks. */
-const PING_QUERY = "_serf_ping";
+/** Numbers of queries are below this, as in the reference. */
+const ID_LIMIT = 0x8000_0000;
 
 /** The member that this query is about does not answer it. */
 const CONFLICT_QUERY = "_serf_conflict";
 
-/** Why a query has ended. `all-answered` also ends a direct query whose silent members are all gone. */
-export type QueryEnd = "deadline" | "all-answered" | "closed" | "shut-down";
+export type { QueryEnd, QueryListener };
 
-/** Receives the answers. It is called inside the core and must not throw. */
-export interface QueryListener {
-  handleAck?(from: string): void;
-  handleResponse?(from: string, payload: Uint8Array): void;
-  handleEnd?(reason: QueryEnd): void;
-}
-
-/** A running query. */
+/** A running query. While it waits for the first join, its time and `expected` are not final. */
 export interface QueryHandle {
   readonly id: number;
   readonly lamportTime: LamportTime;
@@ -87,19 +88,6 @@ export interface QueryHandle {
 /** Handles a query on the member that sends it, like one from another member. */
 export type LocalDelivery = (message: QueryMessage, encoded: Uint8Array, nowMs: number) => void;
 
-interface OutstandingQuery {
-  readonly message: QueryMessage;
-  readonly deadlineMs: number;
-  readonly expected: ReadonlySet<string>;
-  readonly acked: Set<string>;
-  readonly answered: Set<string>;
-  /** Total bytes of the accepted answers and of their senders' names. */
-  answerBytes: number;
-  readonly listener: QueryListener;
-  readonly endsEarly: boolean;
-  readonly timers: Timer[];
-}
-
 /** Answers accepted beyond two for each known member, since some members may be unknown here. */
 const UNKNOWN_ANSWER_ALLOWANCE = 32;
 
@@ -114,7 +102,8 @@ export class Queries {
   readonly #deliverLocally: LocalDelivery;
   readonly #direct: DirectQueries;
   readonly #matcher = new QueryFilterMatcher();
-  readonly #outstanding = new Map<string, OutstandingQuery>();
+  readonly #outstanding = new Map<number, OutstandingQuery>();
+  #nextId: number | undefined;
 
   constructor(context: SerfContext, deliverLocally: LocalDelivery) {
     this.#context = context;
@@ -157,31 +146,36 @@ export class Queries {
     }
     checkArgument("name of the query", name, argumentKinds.text);
     checkParameters(parameters);
-    const message = this.#message(name, payloadBytes(payload), parameters);
+    const { firstMeeting } = this.#context;
+    const isHeld = nowMs < firstMeeting.holdsUntilMs && !name.startsWith(INTERNAL_QUERY_PREFIX);
+    const mayGoDirect = isHeld ? namesFewMembers(parameters) : this.#direct.suits(parameters);
+    const message = this.#message(
+      name,
+      payloadBytes(payload),
+      parameters,
+      mayGoDirect ? DIRECT_FLAGS : 0,
+    );
     const encoded = encodeSerfMessage(message);
-    this.#checkSize(message, encoded.length);
+    const sizeFault = this.#sizeFault(message, encoded.length);
+    if (sizeFault !== undefined) throw new SerfError("query-too-large", sizeFault);
     const query = this.#register(message, parameters, listener, nowMs);
-    if (isDirect(message)) this.#sendDirect(query, new Set(parameters.filterNodes), encoded, nowMs);
-    else this.#deliverLocally(message, encoded, nowMs);
-    if (parameters.probe !== undefined) {
-      const answered = (answer: QueryResponseMessage): void =>
-        this.handleResponse(answer, this.#context.nowMs);
-      sendProbe(this.#context, parameters.probe, message, answered, nowMs);
-    }
+    if (isHeld) this.#hold(query, { ...parameters }, nowMs);
+    else this.#send(query, encoded, parameters, nowMs);
     return this.#handle(query);
   }
 
   /** Called for every received ack or answer. */
   handleResponse(message: QueryResponseMessage, nowMs: number): void {
-    const query = this.#outstanding.get(keyOf(message));
-    if (query === undefined) return this.#drop(message, "unknown-query");
+    const query = this.#outstanding.get(message.id);
+    if (query?.message.lamportTime !== message.lamportTime)
+      return this.#drop(message, "unknown-query");
     // The timer may be late.
     if (nowMs > query.deadlineMs) return this.#end(query, "deadline");
     if (isDirect(query.message) && (message.flags & QueryResponseFlag.direct) === 0) {
       this.#direct.noteUsedTime(message.lamportTime, nowMs);
     }
     const isAck = (message.flags & QueryResponseFlag.ack) !== 0;
-    if (isAck && (query.message.flags & QueryFlag.ack) === 0) {
+    if (isAck && !wantsAcks(query)) {
       return this.#drop(message, "ack-unwanted");
     }
     const seen = isAck ? query.acked : query.answered;
@@ -215,16 +209,16 @@ export class Queries {
     name: string,
     payload: Uint8Array | undefined,
     parameters: QueryParameters,
+    flags: number,
   ): QueryMessage {
     const { relayFactor = 0, filterNodes, filterTags } = parameters;
     const timeoutMs = parameters.timeoutMs || this.defaultTimeoutMs();
     const { swim, clocks } = this.#context;
     const { addressBytes, endpoint } = swim.localMember;
-    const goesDirect = this.#direct.suits(parameters);
     return {
       kind: "query",
       lamportTime: clocks.query.time,
-      id: goesDirect ? this.#direct.nextId() : Math.floor(this.#context.random() * QUERY_ID_LIMIT),
+      id: this.#takeId(),
       address: addressBytes,
       port: endpoint.port,
       sourceNode: this.#context.name,
@@ -234,7 +228,7 @@ export class Queries {
       }),
       flags:
         (parameters.ack === true ? QueryFlag.ack : 0) |
-        (goesDirect ? DIRECT_FLAGS : 0) |
+        flags |
         (parameters.probe === undefined ? 0 : QueryFlag.noBroadcast),
       relayFactor,
       timeoutNs: nanoseconds(timeoutMs),
@@ -243,54 +237,72 @@ export class Queries {
     };
   }
 
-  #checkSize(message: QueryMessage, bytes: number): void {
+  /** Counts from a random start. Among thousands of direct queries with one time, random numbers would repeat. */
+  #takeId(): number {
+    const id = this.#nextId ?? Math.floor(this.#context.random() * ID_LIMIT);
+    this.#nextId = (id + 1) % ID_LIMIT;
+    return id;
+  }
+
+  /** @returns why a query of this length cannot be sent. */
+  #sizeFault(message: QueryMessage, bytes: number): string | undefined {
     const { options, queues } = this.#context;
     const bytesLimit = isDirect(message) ? DIRECT_BYTES_LIMIT : options.querySizeLimit;
-    if (bytes > bytesLimit) throw tooLarge(`query exceeds limit of ${bytesLimit} bytes`);
+    if (bytes > bytesLimit) return `query exceeds limit of ${bytesLimit} bytes`;
+    if (isDirect(message) || bytes <= queues.payloadBytesLimit) return undefined;
     // Deviation: the reference accepts a query that fits into no packet, and never sends it.
-    if (!isDirect(message) && bytes > queues.payloadBytesLimit) {
-      throw tooLarge(
-        `query of ${bytes} bytes does not fit into a packet: at most ${queues.payloadBytesLimit} bytes do`,
-      );
-    }
+    return `query of ${bytes} bytes does not fit into a packet: at most ${queues.payloadBytesLimit} bytes do`;
   }
 
   /**
-   * No gossip makes up for a lost datagram, so the query is repeated soon: after 1, 2, 4, 8, … gossip
-   * intervals, and the third time over TCP as well.
+   * Before its first join this member knows nobody to ask, and the others would take its time for too old.
+   * Half of the timeout is left for the answers, since this member may be the only one.
+   *
+   * Deviation: the reference sends the query at once, to nobody.
    */
-  #sendDirect(
+  #hold(query: OutstandingQuery, parameters: QueryParameters, askedMs: number): void {
+    const { clocks, firstMeeting } = this.#context;
+    const untilMs = Math.min(firstMeeting.holdsUntilMs, (askedMs + query.deadlineMs) / 2);
+    firstMeeting.wait(untilMs, () => {
+      const { message, deadlineMs } = query;
+      const { nowMs } = this.#context;
+      if (this.#outstanding.get(message.id) !== query || nowMs >= deadlineMs) return;
+      query.message = {
+        ...message,
+        lamportTime: clocks.query.time,
+        timeoutNs: nanoseconds(deadlineMs - nowMs),
+        flags: this.#direct.suits(parameters) ? message.flags : message.flags & ~DIRECT_FLAGS,
+      };
+      const encoded = encodeSerfMessage(query.message);
+      const bytes = encoded.length;
+      if (this.#sizeFault(query.message, bytes) === undefined) {
+        return this.#send(query, encoded, parameters, nowMs);
+      }
+      this.#context.report({ kind: "broadcast-too-large", queue: "query", bytes });
+      this.#end(query, "closed");
+    });
+  }
+
+  #send(
     query: OutstandingQuery,
-    names: ReadonlySet<string>,
     encoded: Uint8Array,
+    parameters: QueryParameters,
     nowMs: number,
   ): void {
-    const { name, options, registry, timers } = this.#context;
-    if (names.has(name)) this.#deliverLocally(query.message, encoded, nowMs);
-    this.#direct.send(names, encoded, "any", nowMs);
-    const stepMs = Math.min(
-      options.swim.gossipIntervalMs || Infinity,
-      (query.deadlineMs - nowMs) / 5,
-    );
-    let steps = 0;
-    const timer = timers.set(nowMs + stepMs, (atMs) => {
-      const silent = [...query.expected].filter(
-        (member) => !hasDone(query, member) && isPresent(registry.find(member)),
-      );
-      if (silent.length === 0) {
-        if (query.endsEarly && query.expected.size > 0) this.#end(query, "all-answered");
-        return;
-      }
-      steps += 1;
-      timers.move(timer, atMs + stepMs);
-      if (!Number.isInteger(Math.log2(steps)) || options.reaskMemberLimit === 0) return;
-      this.#direct.send(silent, encoded, "any", atMs);
-      if (steps === 4 && fitsDatagram(this.#context, encoded)) {
-        this.#direct.send(silent, encoded, "stream", atMs);
-      }
-      this.#reportReask(query, silent.length);
-    });
-    query.timers.push(timer);
+    const context = this.#context;
+    const { message } = query;
+    query.expected = this.#expected(message.name, parameters);
+    if (isDirect(message)) {
+      const names = new Set(parameters.filterNodes);
+      if (names.has(context.name)) this.#deliverLocally(message, encoded, nowMs);
+      this.#direct.send(query, { names, encoded }, nowMs, () => this.#end(query, "all-answered"));
+      return;
+    }
+    this.#deliverLocally(message, encoded, nowMs);
+    if (parameters.probe === undefined) return planReasks(context, query, nowMs);
+    const answered = (answer: QueryResponseMessage): void =>
+      this.handleResponse(answer, context.nowMs);
+    sendProbe(context, parameters.probe, message, answered, nowMs);
   }
 
   #register(
@@ -299,12 +311,11 @@ export class Queries {
     listener: QueryListener,
     nowMs: number,
   ): OutstandingQuery {
-    const { timers, options } = this.#context;
-    const timeoutMs = Number(message.timeoutNs) / 1_000_000;
+    const { timers } = this.#context;
     const query: OutstandingQuery = {
       message,
-      deadlineMs: nowMs + timeoutMs,
-      expected: this.#expected(message.name, parameters),
+      deadlineMs: nowMs + timeoutMsOf(message),
+      expected: new Set(),
       acked: new Set(),
       answered: new Set(),
       answerBytes: 0,
@@ -313,13 +324,7 @@ export class Queries {
       timers: [],
     };
     query.timers.push(timers.set(query.deadlineMs, () => this.#end(query, "deadline")));
-    if (options.reaskMemberLimit > 0 && (message.flags & QueryFlag.noBroadcast) === 0) {
-      for (const part of options.reaskAt) {
-        const reask = (atMs: number): void => this.#reask(query, atMs);
-        query.timers.push(timers.set(nowMs + part * timeoutMs, reask));
-      }
-    }
-    this.#outstanding.set(keyOf(message), query);
+    this.#outstanding.set(message.id, query);
     return query;
   }
 
@@ -355,41 +360,16 @@ export class Queries {
     return expected;
   }
 
-  /**
-   * Sends the query again, directly to members whose ack or answer is missing.
-   *
-   * Members that have acked may only lack a handler. They come last, and are not asked for another ack.
-   */
-  #reask(query: OutstandingQuery, nowMs: number): void {
-    const { swim, options, name, registry } = this.#context;
-    if (isProbablyUnhandled(query)) return;
-    const { acked, expected, message } = query;
-    const silent = [...expected]
-      .filter((candidate) => candidate !== name && !hasDone(query, candidate))
-      .flatMap((candidate) => registry.find(candidate) ?? [])
-      .filter(({ status }) => status === "alive")
-      .toSorted((a, b) => Number(acked.has(a.name)) - Number(acked.has(b.name)))
-      .slice(0, options.reaskMemberLimit);
-    if (silent.length === 0) return;
-    const copy = encodeSerfMessage({ ...message, flags: message.flags | QueryFlag.noBroadcast });
-    const withoutAck = encodeSerfMessage({ ...message, flags: QueryFlag.noBroadcast });
-    for (const { name: target, swimMember } of silent) {
-      const recipient = { name: target, endpoint: swimMember.endpoint };
-      swim.sendBestEffort(recipient, acked.has(target) ? withoutAck : copy, nowMs);
-    }
-    this.#reportReask(query, silent.length);
-  }
-
-  #reportReask({ message }: OutstandingQuery, memberCount: number): void {
-    this.#context.report({ kind: "query-reasked", name: message.name, memberCount });
-  }
-
   #handle(query: OutstandingQuery): QueryHandle {
     return {
       id: query.message.id,
-      lamportTime: query.message.lamportTime,
+      get lamportTime() {
+        return query.message.lamportTime;
+      },
       deadlineMs: query.deadlineMs,
-      expected: [...query.expected],
+      get expected() {
+        return [...query.expected];
+      },
       missing: () => {
         const seen = wantsAcks(query) ? query.acked : query.answered;
         return [...query.expected].filter((name) => !seen.has(name));
@@ -399,9 +379,9 @@ export class Queries {
   }
 
   #end(query: OutstandingQuery, reason: QueryEnd): void {
-    const key = keyOf(query.message);
-    if (this.#outstanding.get(key) !== query) return;
-    this.#outstanding.delete(key);
+    const { id } = query.message;
+    if (this.#outstanding.get(id) !== query) return;
+    this.#outstanding.delete(id);
     for (const timer of query.timers) this.#context.timers.cancel(timer);
     query.listener.handleEnd?.(reason);
   }
@@ -413,42 +393,4 @@ export class Queries {
     const { from, lamportTime } = message;
     this.#context.report({ kind: "response-dropped", from, lamportTime, reason });
   }
-}
-
-function keyOf(message: { readonly lamportTime: LamportTime; readonly id: number }): string {
-  return `${message.lamportTime}:${message.id}`;
-}
-
-function wantsAcks(query: OutstandingQuery): boolean {
-  return (query.message.flags & QueryFlag.ack) !== 0;
-}
-
-/** Whether this member has sent everything that is expected of it. */
-function hasDone(query: OutstandingQuery, name: string): boolean {
-  if (wantsAcks(query) && !query.acked.has(name)) return false;
-  return query.message.name === PING_QUERY || query.answered.has(name);
-}
-
-/**
- * Without acks, a lost answer looks like a member that has no answer. If most of many members are
- * silent, they have no handler for this query, and asking them all again would double the traffic.
- */
-function isProbablyUnhandled(query: OutstandingQuery): boolean {
-  const { expected, answered } = query;
-  return !wantsAcks(query) && expected.size > 8 && answered.size * 2 < expected.size;
-}
-
-/** Never true if no members are expected: members unknown here may still answer. */
-function isComplete(query: OutstandingQuery): boolean {
-  const { expected, acked, answered } = query;
-  if (expected.size === 0) return false;
-  // Comparing the counts first avoids a search through a large cluster at every answer.
-  if (wantsAcks(query) && acked.size < expected.size) return false;
-  if (query.message.name !== PING_QUERY && answered.size < expected.size) return false;
-  for (const name of expected) if (!hasDone(query, name)) return false;
-  return true;
-}
-
-function tooLarge(message: string): SerfError {
-  return new SerfError("query-too-large", message);
 }

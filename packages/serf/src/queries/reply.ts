@@ -7,15 +7,12 @@
  * Source: Serf specification §10.3.
  */
 import { payloadBytes, type Payload } from "../core/arguments.ts";
-import { SerfError } from "../errors.ts";
+import { REFUSAL, SerfError } from "../errors.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { DIRECT_BYTES_LIMIT, QueryResponseFlag, type QueryMessage } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 import { isDirect } from "./direct-query.ts";
-
-/** The reference's words for a refused answer. Source: RPC specification §5.1, respond. */
-export const REFUSAL = "failed to respond to key query:";
 
 const NO_PAYLOAD = new Uint8Array(0);
 

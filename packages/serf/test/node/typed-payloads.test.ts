@@ -1,3 +1,4 @@
+import { runInNewContext } from "node:vm";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { payloadText } from "@x/serf";
 import { createTestNetwork } from "@x/serf/testing";
@@ -100,11 +101,38 @@ describe("a typed event", () => {
     await expect(createTestNetwork().until(condition)).rejects.toThrow("returns a promise");
   });
 
-  it("refuses to send what would arrive as something else", async () => {
-    const [serf] = await createTestNetwork().startCluster(["web-1"]);
+  it.each<[unknown, string]>([
+    [{ hosts: new Set([1]) }, "value.hosts is a Set: a payload cannot hold a Map or a Set"],
+    [{ cause: new Error("x") }, "value.cause is an Error: give its text"],
+    [
+      { ids: [1, 2n ** 60n] },
+      "value.ids[1] is the bigint 1152921504606846976: give a number, or its text",
+    ],
+    [new ArrayBuffer(4), "value is an ArrayBuffer: give a Uint8Array of it"],
+    [{ load: new Float64Array(2) }, "value.load is a Float64Array: give Array.from of it"],
+    [{ at: new Date("soon") }, "value.at is an invalid Date"],
+    [{ done() {} }, "value.done is a Function"],
+    [runInNewContext("({ hosts: new Map() })"), "value.hosts is a Map"],
+  ])("refuses to send what would arrive as something else: %o", (value, message) => {
+    expect(() => defineEvent("state").send({ userEvent() {} }, value)).toThrow(message);
+  });
 
-    expect(() => defineEvent("hosts").send(serf, { hosts: new Set([1]) })).toThrow("Map or a Set");
-    expect(() => defineEvent("fault").send(serf, { cause: new Error("x") })).toThrow("an Error");
+  it("carries values of another realm, and integers of 64 bits from other languages", async () => {
+    const [serf] = await createTestNetwork().startCluster(["web-1"]);
+    const state = defineEvent("state");
+    const received = state.receive(serf);
+
+    state.send(
+      serf,
+      runInNewContext("({ at: new Date(5), key: Uint8Array.of(1), ms: [2 ** 40] })"),
+    );
+    serf.userEvent("state", Buffer.from("92cf0020000000000001d3fffffffffffffffb", "hex"));
+    await serf.close();
+
+    expect((await all(received)).map(({ value }) => value)).toEqual([
+      { at: new Date(5), key: Uint8Array.of(1), ms: [2 ** 40] },
+      [2n ** 53n + 1n, -5],
+    ]);
   });
 });
 

@@ -303,11 +303,10 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     expect(question.parts.queries.outstandingCount).toBe(0);
   });
 
-  it("keeps two queries of one time apart, as at the end of all times", () => {
+  it("keeps two queries of one time apart", () => {
     const parts = three();
-    parts.context.clocks.query.restore(2n ** 64n - 1n);
-    const first = new Question(parts, { timeoutMs: 1_000 });
-    const second = new Question(parts, { timeoutMs: 2_000 });
+    const first = new Question(parts, { timeoutMs: 1_000, filterNodes: ["bar", "baz"] });
+    const second = new Question(parts, { timeoutMs: 2_000, filterNodes: ["bar", "baz"] });
     expect(second.handle.lamportTime).toBe(first.handle.lamportTime);
 
     second.respond("bar", "answer");

@@ -1,10 +1,11 @@
 /** Tells errors of a protocol core from those of the program around it. */
+import { isError } from "./thrown.ts";
 
 const faults = new WeakSet<object>();
 
 /** Remembers that `error` has left a core while it handled input or time. @returns the error. */
 export function coreFault(error: unknown): unknown {
-  if (error instanceof Error) faults.add(error);
+  if (isError(error)) faults.add(error);
   return error;
 }
 
@@ -13,5 +14,5 @@ export function coreFault(error: unknown): unknown {
  * survives other uncaught errors should end after this one: the member's state may be wrong.
  */
 export function isCoreFault(error: unknown): boolean {
-  return error instanceof Error && faults.has(error);
+  return isError(error) && faults.has(error);
 }

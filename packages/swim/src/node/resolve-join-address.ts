@@ -11,7 +11,8 @@ import type { Endpoint } from "../core/protocol-core.ts";
 import { isMalformedIpv4, lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
 import { DEFAULT_DNS_CONFIG_PATH, readFirstNameServer } from "./resolver-file.ts";
 import { queryAddresses } from "./server-query.ts";
-import { endpointText, errorCode } from "./stream-failure.ts";
+import { endpointText } from "./stream-failure.ts";
+import { errorCode, isError } from "./thrown.ts";
 
 /** @internal */
 export interface ResolveOptions {
@@ -137,6 +138,6 @@ function withRejecter(): { promise: Promise<never>; reject: (reason: unknown) =>
 function lastMessage(errors: readonly unknown[]): string {
   const last = errors.at(-1);
   const isUnknown = ["ENOTFOUND", "ENODATA"].includes(errorCode(last));
-  if (isUnknown || !(last instanceof Error)) return "no such host";
+  if (isUnknown || !isError(last)) return "no such host";
   return errorCode(last) === "EAI_AGAIN" ? "temporary failure in name resolution" : last.message;
 }

@@ -6,7 +6,8 @@
 import { open } from "node:fs/promises";
 import { isIP } from "node:net";
 import type { Endpoint } from "../core/protocol-core.ts";
-import { endpointText, errorCode } from "./stream-failure.ts";
+import { endpointText } from "./stream-failure.ts";
+import { errorCode } from "./thrown.ts";
 
 /** What the resolver file says. */
 export interface ResolverFile {

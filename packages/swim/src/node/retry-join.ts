@@ -13,6 +13,7 @@ import { type JoinList, searchForMembers, type SearchingMember } from "./join-se
 import { joinResolver } from "./join-resolver.ts";
 import { lookupSrv, type SrvLookupOptions } from "./srv-lookup.ts";
 import { endpointText } from "./stream-failure.ts";
+import { messageOf } from "./thrown.ts";
 import type { Transport } from "./transport.ts";
 
 /** Returns the current addresses of some members. The signal is aborted when the member closes. */
@@ -30,6 +31,8 @@ export interface RetryJoinOptions {
   readonly retryJoin?: string | readonly string[] | FindAddresses;
   /** The time between two attempts, at least 1. It grows while the member stays alone. Default 5,000. */
   readonly retryJoinIntervalMs?: number;
+  /** A member that has met nobody after this time is `ready` all the same, as the first one. Default 60,000. */
+  readonly readyTimeoutMs?: number;
   /** Receives the last outcome at each address after each attempt. An error that it throws is an uncaught exception. */
   readonly onRetryJoin?: (outcomes: readonly AddressOutcome[]) => void;
 }
@@ -47,6 +50,10 @@ export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKin
   retryJoinIntervalMs: {
     expected: "a number from 1 on",
     accepts: (value) => typeof value === "number" && value >= 1,
+  },
+  readyTimeoutMs: {
+    expected: "a number from 0 on",
+    accepts: (value) => typeof value === "number" && value >= 0,
   },
   onRetryJoin: argumentKinds.callback,
 };
@@ -72,6 +79,11 @@ export function checkRetryJoin({ retryJoin = [] }: RetryJoinOptions): void {
       throw new TypeError(`retryJoin has an invalid address ${JSON.stringify(entry)}: ${advice}`);
     }
   }
+}
+
+/** Whether `retryJoin` names a place to look. */
+export function hasRetryJoin({ retryJoin = [] }: RetryJoinOptions): boolean {
+  return typeof retryJoin === "function" || retryJoin.length > 0;
 }
 
 /** A member, and how it makes its first join. */
@@ -142,9 +154,7 @@ async function currentList(options: RetryJoinSetup, signal: AbortSignal): Promis
   const failed =
     (text: string) =>
     (error: unknown): string[] => {
-      unresolved.push(
-        unresolvedOutcome(text, error instanceof Error ? error.message : String(error)),
-      );
+      unresolved.push(unresolvedOutcome(text, messageOf(error)));
       return [];
     };
   const entries =

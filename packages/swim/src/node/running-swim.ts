@@ -24,6 +24,7 @@ import type { Swim } from "../swim.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import type { SwimReport } from "../swim-report.ts";
 import type { Clock } from "./clock.ts";
+import { ClusterWait } from "./cluster-wait.ts";
 import { type AddressOutcome, addressOutcomes, unresolvedOutcome } from "./address-outcome.ts";
 import type { EventBuffer, Overflow, SubscribeOptions } from "./event-buffer.ts";
 import type { JoinResolver } from "./join-resolver.ts";
@@ -54,6 +55,8 @@ export interface RunningSwimParts {
   readonly driver: NodeDriver<SwimEvent, SwimReport>;
   readonly events: EventBuffer<SwimEvent>;
   readonly resolve: JoinResolver;
+  /** Default: ready at once. */
+  readonly wait?: ClusterWait;
 }
 
 const DEFAULT_BROADCAST_TIMEOUT_MS = 5_000;
@@ -65,6 +68,7 @@ export class RunningSwim implements AsyncDisposable {
   readonly #driver: NodeDriver<SwimEvent, SwimReport>;
   readonly #events: EventBuffer<SwimEvent>;
   readonly #resolve: JoinResolver;
+  readonly #clusterWait: ClusterWait;
   readonly #pending = new PendingCalls();
   #closing: Promise<void> | undefined;
 
@@ -74,6 +78,20 @@ export class RunningSwim implements AsyncDisposable {
     this.#driver = parts.driver;
     this.#events = parts.events;
     this.#resolve = parts.resolve;
+    this.#clusterWait = parts.wait ?? new ClusterWait({ isTold: false, clock: parts.driver.clock });
+  }
+
+  /**
+   * Resolves when the list of members can be trusted: at once without `retryJoin`, and otherwise when
+   * this member has met another one, or after `readyTimeoutMs`. Rejects if it is closed before.
+   */
+  get ready(): Promise<void> {
+    return this.#clusterWait.ready;
+  }
+
+  /** Whether `ready` has resolved. */
+  get isReady(): boolean {
+    return this.#clusterWait.isReady;
   }
 
   /** This member as the others see it. */
@@ -276,6 +294,7 @@ export class RunningSwim implements AsyncDisposable {
   async #close(): Promise<void> {
     // Reject first: when the core shuts down, it settles waiting calls as if they had ended normally.
     this.#pending.rejectAll(shutDown());
+    this.#clusterWait.abandon(shutDown());
     this.#driver.call((nowMs) => this.#core.shutdown(nowMs));
     await this.#driver.close();
     this.#events.close();

@@ -3,7 +3,7 @@
  *
  * Source: behaviour specification §15 ("bind with port 0").
  */
-import { errorCode } from "./stream-failure.ts";
+import { errorCode } from "./thrown.ts";
 
 /** How to bind the two sockets, and how to close the first one. */
 export interface SamePortOptions<First, Second> {

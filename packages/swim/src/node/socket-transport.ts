@@ -10,11 +10,11 @@ import { isIP } from "node:net";
 import type { Endpoint, StreamId } from "../core/protocol-core.ts";
 import { addressZone, plainAddress, withZone } from "./plain-address.ts";
 import { bindSamePort } from "./same-port.ts";
-import { errorCode } from "./stream-failure.ts";
 import { TcpListener } from "./tcp-listener.ts";
 import { TcpStreams, type TcpStreamLimits } from "./tcp-streams.ts";
 import type { Transport, TransportHandler } from "./transport.ts";
 import { UdpSocket } from "./udp-socket.ts";
+import { errorCode } from "./thrown.ts";
 
 export interface SocketTransportOptions {
   /** IP address; `0.0.0.0` and `::` are every address of the machine, of both families. */

@@ -7,7 +7,7 @@
  * Source: resolv.conf(5); RFC 2782.
  */
 import { readResolverFile, searchedNames } from "./resolver-file.ts";
-import { errorCode } from "./stream-failure.ts";
+import { errorCode } from "./thrown.ts";
 
 /** The host and port that one record names. */
 export interface SrvTarget {

@@ -21,12 +21,19 @@ import type { SwimReport } from "../swim-report.ts";
 import { whereFound } from "./advertised-address.ts";
 import { nodeAead } from "./aes-gcm.ts";
 import { parseBindAddress } from "./bind-address.ts";
+import { systemClock } from "./clock.ts";
+import { ClusterWait } from "./cluster-wait.ts";
 import { EventBuffer } from "./event-buffer.ts";
 import { joinResolver } from "./join-resolver.ts";
 import { NodeDriver, type DriverListener } from "./node-driver.ts";
 import { fillRandom } from "./random-pool.ts";
 import { RunningSwim } from "./running-swim.ts";
-import { checkRetryJoin, retryJoinKinds, type RetryJoinOptions } from "./retry-join.ts";
+import {
+  checkRetryJoin,
+  hasRetryJoin,
+  retryJoinKinds,
+  type RetryJoinOptions,
+} from "./retry-join.ts";
 import { startSwimRetryJoin } from "./searching-swim.ts";
 import { SocketTransport } from "./socket-transport.ts";
 import { endpointText } from "./stream-failure.ts";
@@ -80,6 +87,11 @@ export async function startSwim(options: StartSwimOptions = {}): Promise<Running
     options.eventBufferLimit === undefined ? {} : { bufferLimit: options.eventBufferLimit },
   );
   const transport = options.transport ?? (await bindSockets(options));
+  const wait = new ClusterWait({
+    isTold: hasRetryJoin(options),
+    clock: transport.simulation?.clock ?? systemClock,
+    timeoutMs: options.readyTimeoutMs,
+  });
   let core: Swim;
   let driver: NodeDriver<SwimEvent, SwimReport> | undefined;
   try {
@@ -87,14 +99,15 @@ export async function startSwim(options: StartSwimOptions = {}): Promise<Running
     const random = transport.simulation?.random ?? Math.random;
     const environment = { random, fillRandom, aead: nodeAead, crc32: zlib.crc32 };
     core = new Swim(completeOptions(options, transport), environment, options.delegate);
-    driver = new NodeDriver(core, transport, listener(options, events));
+    driver = new NodeDriver(core, transport, listener(options, events, wait));
     driver.call((nowMs) => core.start(nowMs));
   } catch (error) {
+    wait.end();
     await (driver ?? transport).close();
     throw error;
   }
   const resolve = joinResolver(transport, options.dnsConfigPath);
-  const swim = new RunningSwim({ core, driver, events, resolve });
+  const swim = new RunningSwim({ core, driver, events, resolve, wait });
   startSwimRetryJoin(swim, transport, options);
   return swim;
 }
@@ -175,10 +188,15 @@ function protocolOptions(
 function listener(
   options: StartSwimOptions,
   events: EventBuffer<SwimEvent>,
+  wait: ClusterWait,
 ): DriverListener<SwimEvent, SwimReport> {
-  const { onReport = conflictWarner(options.name ?? hostname()), onTransportReport } = options;
+  const { name = hostname() } = options;
+  const { onReport = conflictWarner(name), onTransportReport } = options;
   return {
-    onEvent: (event) => events.push(event),
+    onEvent(event) {
+      if (event.kind === "member-joined" && event.member.name !== name) wait.end();
+      events.push(event);
+    },
     onReport,
     ...(onTransportReport === undefined ? {} : { onTransportReport }),
   };

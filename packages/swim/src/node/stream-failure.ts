@@ -5,6 +5,7 @@
  * `dial tcp 127.0.0.1:7946: connect: connection refused`.
  */
 import type { Endpoint, StreamFailure } from "../core/protocol-core.ts";
+import { errorCode } from "./thrown.ts";
 
 /** For each error code of the system: our code, and the usual message. */
 const KNOWN: Readonly<Record<string, readonly [StreamFailure["code"], string]>> = {
@@ -42,10 +43,4 @@ export function streamFailure(error: Error, phase: StreamPhase, remote: Endpoint
 /** @returns the failure of a dial that took too long. */
 export function dialTimeout(remote: Endpoint): StreamFailure {
   return { code: "timed-out", message: `dial tcp ${endpointText(remote)}: i/o timeout` };
-}
-
-/** @returns the system's code of an error, such as `ECONNREFUSED`, or an empty string. */
-export function errorCode(error: unknown): string {
-  if (!(error instanceof Error) || !("code" in error)) return "";
-  return typeof error.code === "string" ? error.code : "";
 }

@@ -1,10 +1,6 @@
 import { describe, expect, it } from "vitest";
-import {
-  dialTimeout,
-  endpointText,
-  errorCode,
-  streamFailure,
-} from "../../src/node/stream-failure.ts";
+import { dialTimeout, endpointText, streamFailure } from "../../src/node/stream-failure.ts";
+import { errorCode } from "../../src/node/thrown.ts";
 
 const REMOTE = { address: "10.0.0.1", port: 7_946 };
 const systemError = (code: string): Error => Object.assign(new Error(`boom ${code}`), { code });

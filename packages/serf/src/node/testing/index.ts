@@ -5,14 +5,14 @@
  * @packageDocumentation
  */
 import { TestNetwork, type TestNetworkOptions } from "@x/swim/testing";
-import type { StartedSerf } from "../running-serf.ts";
+import type { LocalSerf } from "../running-serf.ts";
 import type { StartSerfOptions } from "../start-options.ts";
 import { startSerf } from "../start-serf.ts";
 
 export type { TestNetworkOptions } from "@x/swim/testing";
 
 /** A test network whose members come from `startSerf`. */
-export type SerfTestNetwork = TestNetwork<StartedSerf, StartSerfOptions>;
+export type SerfTestNetwork = TestNetwork<LocalSerf, StartSerfOptions>;
 
 /**
  * @example

@@ -5,7 +5,9 @@ import { argumentKinds, checkArgument } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
 import { Base64Error } from "../../keys/base64.ts";
 import { KeyringFileError } from "../keyring-file.ts";
-import type { StartedSerf } from "../running-serf.ts";
+import type { SerfOverflow } from "../lost-events.ts";
+import { makePrintable } from "../printable-event.ts";
+import type { LocalSerf } from "../running-serf.ts";
 import { checkStartOptions, eventBufferOf, type StartSerfOptions } from "../start-options.ts";
 import { ThreadSerf } from "./thread-serf.ts";
 import type { SentEvent } from "./thread-values.ts";
@@ -26,7 +28,7 @@ export interface StartSerfThreadOptions
  * @example
  * await using serf = await startSerfThread({ name: "blue", blockedLimitMs: 60_000 });
  */
-export async function startSerfThread(given: StartSerfThreadOptions = {}): Promise<StartedSerf> {
+export async function startSerfThread(given: StartSerfThreadOptions = {}): Promise<LocalSerf> {
   checkArgument("options of startSerfThread", given, argumentKinds.record);
   const { blockedLimitMs = 0, ...all } = given;
   checkStartOptions(all);
@@ -45,8 +47,11 @@ export async function startSerfThread(given: StartSerfThreadOptions = {}): Promi
   const runOptions = {
     ...options,
     keyringKeys: keyring?.keys,
-    onEvent(sent: SentEvent): void {
+    onEvent(sent: SentEvent | SerfOverflow): void {
+      if (sent.kind === "overflow") return events.push(sent);
       const event = serf.eventOf(sent);
+      if (event === undefined) return;
+      makePrintable(event);
       events.push(event);
       onEvent?.(event);
     },

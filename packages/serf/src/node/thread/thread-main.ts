@@ -3,15 +3,23 @@ import { Keyring } from "@x/swim";
 import { serveProgram } from "@x/swim/internal";
 import type { Payload } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
+import { DeadlineMap } from "../../queries/deadline-map.ts";
 import type { QueryEvent, SerfEvent } from "../../serf-event.ts";
-import type { QueryAnswer, QueryOptions, RunningQuery, StartedSerf } from "../running-serf.ts";
+import type { QueryAnswer, QueryOptions, RunningQuery, LocalSerf } from "../running-serf.ts";
+import type { SerfOverflow } from "../lost-events.ts";
 import type { StartSerfOptions } from "../start-options.ts";
-import { startSerf } from "../start-serf.ts";
-import type { BegunQuery, MemberList, SentEvent } from "./thread-values.ts";
+import { startSerfTelling } from "../start-serf.ts";
+import {
+  type BegunQuery,
+  type MemberList,
+  processTimeMs,
+  type QueryProgress,
+  type SentEvent,
+} from "./thread-values.ts";
 
 interface RunOptions extends Omit<StartSerfOptions, "onEvent"> {
   readonly keyringKeys: readonly Uint8Array[] | undefined;
-  readonly onEvent: (event: SentEvent) => void;
+  readonly onEvent: (event: SentEvent | SerfOverflow) => void;
   readonly onStarted: () => void;
 }
 
@@ -19,18 +27,23 @@ interface RunOptions extends Omit<StartSerfOptions, "onEvent"> {
 const RECEIVED_QUERY_LIMIT = 16_384;
 
 class Root {
-  readonly #received = new Map<number, { event: QueryEvent; deadlineMs: number }>();
+  readonly #received = new DeadlineMap<number, QueryEvent["respond"]>({
+    count: RECEIVED_QUERY_LIMIT,
+  });
   readonly #asked = new Map<number, RunningQuery>();
   #lastKey = 0;
   /** The program calls nothing else before `run` has set it. */
-  declare member: StartedSerf;
+  declare member: LocalSerf;
 
   async run({ keyringKeys: keys, onEvent, onStarted, ...options }: RunOptions): Promise<void> {
-    this.member = await startSerf({
-      ...options,
-      ...(keys && { keyring: Keyring.create(keys, keys[0]) }),
-      onEvent: (event) => onEvent(this.#sent(event)),
-    });
+    this.member = await startSerfTelling(
+      {
+        ...options,
+        ...(keys && { keyring: Keyring.create(keys, keys[0]) }),
+        onEvent: (event) => onEvent(this.#sent(event)),
+      },
+      onEvent,
+    );
     onStarted();
     await this.member.closed;
     // This throws if a file could not be closed.
@@ -48,25 +61,31 @@ class Root {
   }
 
   respond(key: number, payload: Payload): void {
-    const query = this.#received.get(key);
-    if (query === undefined) throw new SerfError("past-deadline", "response is past the deadline");
-    query.event.respond(payload);
+    const respond = this.#received.find(key, processTimeMs());
+    if (respond === undefined)
+      throw new SerfError("past-deadline", "response is past the deadline");
+    respond(payload);
   }
 
   beginQuery(name: string, payload: Payload | undefined, options: QueryOptions): BegunQuery {
     const query = this.member.query(name, payload, options);
     const key = (this.#lastKey += 1);
     this.#asked.set(key, query);
-    const { id, lamportTime, expected, deadlineMs } = query;
-    return { key, id, lamportTime, expected, leftMs: deadlineMs - this.member.clock.nowMs() };
+    const leftMs = query.deadlineMs - this.member.clock.nowMs();
+    return { key, id: query.id, leftMs, progress: progressOf(query) };
   }
 
-  async readAnswers(key: number, options: { onAnswer(answer: QueryAnswer): void }): Promise<void> {
+  async readAnswers(
+    key: number,
+    options: { onAnswer(answer: QueryAnswer): void },
+  ): Promise<QueryProgress | undefined> {
     for await (const answer of this.#asked.get(key) ?? []) options.onAnswer(answer);
+    return this.progress(key);
   }
 
-  missing(key: number): readonly string[] {
-    return this.#asked.get(key)?.missing() ?? [];
+  progress(key: number): QueryProgress | undefined {
+    const query = this.#asked.get(key);
+    return query && progressOf(query);
   }
 
   closeQuery(key: number): void {
@@ -79,16 +98,16 @@ class Root {
 
   #sent(event: SerfEvent): SentEvent {
     if (event.kind !== "query") return event;
-    const nowMs = performance.now();
-    for (const [old, { deadlineMs }] of this.#received) {
-      if (deadlineMs >= nowMs && this.#received.size < RECEIVED_QUERY_LIMIT) break;
-      this.#received.delete(old);
-    }
-    const { kind, lamportTime, id, name, payload, sourceNode, timeoutMs } = event;
+    const { respond, ...query } = event;
+    const sentMs = processTimeMs();
     const key = (this.#lastKey += 1);
-    this.#received.set(key, { event, deadlineMs: nowMs + timeoutMs });
-    return { kind, lamportTime, id, name, payload, sourceNode, timeoutMs, key };
+    this.#received.add(key, respond, sentMs + query.timeoutMs, sentMs);
+    return { ...query, key, sentMs };
   }
+}
+
+function progressOf(query: RunningQuery): QueryProgress {
+  return { lamportTime: query.lamportTime, expected: query.expected, missing: query.missing() };
 }
 
 serveProgram(new Root());

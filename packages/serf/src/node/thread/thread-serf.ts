@@ -20,26 +20,40 @@ import type {
   CloseReason,
   JoinOptions,
   KeyManager,
+  LocalSerf,
   QueryAnswer,
   QueryOptions,
   RunningQuery,
-  StartedSerf,
 } from "../running-serf.ts";
-import type { BegunQuery, MemberList, SentEvent } from "./thread-values.ts";
+import {
+  type BegunQuery,
+  type MemberList,
+  processTimeMs,
+  type QueryProgress,
+  type SentEvent,
+} from "./thread-values.ts";
 
-const { number, record, signal } = argumentKinds;
+const { number, record, signal, text } = argumentKinds;
 
 /** What can still be read when the thread has ended, besides the members. */
-const FINAL_VALUES = ["localMember", "missingMembers", "isEncrypted", "closeReason", "stats"];
+const FINAL_VALUES = [
+  "localMember",
+  "missingMembers",
+  "isEncrypted",
+  "isReady",
+  "closeReason",
+  "stats",
+];
 
 /** See the head of this file. */
-export class ThreadSerf implements StartedSerf {
+export class ThreadSerf implements LocalSerf {
   readonly clock: Clock = systemClock;
   readonly keys: KeyManager;
   readonly closed: Promise<void>;
   readonly #thread: MemberThread;
   readonly #events: EventBuffer<SerfEvent | Overflow>;
   #list: MemberList | undefined;
+  #ready: Promise<void> | undefined;
   #markClosed: () => void = () => undefined;
   /** Why a file or socket could not be closed. */
   #closeError: Error | undefined;
@@ -80,6 +94,22 @@ export class ThreadSerf implements StartedSerf {
   get isEncrypted(): boolean {
     return this.#thread.read("member.isEncrypted");
   }
+  get ready(): Promise<void> {
+    if (this.#ready === undefined) {
+      this.#ready = this.isReady ? Promise.resolve() : this.#thread.request("member.ready", []);
+      this.#ready.catch(() => undefined);
+    }
+    return this.#ready;
+  }
+  get isReady(): boolean {
+    return this.#thread.read("member.isReady");
+  }
+
+  member(name: string): Member | undefined {
+    checkArgument("name", name, text);
+    if (!this.#thread.isEnded) return this.#thread.call("member.member", name);
+    return this.members.find((member) => member.name === name);
+  }
 
   join(addresses: string | readonly string[], options: JoinOptions = {}): Promise<number> {
     return this.#thread.request("member.join", [addresses], options);
@@ -119,30 +149,41 @@ export class ThreadSerf implements StartedSerf {
     checkOptions("query", { signal: abort }, { signal });
     abort?.throwIfAborted();
     const thread = this.#thread;
-    const { key, leftMs, ...begun } = thread.call<BegunQuery>(
-      "beginQuery",
-      name,
-      payload,
-      parameters,
-    );
+    const begun = thread.call<BegunQuery>("beginQuery", name, payload, parameters);
+    const { key, id, leftMs } = begun;
+    let last = begun.progress;
     let isOpen = true;
-    let lastMissing = begun.expected;
-    const missing = (): readonly string[] => {
-      if (isOpen && !thread.isEnded) lastMissing = thread.call("missing", key);
-      return lastMissing;
+    const progress = (): QueryProgress => {
+      if (isOpen && !thread.isEnded)
+        last = thread.call<QueryProgress | undefined>("progress", key) ?? last;
+      return last;
     };
     const close = (): void => void (thread.isEnded || thread.call("closeQuery", key));
     const answers = new QueryAnswers(abort);
-    const end = (): void => {
-      missing();
-      isOpen = false;
-      if (!thread.isEnded) thread.call("forgetQuery", key);
-      answers.end();
+    const handle = {
+      id,
+      deadlineMs: this.clock.nowMs() + leftMs,
+      get lamportTime() {
+        return progress().lamportTime;
+      },
+      get expected() {
+        return progress().expected;
+      },
+      missing: () => progress().missing,
+      close,
     };
-    answers.begin({ ...begun, deadlineMs: this.clock.nowMs() + leftMs, missing, close }, close);
+    answers.begin(handle, close);
+    const end = (final?: QueryProgress): void => {
+      last = final ?? last;
+      isOpen = false;
+      answers.end();
+      thread.request("forgetQuery", [key]).catch(() => undefined);
+    };
     const onAnswer = (answer: QueryAnswer): void => answers.push(answer);
     // This only fails when the member is shut down, which ends its queries.
-    thread.request("readAnswers", [key], { onAnswer }).then(end, end);
+    thread
+      .request<QueryProgress | undefined>("readAnswers", [key], { onAnswer })
+      .then(end, () => end());
     return answers;
   }
 
@@ -175,11 +216,17 @@ export class ThreadSerf implements StartedSerf {
     await this.close();
   }
 
-  /** Gives a query its `respond` again. */
-  eventOf(sent: SentEvent): SerfEvent {
+  /**
+   * Gives a query its `respond` again.
+   *
+   * @returns `undefined` for a query whose deadline has passed while this program was blocked.
+   */
+  eventOf(sent: SentEvent): SerfEvent | undefined {
     if (sent.kind !== "query") return sent;
-    const { key, ...query } = sent;
-    return { ...query, respond: (payload) => this.#thread.call("respond", key, payload) };
+    const { key, sentMs, ...query } = sent;
+    const timeoutMs = query.timeoutMs - (processTimeMs() - sentMs);
+    if (timeoutMs < 0) return undefined;
+    return { ...query, timeoutMs, respond: this.#responder(key) };
   }
 
   /** Reads what must stay readable after the end of the thread. */
@@ -196,6 +243,11 @@ export class ThreadSerf implements StartedSerf {
     await this.#thread.end();
     this.#events.close();
     this.#markClosed();
+  }
+
+  /** It stands apart from `eventOf`, so that the function keeps nothing of the query in memory. */
+  #responder(key: number): (payload: Payload) => void {
+    return (payload) => this.#thread.call("respond", key, payload);
   }
 
   /** The members are copied only when they have changed. */

@@ -3,14 +3,25 @@ import type { Member } from "../../member.ts";
 import type { MemberEvent, QueryEvent, UserEvent } from "../../serf-event.ts";
 import type { RunningQuery } from "../running-serf.ts";
 
-/** An event. A query has a key, with which the program answers it. */
+/** An event. A query has a key, with which the program answers it, and its `processTimeMs`. */
 export type SentEvent =
   | MemberEvent
   | UserEvent
-  | (Omit<QueryEvent, "respond"> & { readonly key: number });
+  | (Omit<QueryEvent, "respond"> & { readonly key: number; readonly sentMs: number });
+
+/** A monotonic time that is the same in all threads of a process. */
+export function processTimeMs(): number {
+  return Number(process.hrtime.bigint()) / 1_000_000;
+}
+
+/** What may still change about a query. */
+export interface QueryProgress extends Pick<RunningQuery, "lamportTime" | "expected"> {
+  readonly missing: readonly string[];
+}
 
 /** A query that the program has begun. */
-export interface BegunQuery extends Pick<RunningQuery, "id" | "lamportTime" | "expected"> {
+export interface BegunQuery extends Pick<RunningQuery, "id"> {
+  readonly progress: QueryProgress;
   readonly key: number;
   /** Until the deadline. The two threads need not count time from the same moment. */
   readonly leftMs: number;

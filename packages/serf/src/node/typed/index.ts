@@ -4,10 +4,14 @@
  *
  * @packageDocumentation
  */
+export { SerfError } from "../../errors.ts";
+export type { AskingSerf, AskMemberOptions } from "./ask-member.ts";
 export type { Parse } from "./payload-value.ts";
 export type { PayloadProblem, ProblemOptions } from "./problems.ts";
+export type { ReceiveOptions } from "./received-values.ts";
 export { defineEvent, type ReceivedEvent, type TypedEvent } from "./typed-event.ts";
 export {
+  type DefinedQuery,
   defineQuery,
   type TypedAnswer,
   type TypedAnswers,

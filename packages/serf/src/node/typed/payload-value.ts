@@ -1,5 +1,17 @@
-/** Turns values into payloads and back, as standard MessagePack. */
-import { decode, encode, ExtensionCodec } from "@msgpack/msgpack";
+/**
+ * Turns values into payloads and back, as standard MessagePack. A value arrives as it was sent, or is
+ * refused by name.
+ *
+ * Objects are told apart by their tag, not by `instanceof`, which fails for those of another realm.
+ */
+import {
+  decode,
+  decodeTimestampExtension,
+  encode,
+  encodeTimestampExtension,
+  EXT_TIMESTAMP,
+  ExtensionCodec,
+} from "@msgpack/msgpack";
 import { MsgpackScanner } from "@x/swim/wire";
 
 /** Checks a received value, as `schema.parse` of zod does. @throws if it has another type. */
@@ -8,28 +20,38 @@ export type Parse<Value> = (value: unknown) => Value;
 /** The scanner reads no deeper. */
 const DEPTH_LIMIT = 31;
 
-/** Refuses objects that the library would send as `{}`, without a word. */
+/** What to send in place of a value that would arrive as something else. */
+const REMEDIES: Readonly<Record<string, string>> = {
+  BigInt: "give a number, or its text",
+  Map: "a payload cannot hold a Map or a Set, so give an object or an array",
+  Set: "a payload cannot hold a Map or a Set, so give an object or an array",
+  ArrayBuffer: "give a Uint8Array of it",
+  DataView: "give a Uint8Array of its bytes",
+  Error: "give its text",
+  URL: "give its text",
+  RegExp: "give its text",
+  Promise: "await it first",
+};
+
 const extensionCodec = new ExtensionCodec();
 extensionCodec.register({
-  type: 0,
-  encode(value) {
-    if (value instanceof Error || value instanceof URL || value instanceof RegExp) {
-      throw new TypeError("a payload cannot hold an Error, a URL or a RegExp: give its text");
-    }
-    if (!(value instanceof Map || value instanceof Set)) return null;
-    throw new TypeError("a payload cannot hold a Map or a Set: give an object or an array");
-  },
-  decode() {
-    throw new TypeError("extension type 0 is not known");
-  },
+  type: EXT_TIMESTAMP,
+  encode: (value) =>
+    tagOf(value) === "Date" ? encodeTimestampExtension(new Date(Number(value))) : null,
+  decode: decodeTimestampExtension,
 });
 
-/** Fields that are `undefined` are left out. @throws for a value that is not plain data. */
+/** Fields that are `undefined` are left out. @throws {TypeError} naming a part that is not plain data. */
 export function encodeValue(value: unknown): Uint8Array {
-  return encode(value, { extensionCodec, ignoreUndefined: true, maxDepth: DEPTH_LIMIT });
+  checkPlain(value, []);
+  return encode(value, { extensionCodec, ignoreUndefined: true });
 }
 
-/** @throws if the payload is not exactly one value, or `parse` refuses it. */
+/**
+ * An integer that a number cannot hold, as Go and Python may send, becomes a `bigint`.
+ *
+ * @throws if the payload is not exactly one value, or `parse` refuses it.
+ */
 export function decodeValue<Value>(payload: Uint8Array, parse: Parse<Value> | undefined): Value {
   // The library reserves memory for an array as soon as it reads its length. So look first whether
   // all items are there.
@@ -37,6 +59,73 @@ export function decodeValue<Value>(payload: Uint8Array, parse: Parse<Value> | un
   if (scanner.scan(payload, 0, payload.length) !== payload.length || !scanner.isComplete) {
     throw new RangeError("it is not one value of MessagePack");
   }
-  const value = decode(payload, { extensionCodec });
+  const value = withNumbers(
+    decode(payload, { extensionCodec, useBigInt64: true, mapKeyConverter }),
+  );
   return parse === undefined ? (value as Value) : parse(value);
+}
+
+/** @param path - the keys that lead to the value. It is changed during the call. */
+function checkPlain(value: unknown, path: (string | number)[]): void {
+  if (path.length >= DEPTH_LIMIT) {
+    throw new TypeError(
+      `Too deep: ${pathText(path)} is nested more than ${DEPTH_LIMIT} levels, or contains itself`,
+    );
+  }
+  const type = typeof value;
+  if (
+    type === "string" ||
+    type === "number" ||
+    type === "boolean" ||
+    value === undefined ||
+    value === null
+  )
+    return;
+  const tag = tagOf(value);
+  if (tag === "Uint8Array") return;
+  if (tag === "Date") {
+    if (Number.isNaN(Number(value)))
+      throw new TypeError(`${pathText(path)} is an invalid Date: give a valid one`);
+    return;
+  }
+  if (tag !== "Array" && tag !== "Object") {
+    const shown =
+      type === "bigint"
+        ? `the bigint ${value as bigint}`
+        : `${/^[AEIO]/.test(tag) ? "an" : "a"} ${tag}`;
+    const remedy =
+      REMEDIES[tag] ?? (ArrayBuffer.isView(value) ? "give Array.from of it" : "give plain data");
+    throw new TypeError(`${pathText(path)} is ${shown}: ${remedy}`);
+  }
+  for (const [key, item] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
+    path.push(key);
+    if (key === "__proto__")
+      throw new TypeError(`${pathText(path)} cannot be received: give it another key`);
+    checkPlain(item, path);
+    path.pop();
+  }
+}
+
+function pathText(path: readonly (string | number)[]): string {
+  return `value${path.map((key) => (typeof key === "number" ? `[${key}]` : `.${key}`)).join("")}`;
+}
+
+/** The library makes a `bigint` of every integer of 64 bits. Those that a number holds exactly become one. */
+function withNumbers(value: unknown): unknown {
+  if (typeof value === "bigint") return Number.isSafeInteger(Number(value)) ? Number(value) : value;
+  if (Array.isArray(value) || tagOf(value) === "Object") {
+    const items = value as Record<string, unknown>;
+    for (const key of Object.keys(items)) items[key] = withNumbers(items[key]);
+  }
+  return value;
+}
+
+function mapKeyConverter(key: unknown): string {
+  if (typeof key === "string" || typeof key === "number" || typeof key === "bigint")
+    return String(key);
+  throw new TypeError("a key of a map is neither text nor a number");
+}
+
+function tagOf(value: unknown): string {
+  return Object.prototype.toString.call(value).slice("[object ".length, -1);
 }

@@ -1,4 +1,5 @@
 /** Tells a program about payloads that it did not get, or could not answer. Nothing of this is thrown. */
+import { messageOf } from "@x/swim/internal";
 
 /** What has gone wrong with an event or a query. */
 export interface PayloadProblem {
@@ -6,7 +7,8 @@ export interface PayloadProblem {
    * - `undecodable`: the payload is no MessagePack, or `parse` has refused it. It is skipped.
    * - `unanswered`: the function that answers has thrown, its answer is too large or too late, or too
    *   many queries wait for it.
-   * - `overflow`: this reader was too slow, and has missed events of this or other names.
+   * - `overflow`: events of this or other names are missing: this reader was too slow, or they have not
+   *   reached this member. What depends on every event must be loaded again.
    */
   readonly kind: "undecodable" | "unanswered" | "overflow";
   /** Of the event or query. */
@@ -42,5 +44,5 @@ export function problemOf(
   about: Pick<PayloadProblem, "name" | "from">,
   cause: unknown,
 ): PayloadProblem {
-  return { kind, ...about, message: cause instanceof Error ? cause.message : String(cause), cause };
+  return { kind, ...about, message: messageOf(cause), cause };
 }

@@ -1,6 +1,7 @@
 /** Picks the events or queries of one name from all events of a member, and decodes them. */
 import { argumentKinds, checkOptions } from "../../core/arguments.ts";
 import type { QueryEvent, UserEvent } from "../../serf-event.ts";
+import { overflowText } from "../lost-events.ts";
 import type { Cancellable, RunningSerf } from "../running-serf.ts";
 import { decodeValue, type Parse } from "./payload-value.ts";
 import { problemOf, type PayloadProblem, type ProblemOptions } from "./problems.ts";
@@ -17,6 +18,8 @@ export interface Declared<Event, Value> {
   readonly parse: Parse<Value> | undefined;
   /** The default of `onProblem`. */
   readonly warn: (problem: PayloadProblem) => void;
+  /** Called for one that is skipped, besides `onProblem`. */
+  readonly onSkipped?: (event: Event, error: unknown) => void;
 }
 
 const { callback, number, signal } = argumentKinds;
@@ -24,7 +27,7 @@ const { callback, number, signal } = argumentKinds;
 /** Collects from now on, even before the first read. */
 export function receivedValues<Event extends UserEvent | QueryEvent, Value>(
   serf: Pick<RunningSerf, "events">,
-  { kind, name, parse, warn }: Declared<Event, Value>,
+  { kind, name, parse, warn, onSkipped }: Declared<Event, Value>,
   options: ReceiveOptions,
 ): AsyncIterable<{ readonly event: Event; readonly value: Value }> {
   checkOptions(JSON.stringify(name), options, { signal, bufferLimit: number, onProblem: callback });
@@ -32,8 +35,9 @@ export function receivedValues<Event extends UserEvent | QueryEvent, Value>(
   const events = serf.events(reading);
   return (async function* () {
     for await (const event of events) {
-      if (event.kind === "overflow") {
-        onProblem({ kind: "overflow", name, message: `${event.droppedCount} events were dropped` });
+      // Only user events can be lost on the network.
+      if (event.kind === "overflow" && (kind === "user" || event.reason === undefined)) {
+        onProblem({ kind: "overflow", name, message: overflowText(event) });
       }
       if (!("name" in event) || event.kind !== kind || event.name !== name) continue;
       let value: Value;
@@ -41,6 +45,7 @@ export function receivedValues<Event extends UserEvent | QueryEvent, Value>(
         value = decodeValue(event.payload, parse);
       } catch (error) {
         const from = event.kind === "query" && { from: event.sourceNode };
+        onSkipped?.(event as Event, error);
         onProblem(problemOf("undecodable", { name, ...from }, error));
         continue;
       }

@@ -1,8 +1,10 @@
 /** A query whose question and answers are values. */
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
-import { REFUSAL } from "../../queries/reply.ts";
+import { REFUSAL, SerfError } from "../../errors.ts";
 import type { QueryEvent } from "../../serf-event.ts";
 import type { QueryAnswer, QueryOptions, RunningQuery, RunningSerf } from "../running-serf.ts";
+import { encodeFailure, readFailure } from "./answer-failure.ts";
+import { type AskingSerf, askMember, type AskMemberOptions } from "./ask-member.ts";
 import { decodeValue, encodeValue, type Parse } from "./payload-value.ts";
 import { problemOf, problemWarner, type ProblemOptions } from "./problems.ts";
 import { receivedValues, type ReceiveOptions } from "./received-values.ts";
@@ -40,6 +42,23 @@ export interface TypedQuery<Question, Answer> {
   ): Promise<void>;
 }
 
+/** What `defineQuery` returns. */
+export interface DefinedQuery<Question, Answer> extends TypedQuery<Question, Answer> {
+  /**
+   * Asks one member, directly. Question and answer may have 64 KiB each. The handler runs once at most,
+   * unless the member restarts during the call.
+   *
+   * @throws {SerfError} `answer-failed` for the handler's error, `query-too-large`, `response-too-large`,
+   *   `no-such-member`, `member-failed`, `query-timeout`, `answer-undecodable`; or as `ask`.
+   */
+  askMember(
+    serf: AskingSerf,
+    member: string,
+    question: Question,
+    options?: AskMemberOptions,
+  ): Promise<Answer>;
+}
+
 /** How many calls of one `respond` may run at the same time. Further queries get no answer. */
 const RUNNING_ANSWER_LIMIT = 1_024;
 
@@ -56,20 +75,38 @@ const RUNNING_ANSWER_LIMIT = 1_024;
 export function defineQuery<Question, Answer>(
   name: string,
   options: { readonly parseQuestion?: Parse<Question>; readonly parseAnswer?: Parse<Answer> } = {},
-): TypedQuery<Question, Answer> {
+): DefinedQuery<Question, Answer> {
   const { callback, text } = argumentKinds;
   checkArgument("name of the query", name, text);
   checkOptions("defineQuery", options, { parseQuestion: callback, parseAnswer: callback });
   const warn = problemWarner();
-  const declared = { kind: "query", name, parse: options.parseQuestion, warn } as const;
+  const { parseQuestion, parseAnswer: parse } = options;
+  const declared = {
+    kind: "query",
+    name,
+    parse: parseQuestion,
+    warn,
+    onSkipped: tellAsker,
+  } as const;
 
-  async function* decoded(answers: AsyncIterable<QueryAnswer>, onProblem: typeof warn) {
+  /** @param failed - gets the members that have sent a failure in place of an answer. */
+  async function* decoded(
+    answers: AsyncIterable<QueryAnswer>,
+    failed: Set<string>,
+    onProblem: typeof warn,
+  ) {
     for await (const answer of answers) {
       if (answer.kind !== "response") continue;
       const { from } = answer;
       let value: Answer;
       try {
-        value = decodeValue(answer.payload, options.parseAnswer);
+        const failure = readFailure(answer.payload);
+        if (failure !== undefined) {
+          failed.add(from);
+          onProblem(problemOf("unanswered", { name, from }, failure.error));
+          continue;
+        }
+        value = decodeValue(answer.payload, parse);
       } catch (error) {
         onProblem(problemOf("undecodable", { name, from }, error));
         continue;
@@ -82,13 +119,18 @@ export function defineQuery<Question, Answer>(
     name,
     ask(serf, question, { onProblem = warn, ...asking } = {}) {
       const query = serf.query(name, encodeValue(question), asking);
+      const failed = new Set<string>();
       return {
-        expected: query.expected,
-        missing: () => query.missing(),
+        get expected() {
+          return query.expected;
+        },
+        missing: () => [...query.missing(), ...(asking.ack === true ? [] : failed)],
         close: () => query.close(),
-        [Symbol.asyncIterator]: () => decoded(query, onProblem),
+        [Symbol.asyncIterator]: () => decoded(query, failed, onProblem),
       };
     },
+    askMember: (serf, member, question, asking = {}) =>
+      askMember(serf, { name, member, question, parse }, asking),
     async answer(serf, respond, reading = {}) {
       checkArgument("respond", respond, callback);
       const queries = receivedValues<QueryEvent, Question>(serf, declared, reading);
@@ -96,15 +138,24 @@ export function defineQuery<Question, Answer>(
       let runningCount = 0;
       const answerOne = async (question: Question, event: QueryEvent): Promise<void> => {
         runningCount += 1;
+        let answer: Uint8Array | undefined;
         try {
           if (runningCount > RUNNING_ANSWER_LIMIT) {
             throw new RangeError(`${RUNNING_ANSWER_LIMIT} queries are being answered already`);
           }
-          event.respond(encodeValue(await respond(question, event)));
-        } catch (error) {
-          const problem = problemOf("unanswered", { name, from: event.sourceNode }, error);
+          answer = encodeValue(await respond(question, event));
+          event.respond(answer);
+        } catch (cause) {
+          const problem = problemOf("unanswered", { name, from: event.sourceNode }, cause);
           // The reference's words call every query a key query. Only its clients need them.
-          onProblem({ ...problem, message: problem.message.replace(`${REFUSAL} `, "") });
+          const message = problem.message.replace(`${REFUSAL} `, "");
+          if (answer === undefined) tellAsker(event, cause);
+          else if (cause instanceof SerfError && cause.code === "response-too-large") {
+            tellAsker(event, `${message}. The answer has ${answer.length} bytes: send less`, {
+              isTooLarge: true,
+            });
+          }
+          onProblem({ ...problem, message });
         } finally {
           runningCount -= 1;
         }
@@ -112,4 +163,15 @@ export function defineQuery<Question, Answer>(
       for await (const { value, event } of queries) void answerOne(value, event);
     },
   };
+}
+
+/** Those who gossip a query expect no answer from a member that has none. */
+function tellAsker(event: QueryEvent, thrown: unknown, kind = { isTooLarge: false }): void {
+  if (event.isDirect !== true) return;
+  try {
+    event.respond(encodeFailure(thrown, kind));
+  } catch (error) {
+    // The asker has given up, or this member is closed. The problem itself is reported all the same.
+    if (!(error instanceof SerfError)) throw error;
+  }
 }

@@ -8,9 +8,11 @@
 // Driving a core.
 export { systemClock } from "../clock.ts";
 export { isCoreFault } from "../core-fault.ts";
+export { errorCode, isError, messageOf } from "../thrown.ts";
 
 // Finding a cluster.
 export { addressOutcomes, unresolvedOutcome } from "../address-outcome.ts";
+export { ClusterWait } from "../cluster-wait.ts";
 export { configuredAddresses } from "../idle-addresses.ts";
 export { repeatJoin, type AttemptResult } from "../join-attempts.ts";
 export { joinResolver } from "../join-resolver.ts";
@@ -20,7 +22,7 @@ export {
   type SearchingMember,
   type SearchRound,
 } from "../join-search.ts";
-export { checkRetryJoin, retryJoinKinds, runRetryJoin } from "../retry-join.ts";
+export { checkRetryJoin, hasRetryJoin, retryJoinKinds, runRetryJoin } from "../retry-join.ts";
 export { swimOptionNames } from "../../option-defaults.ts";
 export { lookupSrv } from "../srv-lookup.ts";
 

@@ -1,6 +1,7 @@
 /** The sockets of one process on a test network. */
 import type { Endpoint, StreamEvent, StreamFailure, StreamId } from "../../core/protocol-core.ts";
 import type { Clock } from "../clock.ts";
+import type { LongTimer } from "../long-timer.ts";
 import type { Transport, TransportHandler, TransportSimulation } from "../transport.ts";
 
 /** What a transport needs of its network. Hosts are named by their addresses. */
@@ -26,6 +27,15 @@ const RESET: StreamFailure = { code: "reset", message: "connection reset by peer
 const REFUSED: StreamFailure = { code: "refused", message: "connection refused" };
 const TIMED_OUT: StreamFailure = { code: "timed-out", message: "i/o timeout" };
 
+/** How many datagrams wait for a paused process. A real socket has room for about as many. */
+const WAITING_DATAGRAM_LIMIT = 256;
+
+/** What waits for a paused process. */
+interface Backlog {
+  readonly inputs: (() => void)[];
+  readonly timers: (() => void)[];
+}
+
 /** See the head of this file. */
 export class MemoryTransport implements Transport {
   readonly localEndpoint: Endpoint;
@@ -35,16 +45,15 @@ export class MemoryTransport implements Transport {
   #handler: TransportHandler | undefined;
   #lastAcceptedId = 0;
   #state: "open" | "closed" | "crashed" = "open";
+  /** Only during a pause. */
+  #backlog: Backlog | undefined;
 
   constructor(wires: Wires, localEndpoint: Endpoint) {
     this.localEndpoint = localEndpoint;
     this.#wires = wires;
     const clock: Clock = {
       nowMs: () => wires.clock.nowMs(),
-      startTimer: (callback, delayMs) =>
-        wires.clock.startTimer(() => {
-          if (this.#state !== "crashed") callback();
-        }, delayMs),
+      startTimer: (callback, delayMs) => this.#startTimer(callback, delayMs),
     };
     this.simulation = { clock, random: wires.random, resolve: (text) => wires.resolve(text) };
   }
@@ -60,9 +69,11 @@ export class MemoryTransport implements Transport {
   sendDatagram(target: Endpoint, bytes: Uint8Array): void {
     if (!this.isOpen || this.#wires.losesDatagram()) return;
     const datagram = { bytes: Uint8Array.from(bytes), source: this.localEndpoint };
-    this.#later((nowMs) => {
+    this.#later(() => {
       const receiver = this.#isCutFrom(target) ? undefined : this.#wires.find(target);
-      if (receiver !== undefined) receiver.#handler?.handleDatagram(datagram, nowMs);
+      if (receiver === undefined) return;
+      if ((receiver.#backlog?.inputs.length ?? 0) >= WAITING_DATAGRAM_LIMIT) return;
+      receiver.#input((handler, nowMs) => handler.handleDatagram(datagram, nowMs));
     });
   }
 
@@ -113,6 +124,38 @@ export class MemoryTransport implements Transport {
     this.#end("crashed");
   }
 
+  /** Holds back all input, and the timers of this transport's clock. */
+  pause(): void {
+    this.#backlog ??= { inputs: [], timers: [] };
+  }
+
+  /** As in a real process, the sockets are read before the timers run. */
+  resume(): void {
+    const { inputs = [], timers = [] } = this.#backlog ?? {};
+    this.#backlog = undefined;
+    for (const run of [...inputs, ...timers]) this.#wires.clock.startTimer(run, 0);
+  }
+
+  #startTimer(callback: () => void, delayMs: number): LongTimer {
+    let isCancelled = false;
+    const run = (): void => {
+      if (this.#backlog !== undefined) this.#backlog.timers.push(run);
+      else if (this.#state !== "crashed" && !isCancelled) callback();
+    };
+    const timer = this.#wires.clock.startTimer(run, delayMs);
+    return {
+      cancel() {
+        isCancelled = true;
+        timer.cancel();
+      },
+    };
+  }
+
+  #input(give: (handler: TransportHandler, nowMs: number) => void): void {
+    if (this.#backlog !== undefined) this.#backlog.inputs.push(() => this.#input(give));
+    else if (this.#handler !== undefined) give(this.#handler, this.#wires.clock.nowMs());
+  }
+
   #end(state: "closed" | "crashed"): void {
     this.#state = state;
     for (const streamId of this.#ends.keys()) this.resetStream(streamId);
@@ -147,15 +190,15 @@ export class MemoryTransport implements Transport {
   #receive(end: StreamEnd, event: StreamEvent): void {
     if (this.#ends.get(end.streamId) !== end) return;
     if (event.kind === "failed") this.#ends.delete(end.streamId);
-    this.#handler?.handleStream(event, this.#wires.clock.nowMs());
+    this.#input((handler, nowMs) => handler.handleStream(event, nowMs));
   }
 
   #isCutFrom(target: Endpoint): boolean {
     return this.#wires.isCut(this.localEndpoint.address, target.address);
   }
 
-  #later(arrive: (nowMs: number) => void): void {
+  #later(arrive: () => void): void {
     const { clock, latencyMs } = this.#wires;
-    clock.startTimer(() => arrive(clock.nowMs()), latencyMs);
+    clock.startTimer(arrive, latencyMs);
   }
 }

@@ -5,6 +5,7 @@
  *
  * Read next: `memory-transport.ts`, `virtual-clock.ts`.
  */
+import { types } from "node:util";
 import { parseJoinAddress } from "../../calls/address-syntax.ts";
 import { argumentKinds, checkArgument, checkOptions, shownValue } from "../../core/arguments.ts";
 import { SwimError } from "../../errors.ts";
@@ -198,6 +199,19 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   }
 
   /**
+   * Stops the process of a member, as `kill -STOP` does: its timers and what is sent to it wait until
+   * `resume`, and its host still accepts connections. Make no calls on the member meanwhile.
+   */
+  pause(name: string): void {
+    this.#host(name).transport.pause();
+  }
+
+  /** Lets a paused member go on. */
+  resume(name: string): void {
+    this.#host(name).transport.resume();
+  }
+
+  /**
    * Splits the network. Members hear only those of their own group; all that are not named form one
    * more group. Replaces an earlier partition.
    */
@@ -263,6 +277,6 @@ function seededRandom(seed: number): () => number {
 /** @throws {TypeError} for an async condition: its promise would count as true, and the test would pass. */
 function answerOf(condition: () => boolean): boolean {
   const answer: unknown = condition();
-  if (!(answer instanceof Promise)) return Boolean(answer);
+  if (!types.isPromise(answer)) return Boolean(answer);
   throw new TypeError("the condition returns a promise: give the promise itself, or a boolean");
 }

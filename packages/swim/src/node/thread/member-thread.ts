@@ -85,10 +85,11 @@ export class MemberThread {
     this.#parts = parts;
     const results = this.#results.port2;
     const workerData: ThreadData = { results, cells: this.#cells, blockedLimitMs };
-    // The program's own flags may load its modules, or make Node take the code for one.
+    // The program's own flags, also in NODE_OPTIONS, may load its modules, or make Node take the code for one.
     this.#worker = new Worker(code, {
       eval: true,
       execArgv: [],
+      env: { ...process.env, NODE_OPTIONS: "" },
       workerData,
       transferList: [results],
     });

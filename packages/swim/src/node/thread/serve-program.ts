@@ -105,7 +105,8 @@ function callback(
   return (...given) => {
     const [first] = given as [{ payload?: Uint8Array; members?: readonly unknown[] } | undefined];
     const { payload, members = [] } = first ?? {};
-    const bytes = NOTICE_BYTES + (payload?.length ?? 0) + MEMBER_BYTES * members.length;
+    const contentBytes = textBytes(first) + (payload?.length ?? 0);
+    const bytes = NOTICE_BYTES + contentBytes + MEMBER_BYTES * members.length;
     // Nothing may pass a gap that the program has not heard of, or its count would be misplaced.
     const hasGap = Atomics.load(backlog, Backlog.droppedCount) > 0;
     if (hasGap || Atomics.load(backlog, Backlog.bytes) >= BACKLOG_LIMIT_BYTES) {
@@ -118,6 +119,12 @@ function callback(
     Atomics.add(backlog, Backlog.bytes, bytes);
     tell({ kind: "callback", id, option, words, bytes });
   };
+}
+
+/** Names come from other members, and may be as long as a payload. */
+function textBytes(notice: object | undefined): number {
+  const texts = Object.values(notice ?? {}).filter((value) => typeof value === "string");
+  return texts.reduce((sum, text) => sum + text.length, 0);
 }
 
 /**

@@ -5,6 +5,7 @@
  * later as a notice. The thread never blocks for the program: it calls back with notices.
  */
 import type { MessagePort } from "node:worker_threads";
+import { isError } from "../thrown.ts";
 
 /** What a thread gets when it starts. */
 export interface ThreadData {
@@ -85,7 +86,7 @@ export type ErrorClass = { readonly name: string; readonly prototype: Error };
 
 /** Makes an error ready to be copied. */
 export function errorData(error: unknown): ErrorData {
-  if (!(error instanceof Error)) return { name: "Error", message: String(error), fields: {} };
+  if (!isError(error)) return { name: "Error", message: String(error), fields: {} };
   const { name, message, cause } = error;
   const fields = Object.fromEntries(Object.entries(error));
   return { name, message, fields, ...(cause !== undefined && { cause: errorData(cause) }) };

@@ -31,6 +31,7 @@ const FINAL_VALUES = [
   "allMembers",
   "localEndpoint",
   "healthScore",
+  "isReady",
   "loopDelay",
 ];
 
@@ -81,7 +82,13 @@ function swimIn(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>)
   };
   const close = (): Promise<void> => (closing ??= closeAll());
   readAll();
+  const ready = thread.request<void>("member.ready", []);
+  ready.catch(() => undefined);
   return {
+    ready,
+    get isReady() {
+      return thread.read<boolean>("member.isReady");
+    },
     clock: systemClock,
     keyring: thread.call("hasKeyring") ? keyringIn(thread) : undefined,
     get localMember() {

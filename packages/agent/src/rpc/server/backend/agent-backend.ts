@@ -173,8 +173,9 @@ export class AgentBackend implements RpcBackend {
     try {
       this.#parts.serf.userEvent(name, payload, options);
     } catch (error) {
-      this.#log("WARN", `failed to send user event: ${(error as Error).message}`);
-      throw error;
+      const plain = withoutAdvice(error);
+      this.#log("WARN", `failed to send user event: ${plain.message}`);
+      throw plain;
     }
   }
 
@@ -208,7 +209,7 @@ export class AgentBackend implements RpcBackend {
       const text =
         error instanceof SerfError && error.code === "query-unsupported"
           ? "Feature not supported"
-          : (error as Error).message;
+          : withoutAdvice(error).message;
       this.#log("WARN", `failed to start user query: ${text}`);
       throw new AgentError("refused", text, { cause: error });
     }
@@ -345,4 +346,10 @@ export function joinFailure(error: unknown): AgentError {
   const head = failures.length === 1 ? "1 error occurred:" : `${failures.length} errors occurred:`;
   const lines = failures.map((failure) => `\n\t* ${failure}${adviceFor(failure)}`).join("");
   return new AgentError("join-failed", `${head}${lines}\n\n`, { cause: error });
+}
+
+/** Clients get the reference's words. The library's advice names options that an agent does not have. */
+function withoutAdvice(error: unknown): Error {
+  const { cause } = error as Error;
+  return cause instanceof SerfError ? cause : (error as Error);
 }

@@ -3,7 +3,11 @@
  *
  * Source: RPC specification §5.1 (respond) and §6 (ID).
  */
-import type { QueryEvent } from "@x/serf";
+import { eventBytes, type QueryEvent } from "@x/serf";
+
+/** A longer query is kept without its names and payload. An answer needs none of them. */
+const KEPT_BYTES_LIMIT = 512;
+const NO_CONTENT = { name: "", sourceNode: "", payload: new Uint8Array(0) };
 
 interface PendingQuery {
   readonly event: QueryEvent;
@@ -27,7 +31,8 @@ export class PendingQueries {
   register(event: QueryEvent, deadlineMs: number, nowMs: number): bigint {
     if (this.#byId.size >= this.#limit) this.#makeRoom(nowMs);
     this.#lastId += 1n;
-    this.#byId.set(this.#lastId, { event, deadlineMs });
+    const kept = eventBytes(event) > KEPT_BYTES_LIMIT ? { ...event, ...NO_CONTENT } : event;
+    this.#byId.set(this.#lastId, { event: kept, deadlineMs });
     return this.#lastId;
   }
 

@@ -1,0 +1,51 @@
+/**
+ * What a member sends in place of an answer that it cannot give, so that its asker need not wait.
+ *
+ * Only the asker of a direct query gets it. It is a MessagePack extension, which no plain value can be,
+ * and holds JSON, so that a person can read it in the output of `serf query`.
+ */
+import { decode, encode, ExtData } from "@msgpack/msgpack";
+import { errorCode, isError, messageOf } from "@x/swim/internal";
+import { decodeName, encodeName } from "@x/swim/wire";
+
+/** The number of the extension. */
+const FAILURE_TYPE = 0x45;
+/** The first byte of an extension with a length of 8 bits, and of 16. Source: MessagePack specification. */
+const EXT_8 = 0xc7;
+const EXT_16 = 0xc8;
+/** A longer text is cut. */
+const TEXT_LIMIT = 2_000;
+
+/** Why a member has not answered. */
+export interface AnswerFailure {
+  readonly isTooLarge: boolean;
+  /** With the `name`, `message` and `code` of what was thrown there. */
+  readonly error: Error;
+}
+
+/** Encodes what was thrown. Its stack stays here. */
+export function encodeFailure(
+  thrown: unknown,
+  { isTooLarge }: { readonly isTooLarge: boolean },
+): Uint8Array {
+  const [name, message, code] = [
+    isError(thrown) ? thrown.name : "Error",
+    messageOf(thrown),
+    errorCode(thrown),
+  ].map((text) => String(text).slice(0, TEXT_LIMIT));
+  const json = JSON.stringify({ name, message, code, isTooLarge });
+  return encode(new ExtData(FAILURE_TYPE, encodeName(json)));
+}
+
+/** @returns `undefined` for an ordinary answer. @throws if it begins like a failure, and is none. */
+export function readFailure(payload: Uint8Array): AnswerFailure | undefined {
+  const type = payload[0] === EXT_8 ? payload[2] : payload[0] === EXT_16 ? payload[3] : undefined;
+  if (type !== FAILURE_TYPE) return undefined;
+  const json = decodeName((decode(payload) as ExtData).data as Uint8Array);
+  const { name, message, code, isTooLarge } = JSON.parse(json) as Record<string, unknown>;
+  const fields = { name: String(name), ...(code !== "" && { code: String(code) }) };
+  return {
+    isTooLarge: isTooLarge === true,
+    error: Object.assign(new Error(String(message)), fields),
+  };
+}

@@ -1,0 +1,83 @@
+/** Asks one member, and turns every way in which that can fail into an error of its own. */
+import { shownValue } from "@x/swim";
+import { messageOf } from "@x/swim/internal";
+import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
+import { SerfError } from "../../errors.ts";
+import type { Cancellable, LocalSerf } from "../running-serf.ts";
+import { type AnswerFailure, readFailure } from "./answer-failure.ts";
+import { decodeValue, encodeValue, type Parse } from "./payload-value.ts";
+
+/** What a member needs to ask another one. */
+export type AskingSerf = Pick<LocalSerf, "query" | "member" | "isReady" | "state">;
+
+/** Options of a call to one member. */
+export interface AskMemberOptions extends Cancellable {
+  /** 0 or absent: as for any query, 3.2 s up to nine members and 6.4 s up to 99. */
+  readonly timeoutMs?: number;
+}
+
+/** One call. */
+export interface MemberCall<Answer> {
+  readonly name: string;
+  readonly member: string;
+  readonly question: unknown;
+  readonly parse: Parse<Answer> | undefined;
+}
+
+const { number, signal, text } = argumentKinds;
+
+/** See `DefinedQuery.askMember`. */
+export async function askMember<Answer>(
+  serf: AskingSerf,
+  call: MemberCall<Answer>,
+  options: AskMemberOptions,
+): Promise<Answer> {
+  const { name, member } = call;
+  checkArgument("member", member, text);
+  checkOptions("askMember", options, { timeoutMs: number, signal });
+  const payload = encodeValue(call.question);
+  const absence = absenceOf(serf, member);
+  // Before the first join, the query waits.
+  if (absence !== undefined && serf.isReady) throw absence;
+  for await (const answer of serf.query(name, payload, { ...options, filterNodes: [member] })) {
+    if (answer.kind === "response" && answer.from === member) return valueOf(answer.payload, call);
+  }
+  if (serf.state === "shutdown") {
+    throw new SerfError(
+      "not-alive",
+      `this member was shut down while it asked ${shownValue(member)}`,
+    );
+  }
+  throw (
+    absenceOf(serf, member) ??
+    new SerfError(
+      "query-timeout",
+      `${shownValue(member)} has not answered ${shownValue(name)} in time: see that it answers this query, or raise timeoutMs`,
+    )
+  );
+}
+
+function absenceOf(serf: AskingSerf, name: string): SerfError | undefined {
+  const status = serf.member(name)?.status;
+  if (status === "alive" || status === "leaving") return undefined;
+  return status === undefined
+    ? new SerfError("no-such-member", `no member is called ${shownValue(name)}`)
+    : new SerfError(
+        "member-failed",
+        `${shownValue(name)} has ${status === "left" ? "left" : "failed"}`,
+      );
+}
+
+function valueOf<Answer>(payload: Uint8Array, { name, member, parse }: MemberCall<Answer>): Answer {
+  let failure: AnswerFailure | undefined;
+  try {
+    failure = readFailure(payload);
+    if (failure === undefined) return decodeValue(payload, parse);
+  } catch (cause) {
+    const message = `the answer of ${shownValue(member)} to ${shownValue(name)} is refused: ${messageOf(cause)}`;
+    throw new SerfError("answer-undecodable", message, { cause });
+  }
+  const { error: cause, isTooLarge } = failure;
+  const message = `${shownValue(member)} could not answer ${shownValue(name)}: ${cause.message}`;
+  throw new SerfError(isTooLarge ? "response-too-large" : "answer-failed", message, { cause });
+}

@@ -1,0 +1,53 @@
+/** A query of this member that waits for answers, and who has sent what. */
+import type { Timer } from "@x/swim";
+import { QueryFlag, type QueryMessage } from "../wire/message.ts";
+
+/** This query has no answers, only acks. */
+const PING_QUERY = "_serf_ping";
+
+/** Why a query has ended. `all-answered` also ends a direct query whose silent members are all gone. */
+export type QueryEnd = "deadline" | "all-answered" | "closed" | "shut-down";
+
+/** Receives the answers. It is called inside the core and must not throw. */
+export interface QueryListener {
+  handleAck?(from: string): void;
+  handleResponse?(from: string, payload: Uint8Array): void;
+  handleEnd?(reason: QueryEnd): void;
+}
+
+/** `message` and `expected` are final only when the query has been sent. */
+export interface OutstandingQuery {
+  message: QueryMessage;
+  expected: ReadonlySet<string>;
+  readonly deadlineMs: number;
+  readonly acked: Set<string>;
+  readonly answered: Set<string>;
+  /** Total bytes of the accepted answers and of their senders' names. */
+  answerBytes: number;
+  readonly listener: QueryListener;
+  readonly endsEarly: boolean;
+  /** They are cancelled at its end. */
+  readonly timers: Timer[];
+}
+
+/** Whether the members were asked for acks. */
+export function wantsAcks(query: OutstandingQuery): boolean {
+  return (query.message.flags & QueryFlag.ack) !== 0;
+}
+
+/** Whether this member has sent everything that is expected of it. */
+export function hasDone(query: OutstandingQuery, name: string): boolean {
+  if (wantsAcks(query) && !query.acked.has(name)) return false;
+  return query.message.name === PING_QUERY || query.answered.has(name);
+}
+
+/** Never true if no members are expected: members unknown here may still answer. */
+export function isComplete(query: OutstandingQuery): boolean {
+  const { expected, acked, answered } = query;
+  if (expected.size === 0) return false;
+  // Comparing the counts first avoids a search through a large cluster at every answer.
+  if (wantsAcks(query) && acked.size < expected.size) return false;
+  if (query.message.name !== PING_QUERY && answered.size < expected.size) return false;
+  for (const name of expected) if (!hasDone(query, name)) return false;
+  return true;
+}

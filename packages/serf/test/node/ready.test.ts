@@ -1,0 +1,93 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { SerfEvent } from "@x/serf";
+import { createTestNetwork } from "@x/serf/testing";
+
+function onEvent(event: SerfEvent): void {
+  if (event.kind === "query") event.respond("0.5");
+}
+
+async function answerers(answers: AsyncIterable<{ from: string }>): Promise<string[]> {
+  const names: string[] = [];
+  for await (const { from } of answers) names.push(from);
+  return names.sort();
+}
+
+describe("a member is ready", () => {
+  it.each([{}, { retryJoin: [] }])("at once if it was told to join nobody: %o", async (options) => {
+    const serf = await createTestNetwork().start({ name: "web-1", ...options });
+
+    expect(serf.isReady).toBe(true);
+    await serf.ready;
+  });
+
+  it("when `retryJoin` has met the cluster", async () => {
+    await using network = createTestNetwork({ latencyMs: 20 });
+    await network.startCluster(["web-1", "web-2"]);
+    const serf = await network.start({ name: "web-3", retryJoin: "web-1" });
+    expect([serf.isReady, serf.member("web-2")]).toEqual([false, undefined]);
+
+    await network.until(serf.ready, { withinMs: 1_000 });
+
+    expect([serf.isReady, serf.member("web-2")?.status]).toEqual([true, "alive"]);
+  });
+
+  it("when it has met a member of its snapshot", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "serf-ready-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const options = { name: "web-2", snapshotPath: join(folder, "snapshot") };
+    await using network = createTestNetwork({ latencyMs: 20 });
+    await network.start({ name: "web-1" });
+    await (await network.start({ ...options, join: "web-1" })).close();
+
+    const again = await network.start(options);
+
+    expect(again.isReady).toBe(false);
+    await network.until(again.ready, { withinMs: 5_000 });
+  });
+
+  it("after `readyTimeoutMs` if it is the first one", async () => {
+    await using network = createTestNetwork();
+    const serf = await network.start({ name: "web-1", retryJoin: "web-1", readyTimeoutMs: 9_000 });
+
+    await network.until(serf.ready);
+
+    expect(network.clock.nowMs()).toBe(9_000);
+  });
+
+  it("never if it is closed before", async () => {
+    const serf = await createTestNetwork().start({ name: "web-1", retryJoin: "web-2" });
+
+    await serf.close();
+
+    await expect(serf.ready).rejects.toMatchObject({ code: "not-alive" });
+  });
+});
+
+describe("a query before the first join", () => {
+  it("reaches a cluster whose clock is far ahead", async () => {
+    await using network = createTestNetwork({ latencyMs: 20 });
+    const [first] = await network.startCluster(["web-1", "web-2"], { onEvent });
+    for (let count = 0; count < 600; count += 1) first.query("load").close();
+    await network.advance(5_000);
+    const serf = await network.start({ name: "web-3", retryJoin: "web-1", onEvent });
+
+    const query = serf.query("load");
+
+    expect(await network.until(answerers(query))).toEqual(["web-1", "web-2", "web-3"]);
+    expect([query.expected.length, query.missing()]).toEqual([3, []]);
+  });
+
+  it("is answered by the member itself within its timeout, if nobody else is there", async () => {
+    await using network = createTestNetwork();
+    const serf = await network.start({ name: "web-1", retryJoin: "web-2", onEvent });
+
+    const names = network.until(answerers(serf.query("load", "", { timeoutMs: 1_000 })), {
+      withinMs: 1_000,
+    });
+
+    expect(await names).toEqual(["web-1"]);
+  });
+});

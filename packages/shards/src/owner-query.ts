@@ -1,0 +1,185 @@
+/**
+ * A query that goes to the owner of a key.
+ *
+ * Members hear of a change at different times, so the one that is asked checks that it owns the key. If it
+ * has just lost the key, the asker is behind, and is told the new owner. Otherwise the asker is probably
+ * ahead, and the member waits a moment for the same news.
+ *
+ * On the wire it is a typed query: `[key, question]`, answered with `{ value }` or `{ owner }`.
+ */
+import {
+  type AskingSerf,
+  type DefinedQuery,
+  defineQuery,
+  type Parse,
+  type ReceiveOptions,
+  SerfError,
+} from "@x/serf/typed";
+import type { RunningSerf } from "@x/serf/node";
+import { argumentKinds, checkArgument, checkOptions, shownValue } from "@x/swim";
+import type { Clock } from "@x/swim/node";
+import type { Ownership } from "./ownership.ts";
+
+/** Checks of received values, as for `defineQuery`. */
+export interface OwnerQueryOptions<Question, Answer> {
+  readonly parseQuestion?: Parse<Question>;
+  readonly parseAnswer?: Parse<Answer>;
+}
+
+/** Options of one call. */
+export interface AskOwnerOptions {
+  /** For the whole call. Default 15,000: long enough to find that an owner has failed, and ask the next. */
+  readonly timeoutMs?: number;
+  readonly signal?: AbortSignal;
+}
+
+/** What a query needs of the shards and their member. */
+export interface QueriedShards {
+  readonly name: string;
+  readonly serf: AskingSerf & Pick<RunningSerf, "events">;
+  readonly clock: Clock;
+  /** How much later than another member this one may learn of a change. */
+  readonly lagMs: number;
+  ownership(): Ownership;
+  /** The owners before the last change, if that was less than `lagMs` ago. */
+  recentOwnership(): Ownership | undefined;
+  /** Resolves when the condition holds, the time is over, the signal aborts, or the shards are closed. */
+  until(condition: () => boolean, limitMs: number, signal?: AbortSignal): Promise<void>;
+}
+
+type Reply<Answer> = { readonly value: Answer } | { readonly owner: string | null };
+
+const DEFAULT_TIMEOUT_MS = 15_000;
+
+const { callback, number, signal: signalKind, text } = argumentKinds;
+
+/** See the head of this file. `shards.query(name)` makes one. */
+export class OwnerQuery<Question, Answer> {
+  readonly #shards: QueriedShards;
+  readonly #query: DefinedQuery<readonly [string, Question], Reply<Answer>>;
+
+  /** @internal */
+  constructor(shards: QueriedShards, name: string, options: OwnerQueryOptions<Question, Answer>) {
+    checkOptions("query", options, { parseQuestion: callback, parseAnswer: callback });
+    const { parseQuestion = trusted<Question>, parseAnswer = trusted<Answer> } = options;
+    this.#shards = shards;
+    this.#query = defineQuery(name, {
+      parseQuestion: (value) => readCall(value, parseQuestion),
+      parseAnswer: (value) => readReply(value, parseAnswer),
+    });
+  }
+
+  /**
+   * Answers for the keys of this member from now on. Call it before the member can own any.
+   *
+   * @returns as `answer` of a typed query.
+   */
+  async answer(
+    respond: (key: string, question: Question) => Answer | Promise<Answer>,
+    options?: ReceiveOptions,
+  ): Promise<void> {
+    checkArgument("respond", respond, callback);
+    const shards = this.#shards;
+    const reply = async ([key, question]: readonly [string, Question]): Promise<Reply<Answer>> => {
+      const isMine = (): boolean => shards.ownership().owner(key) === shards.name;
+      if (!isMine() && shards.recentOwnership()?.owner(key) !== shards.name) {
+        await shards.until(isMine, shards.lagMs);
+      }
+      if (!isMine()) return { owner: shards.ownership().owner(key) ?? null };
+      return { value: (await respond(key, question)) ?? (null as Answer) };
+    };
+    await this.#query.answer(shards.serf, reply, options);
+  }
+
+  /**
+   * Asks the owner of a key; without the network if that is this member. It waits while the key has no
+   * owner, and follows one move. If the owner fails or leaves before it has answered, the next one is asked:
+   * then the call may run twice.
+   *
+   * @throws {SerfError} `no-owner`, or as `askMember` of a typed query.
+   */
+  async ask(key: string, question: Question, options: AskOwnerOptions = {}): Promise<Answer> {
+    checkArgument("key", key, text);
+    checkOptions("ask", options, { timeoutMs: number, signal: signalKind });
+    const { clock, serf } = this.#shards;
+    const endMs = clock.nowMs() + (options.timeoutMs || DEFAULT_TIMEOUT_MS);
+    const leftMs = (): number => Math.max(1, endMs - clock.nowMs());
+    const gone = new Set<string>();
+    let named: string | undefined;
+    let hasFollowed = false;
+    for (;;) {
+      const owner =
+        named ??
+        this.#owner(key, gone) ??
+        (await this.#awaitOwner(key, gone, leftMs(), options.signal));
+      named = undefined;
+      let reply: Reply<Answer>;
+      try {
+        reply = await this.#query.askMember(serf, owner, [key, question], {
+          ...options,
+          timeoutMs: leftMs(),
+        });
+      } catch (error) {
+        if (!isGone(error) || clock.nowMs() >= endMs) throw error;
+        gone.add(owner);
+        continue;
+      }
+      if ("value" in reply) return reply.value;
+      if (hasFollowed || reply.owner === null) {
+        throw new SerfError(
+          "no-owner",
+          `${shownValue(owner)} does not own ${shownValue(key)}: the members disagree, so ask again later`,
+        );
+      }
+      hasFollowed = true;
+      named = reply.owner;
+    }
+  }
+
+  /** The shards learn of a failure a little later than a call does. */
+  #owner(key: string, gone: ReadonlySet<string>): string | undefined {
+    const ownership = this.#shards.ownership();
+    if (gone.size === 0) return ownership.owner(key);
+    return ownership.owners(key, gone.size + 1).find((name) => !gone.has(name));
+  }
+
+  async #awaitOwner(
+    key: string,
+    gone: ReadonlySet<string>,
+    limitMs: number,
+    signal: AbortSignal | undefined,
+  ): Promise<string> {
+    await this.#shards.until(() => this.#owner(key, gone) !== undefined, limitMs, signal);
+    signal?.throwIfAborted();
+    const owner = this.#owner(key, gone);
+    if (owner !== undefined) return owner;
+    throw new SerfError(
+      "no-owner",
+      `nobody owns ${shownValue(key)}: no selected member is usable, too few are alive, or this one is not ready or closed`,
+    );
+  }
+}
+
+function isGone(error: unknown): boolean {
+  return (
+    error instanceof SerfError &&
+    (error.code === "member-failed" || error.code === "no-such-member")
+  );
+}
+
+function trusted<Value>(value: unknown): Value {
+  return value as Value;
+}
+
+function readCall<Question>(value: unknown, parse: Parse<Question>): readonly [string, Question] {
+  if (Array.isArray(value) && typeof value[0] === "string") return [value[0], parse(value[1])];
+  throw new TypeError("it is not a key with a question");
+}
+
+function readReply<Answer>(reply: unknown, parse: Parse<Answer>): Reply<Answer> {
+  if (typeof reply === "object" && reply !== null) {
+    if ("value" in reply) return { value: parse(reply.value) };
+    if ("owner" in reply) return { owner: typeof reply.owner === "string" ? reply.owner : null };
+  }
+  throw new TypeError("it has neither a value nor an owner");
+}

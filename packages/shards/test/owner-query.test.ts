@@ -1,0 +1,130 @@
+import { describe, expect, it } from "vitest";
+import { announceService, type LocalSerf } from "@x/serf/node";
+import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
+import { followShards, Shards } from "@x/shards";
+import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
+
+const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3", "web-4"] as const;
+
+/** A member that answers with its name, and notes each call that it has run. */
+async function startWorker(network: SerfTestNetwork, name: string, runs: number[] = []) {
+  const serf: LocalSerf = await network.start({ name, retryJoin: NAMES });
+  const shards = followShards(serf, { service: "count" });
+  const query = shards.query<number, string>("who");
+  void query.answer((_key, call) => (runs.push(call), name), { onProblem() {} });
+  const stop = await network.until(announceService(serf, { name: "count", port: 8080 }));
+  return { serf, shards, query, stop };
+}
+
+async function startWorkers(network: SerfTestNetwork, runs?: number[]) {
+  const workers = [];
+  for (const name of NAMES) workers.push(await startWorker(network, name, runs));
+  await network.advance(3_000);
+  return workers as [(typeof workers)[0], ...typeof workers];
+}
+
+describe("a query for the owner of a key", () => {
+  it("is answered by the owner; its own keys take no time", async () => {
+    await using network = createTestNetwork({ latencyMs: 5 });
+    const [{ shards, query }] = await startWorkers(network);
+
+    for (let call = 0; call < 12; call += 1) {
+      const [key, startMs] = [`user:${call}`, network.clock.nowMs()];
+      expect(await network.until(query.ask(key, call))).toBe(shards.owner(key));
+      expect(network.clock.nowMs() - startMs).toBe(shards.isMine(key) ? 0 : 10);
+    }
+  });
+
+  it("follows a move of which the asker has not heard yet", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [first, ...others] = await startWorkers(network);
+    const slow = followShards(first.serf, { service: "count", settleMs: 60_000 });
+    const key = ["a", "b", "c", "d"].find((each) => !slow.isMine(each)) ?? "";
+    const [owner, next] = slow.owners(key, 2);
+
+    void others.find(({ serf }) => serf.localMember.name === owner)?.stop();
+    await network.advance(500);
+
+    expect(await network.until(slow.query("who").ask(key), { withinMs: 10 })).toBe(next);
+  });
+
+  it("waits for an owner, and says so if none comes", async () => {
+    await using network = createTestNetwork();
+    const router = await network.start({ name: NAMES[0] });
+    const query = followShards(router, { service: "count" }).query<number, string>("who");
+
+    await expect(network.until(query.ask("a", 0))).rejects.toMatchObject({ code: "no-owner" });
+    const answer = query.ask("a", 1);
+    await startWorker(network, "web-2");
+
+    expect(await network.until(answer)).toBe("web-2");
+  });
+
+  const seeds = Array.from(
+    { length: Number(process.env["SIM_SEEDS"] ?? 20) / 10 },
+    (_, index) => index + 1,
+  );
+  it.each(seeds)("loses no call through restarts, a crash and a pause (seed %i)", async (seed) => {
+    await using network = createTestNetwork({ seed, latencyMs: 2, lossRatio: 0.02 });
+    const runs: number[] = [];
+    const workers = await startWorkers(network, runs);
+    const router = await network.start({ name: "router", join: "web-2" });
+    const query = followShards(router, { service: "count" }).query<number, string>("who");
+    const calls: Promise<string>[] = [];
+    const callOften = (): void => {
+      calls.push(query.ask(`user:${calls.length % 97}`, calls.length).catch(String));
+      timer = network.clock.startTimer(callOften, 40);
+    };
+    let timer = network.clock.startTimer(callOften, 0);
+
+    for (const { serf, stop } of workers) {
+      await network.until(stop());
+      await startWorker(network, serf.localMember.name, runs);
+    }
+    await network.advance(2_000);
+    expect(new Set(runs).size).toBe(runs.length);
+    network.crash("web-2");
+    await network.advance(10_000);
+    network.pause("web-3");
+    await network.advance(12_000);
+    network.resume("web-3");
+    await network.advance(3_000);
+    timer.cancel();
+
+    const answers = await network.until(Promise.all(calls));
+    expect(answers.filter((answer) => !(NAMES as readonly string[]).includes(answer))).toEqual([]);
+  });
+
+  it("needs a member of Serf", async () => {
+    const [swim] = await createSwimNetwork().startCluster(["web-1"]);
+
+    expect(() => followShards(swim).query("who")).toThrow("a member of @x/serf");
+    expect(() => new Shards("web-1").address("web-1")).toThrow("a member of @x/serf");
+  });
+});
+
+it("gives the address of an owner's service", async () => {
+  await using network = createTestNetwork();
+  const [{ serf, shards }] = await startWorkers(network);
+  const owner = shards.owner("user:42");
+
+  expect(shards.address(owner)).toBe(`${serf.member(owner ?? "")?.endpoint.address}:8080`);
+  expect([shards.address(undefined), shards.address("web-9"), shards.address(owner, "db")]).toEqual(
+    [undefined, undefined, undefined],
+  );
+});
+
+it.each([
+  ["Serf", createTestNetwork],
+  ["SWIM", createSwimNetwork as unknown as typeof createTestNetwork],
+])("lets a member of %s own nothing until it has met the cluster", async (_, createNetwork) => {
+  await using network = createNetwork({ latencyMs: 100 });
+  await network.start({ name: "web-1" });
+  const member = await network.start({ name: "web-2", retryJoin: "web-1" });
+  const shards = followShards(member);
+  expect(shards.members).toEqual([]);
+
+  await network.until(member.ready);
+
+  expect(shards.members).toEqual(["web-1", "web-2"]);
+});
