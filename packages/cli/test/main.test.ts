@@ -1,10 +1,13 @@
 import { readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
+import manifest from "../package.json" with { type: "json" };
 import type { CommandEntry } from "../src/command.ts";
 import { commandTable } from "../src/command-table.ts";
 import { runCli } from "../src/main.ts";
 import { usage } from "../src/usage.ts";
 import { FakeTerminal } from "./support/fake-terminal.ts";
+
+const versionText = `${manifest.version}\nAgent Protocol: 5 (Understands back to: 2)\n`;
 
 function golden(name: string): string {
   return readFileSync(new URL(`golden/${name}.txt`, import.meta.url), "utf8");
@@ -91,7 +94,7 @@ describe("the program level (CLI specification §1)", () => {
       expect(await serf(...words)).toEqual({
         ...nothing,
         exitCode: 0,
-        stdout: golden("version"),
+        stdout: versionText,
       });
     },
   );
@@ -140,13 +143,6 @@ describe("usage texts (CLI specification §2)", () => {
 
 describe("programVersion", () => {
   it("is the version of the package", async () => {
-    const manifest = JSON.parse(
-      readFileSync(new URL("../package.json", import.meta.url), "utf8"),
-    ) as { version: string };
-
-    expect(golden("version")).toBe(
-      `${manifest.version}\nAgent Protocol: 5 (Understands back to: 2)\n`,
-    );
-    expect((await serf("version", "-x", "y")).stdout).toBe(golden("version"));
+    expect((await serf("version", "-x", "y")).stdout).toBe(versionText);
   });
 });

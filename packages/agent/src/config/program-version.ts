@@ -1,2 +1,4 @@
-/** The version of this program. A test checks that it equals the version of the package. */
-export const programVersion = "0.1.0";
+import manifest from "../../package.json" with { type: "json" };
+
+/** The version of this program. All packages have the same. */
+export const programVersion: string = manifest.version;
