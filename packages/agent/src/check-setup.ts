@@ -88,5 +88,6 @@ async function checkWritable(path: string): Promise<void> {
 async function checkRpcAddress(address: string): Promise<void> {
   const unix = parseUnixAddress(address);
   if (unix === undefined) parsePort(splitHostPort(address).port);
-  else await checkWritable(unix.path);
+  // On Windows it is a named pipe, which needs no folder.
+  else if (process.platform !== "win32") await checkWritable(unix.path);
 }

@@ -5,7 +5,9 @@
  *
  * @packageDocumentation
  */
-import { type ChildProcess, spawn, type SpawnOptions } from "node:child_process";
+import { type ChildProcess, execFile, spawn, type SpawnOptions } from "node:child_process";
+
+const TASKKILL_LIMIT_MS = 10_000;
 
 /** What decides which shell is used. `process` is one. */
 export interface ShellSystem {
@@ -59,10 +61,13 @@ export function killShell(
     // The number of a process that has ended may belong to another one by now.
     if (child.exitCode !== null || child.signalCode !== null) return;
     const words = ["/pid", String(child.pid), "/t", "/f"];
-    spawn("taskkill", words, { env: system.env, stdio: "ignore", windowsHide: true }).once(
-      "error",
-      () => child.kill(signal),
-    );
+    const options = { env: system.env, windowsHide: true, timeout: TASKKILL_LIMIT_MS };
+    execFile("taskkill", words, options, (error) => {
+      // `kill` fails if the shell has ended meanwhile.
+      if (error === null || !child.kill(signal)) return;
+      const why = error.message.trim().replaceAll(/\s+/g, " ");
+      process.emitWarning(`taskkill has failed, so what the command started may still run: ${why}`);
+    });
     return;
   }
   try {

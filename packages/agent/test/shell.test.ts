@@ -63,4 +63,16 @@ describe("killShell", () => {
 
     expect(readFileSync(system.killedPath, "utf8")).toBe(`/pid ${child.pid} /t /f\n`);
   });
+
+  it("ends the shell itself if taskkill fails, and says so", async () => {
+    const system = windows("exec sleep 60");
+    const taskkill = join(system.env["PATH"] ?? "", "taskkill");
+    writeFileSync(taskkill, "#!/bin/sh\necho Access is denied. >&2; exit 1\n");
+    const child = startShell("wait", {}, system);
+
+    killShell(child, "SIGKILL", system);
+    const [[warning]] = await Promise.all([once(process, "warning"), once(child, "close")]);
+
+    expect(String(warning)).toMatch(/may still run: .* Access is denied\.$/);
+  });
 });

@@ -4,6 +4,8 @@
  *
  * Server and clients accept the same text, so one setting is enough for both. Only the server uses
  * the mode.
+ *
+ * Node has no socket files on Windows. There the path names a pipe: `unix:\\.\pipe\serf`.
  */
 import { AddressError } from "../go-text/host-port.ts";
 
@@ -19,6 +21,9 @@ export const DEFAULT_SOCKET_MODE = 0o600;
 
 const PREFIX = "unix:";
 
+/** Source: "Identifying paths for IPC connections" in Node's documentation of `net`. */
+const PIPE = /^[\\/]{2}[.?][\\/]pipe[\\/]./i;
+
 /**
  * The longest path in bytes. Node cuts a longer one, and so uses another file. Source: `sun_path`
  * in unix(7) of Linux and unix(4) of the BSDs, without the final NUL.
@@ -27,14 +32,19 @@ const PATH_BYTES_LIMIT = process.platform === "linux" ? 107 : 103;
 
 /**
  * @returns `undefined` if the text is not the address of a socket file.
- * @throws {AddressError} if the path is missing or too long, or the mode is invalid.
+ * @throws {AddressError} if the path is missing or too long, or the mode is invalid; on
+ * Windows, if it is no named pipe or has a mode.
  *
  * @example
  * parseUnixAddress("unix:/run/serf/serf.sock,mode=0660"); // => { path: "/run/serf/serf.sock", mode: 432 }
  */
-export function parseUnixAddress(text: string): UnixAddress | undefined {
+export function parseUnixAddress(
+  text: string,
+  platform: NodeJS.Platform = process.platform,
+): UnixAddress | undefined {
   if (!text.startsWith(PREFIX)) return undefined;
   const [, path = "", modeText] = /^(.*?)(?:,mode=(.*))?$/s.exec(text.slice(PREFIX.length)) ?? [];
+  if (platform === "win32") return pipeAddress(text, path, modeText);
   if (path === "")
     throw new AddressError(`address ${text}: missing path: write unix:/run/serf/serf.sock`);
   if (Buffer.byteLength(path) > PATH_BYTES_LIMIT) {
@@ -47,4 +57,15 @@ export function parseUnixAddress(text: string): UnixAddress | undefined {
     throw new AddressError(`address ${text}: invalid mode: write three octal digits, as in 0660`);
   }
   return { path, mode: Number.parseInt(modeText, 8) };
+}
+
+function pipeAddress(text: string, path: string, modeText: string | undefined): UnixAddress {
+  if (!PIPE.test(path)) {
+    throw new AddressError(
+      String.raw`address ${text}: Windows needs a named pipe instead of a file: write unix:\\.\pipe\serf`,
+    );
+  }
+  if (modeText !== undefined)
+    throw new AddressError(`address ${text}: a named pipe has no mode: leave it out`);
+  return { path, mode: DEFAULT_SOCKET_MODE };
 }

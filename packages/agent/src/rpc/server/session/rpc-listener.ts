@@ -23,6 +23,8 @@ export async function listenOnPort(listener: Server, host: string, port: number)
  */
 export async function listenOnFile(listener: Server, address: UnixAddress): Promise<void> {
   const { mode, path } = address;
+  // A named pipe has no file and no mode, and ends with its process.
+  if (process.platform === "win32") return listening(listener, () => listener.listen({ path }));
   const open = (): Promise<void> => listening(listener, () => listenWithin(listener, address));
   try {
     await open();
