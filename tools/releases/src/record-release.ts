@@ -55,8 +55,9 @@ function entrySources(checkout: string): Map<string, string> {
   const sources = new Map<string, string>();
   for (const group of ["packages", "apps"]) {
     for (const folder of readdirSync(join(checkout, group)).toSorted()) {
-      const text = readFileSync(join(checkout, group, folder, "package.json"), "utf8");
-      const manifest = JSON.parse(text) as Manifest;
+      const file = join(checkout, group, folder, "package.json");
+      if (!existsSync(file)) continue;
+      const manifest = JSON.parse(readFileSync(file, "utf8")) as Manifest;
       if (manifest.private === true) continue;
       for (const [path, { "@x/source": source }] of Object.entries(manifest.exports ?? {})) {
         if (source) sources.set(manifest.name + path.slice(1), join(group, folder, source));

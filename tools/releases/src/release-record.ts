@@ -23,7 +23,9 @@ export function namespaceOf(entry: string): string {
 export function readReleases(): Map<string, readonly string[]> {
   const releases = new Map<string, readonly string[]>();
   const lines = new Map<string, string>();
-  for (const file of readdirSync(recordFolder).toSorted()) {
+  for (const file of readdirSync(recordFolder)
+    .filter((name) => name.endsWith(".tsv"))
+    .toSorted()) {
     for (const line of readFileSync(join(recordFolder, file), "utf8").trim().split(/\r?\n/)) {
       lines.set(line.replace(/\t\w+( \w+).*/, "$1"), line);
     }

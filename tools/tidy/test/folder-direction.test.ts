@@ -1,7 +1,7 @@
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join, posix, resolve } from "node:path";
-import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
+import { packageFolders, root } from "../../run/workspace.mjs";
 
 /**
  * The folders of a package in order: each may import those before it. Files beside the folders are
@@ -80,8 +80,6 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
   "apps/dashboard": { folders: ["style", "source", "source/http", "model", "map", "view"] },
 };
 
-const root = fileURLToPath(new URL("../../../", import.meta.url));
-
 /** Which files each file of a package imports, as paths below its `src`. */
 function importsOf(name: string): ReadonlyMap<string, readonly string[]> {
   const src = join(root, name, "src");
@@ -152,9 +150,7 @@ describe.each(Object.entries(PACKAGES))(
   },
 );
 
-const withSources = ["packages", "apps"].flatMap((group) =>
-  readdirSync(join(root, group)).map((name) => `${group}/${name}`),
-);
+const withSources = packageFolders(["packages", "apps"]);
 
 it.each(withSources)("no files of %s import each other in a circle", (name) => {
   expect(findCycle(importsOf(name))).toEqual([]);
