@@ -149,6 +149,7 @@ describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_0
 
     writeFileSync(path("broken"), "");
     await eventually(() => onLinux("services", "web")).toContain("critical");
+    await eventually(() => read("used.conf")).toBe("servers:");
     rmSync(path("broken"));
 
     await eventually(() => onLinux("services", "web")).toContain("passing");
