@@ -1,216 +1,264 @@
-/** The Redis recipe through a bad day, on three machines of which one has the reference's agent. */
-import { execFile } from "node:child_process";
-import { cpSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { tmpdir } from "node:os";
+/**
+ * The Redis recipe through a bad day: the commands of its page on Debian's packages, with a password,
+ * a token and a key. One of the three machines has the reference's agent.
+ */
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { promisify } from "node:util";
-import { connectRpc } from "@x/agent/rpc-client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, freePort, until } from "../src/agent-process.ts";
+import { canRunPods, type Pod, PodNetwork, type PodProcess } from "../src/pod-network.ts";
 import { ourProgram, type Program, programOnPath, referenceProgram } from "../src/programs.ts";
-import { adapted, recipeEnvironment, recipes, startMember } from "../src/recipe-cluster.ts";
-import { RunningProgram } from "../src/running-program.ts";
+import { recipes, root } from "../src/recipe-cluster.ts";
+import { until } from "../src/running-program.ts";
 
 const ours = ourProgram();
-const redisServer = programOnPath("redis-server");
-const jq = programOnPath("jq");
-const run = promisify(execFile);
-const folder = mkdtempSync(join(tmpdir(), "recipe-redis-"));
-const group = new AgentGroup();
+const reference = referenceProgram()!;
+const needed = [reference, programOnPath("redis-sentinel"), programOnPath("jq")];
+const canRun = !needed.includes(undefined) && (await canRunPods());
+
 const PASSWORD = "choose-a-long-one";
+const TOKEN = "a-token";
+const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
+/** A split vote among the Sentinels delays a failover by 30 s. */
+const FAILOVER_MS = 100_000;
+/** Three clients, twenty writes a second each, from one check to the end of the next. */
+const WRITES_OF_ONE_CHECK = 3 * 20 * 2;
 
-/** A Redis with its agent, set up as the recipe's page says. */
+const page = readFileSync(join(recipes, "redis/README.md"), "utf8");
+const [install = "", , setUpFirst = "", setUpOther = ""] = [
+  ...page.matchAll(/```sh\n(.*?)```/gs),
+].map(([, commands]) => commands);
+
+let network: PodNetwork;
+
 class Machine {
-  readonly name: string;
-  readonly #program: Program;
-  readonly #folder: string;
-  port = 0;
-  bindPort = 0;
-  agent: AgentProcess | undefined;
-  redis: RunningProgram | undefined;
+  readonly address: string;
+  readonly pod: Pod;
+  readonly #number: number;
+  #agents: PodProcess[] = [];
+  writer: PodProcess | undefined;
 
-  constructor(name: string, program: Program) {
-    this.name = name;
-    this.#program = program;
-    this.#folder = mkdtempSync(join(folder, "machine-"));
+  constructor(number: number, pod: Pod) {
+    this.#number = number;
+    this.pod = pod;
+    this.address = network.address(number);
   }
 
+  shell(script: string): Promise<string> {
+    const variables = `PATH=${network.folder}/bin:$PATH SERF_RPC_AUTH=${TOKEN} REDISCLI_AUTH=${PASSWORD}`;
+    return this.pod.shell(`export ${variables}; cd ${recipes}/redis\n${script}`);
+  }
+
+  /** A machine as `apt-get install` leaves it. */
   async install(): Promise<void> {
-    [this.port, this.bindPort] = [await freePort(), await freePort()];
-    const own = this.#folder;
-    cpSync(join(recipes, "redis-replicas"), own, { recursive: true });
-    writeFileSync(join(own, "redis-password"), `${PASSWORD}\n`);
-    const changes = { "/etc/serf": own, "6379": String(this.port), '"2s"': '"1s"' };
-    adapted("redis-replicas/redis.json", changes, join(own, "redis.json"));
-    const [, lines = ""] =
-      /<<END\n(.*?)END/s.exec(readFileSync(join(own, "README.md"), "utf8")) ?? [];
-    const here = `bind 127.0.0.1\nport ${this.port}\ndir ${own}\nrepl-diskless-sync-delay 0\n`;
-    writeFileSync(join(own, "redis.conf"), lines.replaceAll("$password", PASSWORD) + here);
+    const own = join(network.folder, `machine-${this.#number}`);
+    await this.shell(`mkdir ${own}; mount -t tmpfs none ${own}; mkdir ${own}/etc ${own}/work
+      mount -t overlay -o lowerdir=/etc,upperdir=${own}/etc,workdir=${own}/work none /etc
+      for folder in /run /var/lib/redis /var/log/redis; do mount -t tmpfs none $folder; done
+      systemctl start redis-server; systemctl start redis-sentinel
+      ${install}`);
+    await until("Redis runs", async () => (await this.ask("ping")).includes("PONG"));
   }
 
-  async startRedis(): Promise<void> {
-    this.redis = new RunningProgram(redisServer ?? "", [join(this.#folder, "redis.conf")]);
-    await this.redis.sees("Ready to accept connections");
+  async startAgent(): Promise<void> {
+    const services = "-config-file=/etc/serf-redis/services.json";
+    const dns = "-dns-addr=127.0.0.1:8653";
+    const start = (program: Program, ...words: string[]): PodProcess =>
+      this.pod.start(program, words, { SERF_RPC_AUTH: words[0] === "agent" ? "" : TOKEN });
+    const agent = [
+      "agent",
+      `-node=ip-10-77-0-${this.#number}.eu-west-1.compute.internal`,
+      `-config-file=${network.folder}/secrets.json`,
+      "-retry-interval=1s",
+      ...[1, 2, 3]
+        .filter((n) => n !== this.#number)
+        .map((n) => `-retry-join=${network.address(n)}`),
+    ];
+    this.#agents =
+      this.#number === 2
+        ? [start(reference, ...agent), start(ours, "check", services), start(ours, "dns", dns)]
+        : [start(ours, ...agent, services, dns)];
+    await until("the agent answers", () => this.succeeds("serf members"));
   }
 
-  async startAgent(all: readonly Machine[]): Promise<void> {
-    const seeds = all.filter((each) => each !== this);
-    const member = {
-      node: this.name,
-      flags: [
-        "-retry-interval=1s",
-        ...seeds.map(({ bindPort }) => `-retry-join=127.0.0.1:${bindPort}`),
-        // As a table, this would be a row of its own.
-        "-tag=note=x\nstranger  127.0.0.1:1  alive  service.redis=1:passing,redis_promotion=9:stranger",
-      ],
-      env: { REDIS_PORT: String(this.port) },
-      services: [`-config-file=${this.#folder}/redis.json`],
-    };
-    this.agent = await startMember(group, this.#program, member, this.bindPort);
-  }
-
-  async loseData(): Promise<void> {
-    await this.redis?.kill();
-    rmSync(join(this.#folder, "appendonlydir"), { recursive: true });
-    rmSync(join(this.#folder, "dump.rdb"), { force: true });
-  }
-
-  async promote(): Promise<string> {
-    const agent = recipeEnvironment(this.#program, this.agent?.rpcPort ?? 0);
-    const env = { ...process.env, ...agent, REDIS_PORT: String(this.port) };
-    return (await run(join(this.#folder, "promote.sh"), [], { env })).stdout;
-  }
-
-  async ask(...words: string[]): Promise<string> {
-    const env = { ...process.env, REDISCLI_AUTH: PASSWORD };
-    return (await run("redis-cli", ["-p", String(this.port), ...words], { env })).stdout.trim();
-  }
-
-  async follows(primary: Machine): Promise<void> {
-    const linked = `slave\n127.0.0.1\n${primary.port}\nconnected`;
-    await until(`${this.name} follows ${primary.name}`, async () =>
-      (await this.ask("role")).startsWith(linked),
+  succeeds(script: string): Promise<boolean> {
+    return this.shell(script).then(
+      () => true,
+      () => false,
     );
   }
 
-  /** Waits until the check of `redis` has this in its output. */
-  async says(text: string): Promise<void> {
-    await until(`${this.name} says ${text}`, async () => {
-      const shown = await this.agent?.command(ours, ["services", "redis"]);
-      return (
-        shown?.stdout.split("\n").some((row) => row.startsWith(this.name) && row.includes(text)) ===
-        true
-      );
-    });
+  async ask(words: string): Promise<string> {
+    return (await this.shell(`timeout 5 redis-cli ${words} || true`)).trim();
+  }
+
+  async resolve(service: string): Promise<string[]> {
+    const question = `+short +tries=1 +time=1 @127.0.0.1 -p 8653 ${service}.service.serf`;
+    return (await this.shell(`dig ${question} || true`)).match(/^10\..*/gm) ?? [];
+  }
+
+  async crash(): Promise<void> {
+    for (const { child } of this.#agents) child.kill("SIGKILL");
+    await this.shell("systemctl kill redis-server; systemctl kill redis-sentinel");
+  }
+
+  link(state: "up" | "down"): Promise<string> {
+    return network.switch.shell(`ip link set pod${this.pod.pid} ${state}`);
   }
 }
 
-describe.skipIf(redisServer === undefined || jq === undefined)("the Redis recipe", () => {
-  const first = new Machine("ip-10-0-1-185.eu-west-1.compute.internal", ours);
-  const second = new Machine("redis two", referenceProgram() ?? ours);
-  const third = new Machine("wéb/3", ours);
-  const all = [first, second, third];
+describe.skipIf(!canRun)("the Redis recipe", { timeout: 2 * FAILOVER_MS }, () => {
+  const machines: Machine[] = [];
+  const counted = new Set<string>();
+  const table: Record<string, unknown> = {};
 
-  async function allHave(value: string): Promise<void> {
-    await until(`all have ${value}`, async () => {
-      const values = await Promise.all(all.map((machine) => machine.ask("get", "key")));
-      return values.every((each) => each === value);
+  const acknowledged = (): string[] =>
+    machines.flatMap(({ writer }) => writer?.output().split("\n").slice(0, -1) ?? []);
+
+  /** Waits until all agree on one primary with two replicas, and all six clients write to it. */
+  async function healthyPrimary(): Promise<Machine> {
+    let primary = "";
+    const isHealthy = async (machine: Machine): Promise<boolean> => {
+      const state = await machine.ask("-p 26379 sentinel replicas redis");
+      return (
+        (await machine.resolve("redis-primary")).join() === primary &&
+        (await machine.resolve("redis")).length === 3 &&
+        state.match(/^flags\nslave$/gm)?.length === 2 &&
+        state.match(/^master-link-status\nok$/gm)?.length === 2 &&
+        (await machine.ask("-p 26379 sentinel ckquorum redis")).startsWith("OK 3")
+      );
+    };
+    const areHealthy = async (): Promise<boolean> => {
+      primary = (await machines[0]!.resolve("redis-primary")).join();
+      for (const machine of machines) if (!(await isHealthy(machine))) return false;
+      return true;
+    };
+    await expect.poll(areHealthy, { timeout: FAILOVER_MS, interval: 500 }).toBe(true);
+    const before = new Set(acknowledged());
+    await until("all clients write", () => {
+      const fresh = acknowledged().filter((value) => !before.has(value));
+      return new Set(fresh.map((value) => value.replace(/:\d+$/, ""))).size === 6;
     });
+    return machines.find(({ address }) => address === primary)!;
+  }
+
+  async function hasMovedFrom(old: Machine): Promise<void> {
+    const other = machines.find((machine) => machine !== old)!;
+    const hasMoved = async (): Promise<boolean> =>
+      (await other.resolve("redis-primary")).some((address) => address !== old.address);
+    await expect.poll(hasMoved, { timeout: FAILOVER_MS, interval: 500 }).toBe(true);
+  }
+
+  /** Counts the acknowledged writes that the primary lacks after a fault. */
+  async function lostIn(fault: string, happen: (primary: Machine) => Promise<unknown>) {
+    await happen(await healthyPrimary());
+    const primary = await healthyPrimary();
+    const written = acknowledged().filter((value) => !counted.has(value));
+    const kept = new Set((await primary.ask("smembers written")).split("\n"));
+    for (const value of written) counted.add(value);
+    const lost = (client: string): number =>
+      written.filter((value) => value.startsWith(client) && !kept.has(value)).length;
+    const result = { dns: lost("dns"), sentinel: lost("sentinel") };
+    table[fault] = {
+      "lost by DNS": result.dns,
+      "by Sentinel": result.sentinel,
+      of: written.length,
+    };
+    expect(await primary.ask("get older")).toBe("data");
+    expect(result.dns).toBeLessThanOrEqual(result.sentinel + WRITES_OF_ONE_CHECK);
+    return result;
   }
 
   beforeAll(async () => {
-    for (const machine of all) await machine.install();
-    for (const machine of all) await machine.startRedis();
-    for (const machine of all) await machine.startAgent(all);
+    network = await PodNetwork.start("IPv4");
+    const bin = join(network.folder, "bin");
+    mkdirSync(bin);
+    symlinkSync(join(root, "tools/interop/src/stand-in-systemctl.sh"), join(bin, "systemctl"));
+    writeFileSync(join(bin, "serf"), `#!/bin/sh\nexec '${root}serf' "$@"`, { mode: 0o755 });
+    const secrets = JSON.stringify({ encrypt_key: KEY, rpc_auth: TOKEN });
+    writeFileSync(join(network.folder, "secrets.json"), secrets);
+    for (const number of [1, 2, 3])
+      machines.push(new Machine(number, await network.addPod(number)));
+    await Promise.all(machines.map((each) => each.install().then(() => each.startAgent())));
   });
+
   afterAll(async () => {
-    await group.close();
-    for (const { redis } of all) await redis?.kill();
-    rmSync(folder, { recursive: true, force: true });
+    console.table(table);
+    await Promise.all(machines.map((machine) => machine.crash()));
+    await network[Symbol.asyncDispose]();
   });
 
-  it("takes no write before the first promotion, and then follows it", async () => {
-    expect(await first.ask("set", "key", "none")).toMatch(/^READONLY/);
+  it("forms a group around the first machine's data, and overwrites no other data", async () => {
+    const [first, second, third] = machines as [Machine, Machine, Machine];
+    await first.ask("set older data");
+    await third.ask("-n 3 set other data");
+    await expect(second.shell(setUpOther)).rejects.toThrow("no Sentinel names a primary");
 
-    expect(await first.promote()).toBe(`Promoted: 1:${first.name}\n`);
+    await first.shell(setUpFirst);
+    for (const machine of [second, third]) {
+      await until("it is known", async () => (await machine.resolve("redis-sentinel")).length > 0);
+    }
+    await expect(second.shell(setUpFirst)).rejects.toThrow("the group exists already");
+    await expect(third.shell(setUpOther)).rejects.toThrow("the local Redis has data");
+    await third.ask("flushall");
+    await Promise.all([second.shell(setUpOther), third.shell(setUpOther)]);
 
-    await Promise.all([second.follows(first), third.follows(first)]);
-    expect(await first.ask("set", "key", "old")).toBe("OK");
-    await allHave("old");
+    const writer = {
+      executable: process.execPath,
+      words: [`${root}tools/interop/src/redis-writer.mjs`],
+    };
+    for (const each of machines) each.writer = each.pod.start(writer, [each.address, PASSWORD]);
+    expect(await healthyPrimary()).toBe(first);
+    expect(await third.ask("get older")).toBe("data");
   });
 
-  it("lets a primary resume that has restarted with its data", async () => {
-    await first.redis?.kill();
-
-    await first.startRedis();
-
-    await until("it takes writes", async () => (await first.ask("set", "key", "old")) === "OK");
-    await Promise.all([second.follows(first), third.follows(first)]);
-  });
-
-  it("makes a crashed primary follow its successor, also across a reload of that one's agent", async () => {
-    await Promise.all([first.redis?.kill(), first.agent?.kill()]);
-    expect(await second.promote()).toBe("Promoted: 2:redis%20two\n");
-    await second.ask("set", "key", "new");
-
-    await first.startRedis();
-    await first.startAgent(all);
-    second.agent?.signal("SIGHUP");
-
-    expect(await first.ask("set", "key", "lost")).toMatch(/^READONLY/);
-    await Promise.all([first.follows(second), third.follows(second)]);
-    await allHave("new");
-    await until("only the successor is announced as primary", async () => {
-      await using client = await connectRpc({ address: third.agent?.rpc ?? "" });
-      const tags = { "service.redis-primary": ".*:passing" };
-      return (
-        (await client.membersFiltered({ tags })).map(({ name }) => name).join() === second.name
-      );
+  it("loses nothing in a planned switch", async () => {
+    const lost = await lostIn("planned switch", async (primary) => {
+      await primary.shell("systemctl stop redis-server");
+      await hasMovedFrom(primary);
+      await primary.shell("systemctl start redis-server");
     });
+
+    expect(lost).toEqual({ dns: 0, sentinel: 0 });
   });
 
-  it("gives the doctor no reason to name a healthy replica", async () => {
-    await until("the doctor finds nothing", async () => {
-      const said = await third.agent?.command(ours, ["doctor"]);
-      return said?.exitCode === 0 && /^redis-primary +1\/3$/m.test(said.stdout);
+  it("survives the crash of the primary's machine, and its return", async () => {
+    const lost = await lostIn("crash", async (primary) => {
+      await primary.crash();
+      await hasMovedFrom(primary);
+      await primary.shell("systemctl start redis-server; systemctl start redis-sentinel");
+      await primary.startAgent();
     });
+
+    expect(lost.dns).toBeLessThan(10);
   });
 
-  it("fills a replica again that has restarted empty", async () => {
-    await third.loseData();
+  it("survives a primary that returns at once without its data", async () => {
+    const lost = await lostIn("empty return", (primary) =>
+      primary.shell(
+        "systemctl kill redis-server; rm -r /var/lib/redis/*; systemctl start redis-server",
+      ),
+    );
 
-    await third.startRedis();
-
-    await third.follows(second);
-    expect(await third.ask("get", "key")).toBe("new");
+    expect(lost.dns).toBeLessThan(10);
   });
 
-  it("keeps a primary without its data read-only, and refuses to promote it", async () => {
-    await second.loseData();
-
-    await second.startRedis();
-
-    await second.says("this primary has lost its data");
-    await expect(second.promote()).rejects.toThrow("has newer data");
-    expect(await third.promote()).toMatch(/^Promoted: 3:/);
-    await Promise.all([first.follows(third), second.follows(third)]);
-    await allHave("new");
-  });
-
-  it("loses no write when a replica takes over from a primary that runs", async () => {
-    let accepted = "";
-    const writing = until("the old primary refuses", async () => {
-      const answer = await third.ask("incr", "counter");
-      if (answer.startsWith("READONLY") || answer.startsWith("UNBLOCKED")) return true;
-      accepted = answer;
-      return false;
+  it("survives a primary that hangs and runs again", async () => {
+    const lost = await lostIn("pause", async (primary) => {
+      await primary.shell("kill -STOP $(cat /run/redis-server.main-pid)");
+      await hasMovedFrom(primary);
+      await primary.shell("kill -CONT $(cat /run/redis-server.main-pid)");
     });
-    await until("it has taken a write", () => accepted !== "");
 
-    await first.promote();
-    await writing;
+    expect(lost.dns).toBeLessThanOrEqual(WRITES_OF_ONE_CHECK);
+  });
 
-    expect(await first.ask("get", "counter")).toBe(accepted);
-    await third.follows(first);
+  it("loses only a few seconds of the writes beside a primary that is cut off", async () => {
+    const lost = await lostIn("partition", async (primary) => {
+      await primary.link("down");
+      await hasMovedFrom(primary);
+      await primary.link("up");
+    });
+
+    expect(lost.dns).toBeLessThanOrEqual(20 * 5);
   });
 });

@@ -1,0 +1,71 @@
+#!/bin/sh
+# setup.sh [first]: makes the Redis and the Sentinel of this machine a part of the group.
+set -eu
+folder=$(cd "$(dirname "$0")" && pwd)
+. "$folder/redis.sh"
+serf=${SERF:-serf}
+
+fail() {
+  echo "Nothing was changed: $1" >&2
+  exit 1
+}
+
+# The first call finds no password set, and redis-cli complains of that.
+redis() { said=$(timeout 10 redis-cli -e "$@" 2>&1) || { echo "$said" >&2 && exit 1; }; }
+
+case $REDISCLI_AUTH in
+  '' | *[!A-Za-z0-9+/=_.-]*) fail "the password must consist of letters, digits and + / = _ . -" ;;
+esac
+role=$(field role 127.0.0.1 2> /dev/null)
+[ -n "$role" ] || fail "the local Redis does not run, or has another password"
+
+members=$("$serf" members -status=alive -format=json) || fail "the agent does not answer"
+self=$("$serf" info -format=json | jq -r .agent.name)
+# The addresses of the living members that pass a test.
+hosts() {
+  printf '%s' "$members" | jq -r --arg self "$self" \
+    ".members[] | select($1) | .addr | sub(\":[0-9]+\$\"; \"\") | ltrimstr(\"[\") | rtrimstr(\"]\")"
+}
+own=$(hosts '.name == $self')
+sentinels=$(hosts '.name != $self and (.tags["service.redis-sentinel"] // "" | test(":(passing|warning)"))')
+
+if [ "${1:-}" = first ]; then
+  [ -z "$sentinels" ] || fail "the group exists already. Run this without \"first\""
+  [ "$role" = master ] || fail "the local Redis is a replica"
+  primary=$own
+else
+  primary=
+  for host in $sentinels; do primary=$(primary_of "$host") && break; done
+  [ -n "$primary" ] || fail "no Sentinel names a primary. See \"serf services redis-sentinel\", and try again"
+  [ "$primary" != "$own" ] || fail "this machine is the primary already"
+  [ "$role" = slave ] || [ "$(ask 127.0.0.1 6379 info keyspace 2> /dev/null | grep -c ^db)" = 0 ] ||
+    fail "the local Redis has data, which a copy of the primary would replace"
+fi
+
+for key in requirepass masterauth; do printf '%s' "$REDISCLI_AUTH" | redis -x config set "$key"; done
+[ "$primary" = "$own" ] || redis replicaof "$primary" 6379
+redis config set bind '* -::*'
+# A primary that no replica has answered for 3 s takes no writes: Sentinel replaces it after 4 s.
+redis config set appendonly yes min-replicas-to-write 1 min-replicas-max-lag 2
+until [ "$primary" != "$own" ] || ask 127.0.0.1 6379 info persistence | grep -q aof_rewrite_in_progress:0; do
+  sleep 1
+done
+redis config rewrite
+
+mkdir -p /etc/systemd/system/redis-server.service.d
+printf '[Service]\nExecStartPre=+%s/before-start.sh\n' "$folder" > /etc/systemd/system/redis-server.service.d/serf.conf
+systemctl daemon-reload
+
+systemctl stop redis-sentinel
+# A Sentinel that keeps its id does not count twice if this machine is set up again.
+kept=$(grep -E '^(dir|logfile|pidfile|sentinel myid) ' /etc/redis/sentinel.conf)
+cat > /etc/redis/sentinel.conf <<END
+$kept
+requirepass $REDISCLI_AUTH
+sentinel monitor redis $primary 6379 2
+sentinel auth-pass redis $REDISCLI_AUTH
+sentinel down-after-milliseconds redis 4000
+sentinel failover-timeout redis 15000
+END
+systemctl start redis-sentinel
+echo "Done. The primary is $primary."
