@@ -13,6 +13,8 @@ result() {
 
 . "$folder/redis.sh"
 
+[ -e /etc/systemd/system/redis-server.service.d/serf.conf ] || result 2 "setup.sh has not run on this machine"
+
 if [ "$1" = redis-sentinel ]; then
   ask 127.0.0.1 26379 sentinel master redis > /dev/null
   quorum=$(ask 127.0.0.1 26379 sentinel ckquorum redis 2>&1) || result 1 "$quorum"

@@ -43,6 +43,8 @@ export interface AgentOptions {
   readonly node: string;
   readonly flags?: readonly string[];
   readonly env?: Record<string, string>;
+  /** The token that its flags give it, for commands and calls. */
+  readonly token?: string;
   /** Ports of an earlier process of the same member. */
   readonly bindPort?: number;
   readonly rpcPort?: number;
@@ -59,6 +61,7 @@ export class AgentProcess extends RunningProgram {
   readonly node: string;
   readonly bindPort: number;
   readonly rpcPort: number;
+  readonly token: string;
   /** Programs that run beside it, and are killed with it. */
   readonly companions: RunningProgram[] = [];
 
@@ -71,6 +74,7 @@ export class AgentProcess extends RunningProgram {
     this.node = node;
     this.bindPort = bindPort;
     this.rpcPort = rpcPort;
+    this.token = options.token ?? "";
   }
 
   /** Starts an agent and waits until its log streams. */
@@ -116,13 +120,15 @@ export class AgentProcess extends RunningProgram {
     options: { readonly env?: Record<string, string> } = {},
   ): Promise<CommandResult> {
     const [name = "", ...rest] = words;
-    return runCommand(program, [name, `-rpc-addr=${this.rpc}`, ...rest], options);
+    return runCommand(program, [name, `-rpc-addr=${this.rpc}`, ...rest], {
+      env: { SERF_RPC_AUTH: this.token, ...options.env },
+    });
   }
 
   /** The members of this agent: as `program` lists them, or over RPC, which needs no process. */
   async members(program?: Program): Promise<Map<string, string>> {
     if (program === undefined) {
-      await using client = await connectRpc({ address: this.rpc });
+      await using client = await connectRpc({ address: this.rpc, authKey: this.token });
       return new Map((await client.members()).map(({ name, status }) => [name, status]));
     }
     const { stdout } = await this.command(program, ["members"]);

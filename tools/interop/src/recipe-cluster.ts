@@ -9,10 +9,17 @@ import { RunningProgram } from "./running-program.ts";
 export const root: string = fileURLToPath(new URL("../../../", import.meta.url));
 export const recipes: string = join(root, "examples/recipes");
 
-/** What a recipe needs to talk to its own agent with its own program. */
+/** Every agent of a recipe has a key, and this token. */
+export const TOKEN = "a-token";
+const SECRETS = fileURLToPath(new URL("recipe-secrets.json", import.meta.url));
+
+/** What a command of a recipe needs to talk to its own agent with its own program. */
 export function recipeEnvironment(program: Program, rpcPort: number): Record<string, string> {
-  const serf = program.name === "ours" ? join(root, "serf") : program.executable;
-  return { SERF: serf, SERF_RPC_ADDR: `127.0.0.1:${rpcPort}` };
+  return { SERF: commandOf(program), SERF_RPC_ADDR: `127.0.0.1:${rpcPort}`, SERF_RPC_AUTH: TOKEN };
+}
+
+function commandOf(program: Program): string {
+  return program.name === "ours" ? join(root, "serf") : program.executable;
 }
 
 export interface RecipeMember {
@@ -31,13 +38,16 @@ export async function startMember(
   bindPort?: number,
 ): Promise<AgentProcess> {
   const rpcPort = await freePort();
-  const env = { ...recipeEnvironment(program, rpcPort), ...member.env };
   const isOurs = program.name === "ours";
+  // Our agent tells its scripts how to reach it.
+  const given = isOurs ? { SERF: commandOf(program) } : recipeEnvironment(program, rpcPort);
+  const env = { ...given, ...member.env };
   const agent = await group.start(program, {
     node,
     rpcPort,
+    token: TOKEN,
     ...(bindPort !== undefined && { bindPort }),
-    flags: ["-profile=local", ...flags, ...(isOurs ? services : [])],
+    flags: ["-profile=local", `-config-file=${SECRETS}`, ...flags, ...(isOurs ? services : [])],
     env,
   });
   if (!isOurs && services.length > 0) {
@@ -89,7 +99,7 @@ export class ServerGroup {
   readonly #servers: RunningProgram[] = [];
 
   start(executable: string, words: readonly string[]): RunningProgram {
-    const server = new RunningProgram(executable, words);
+    const server = new RunningProgram(executable, words, { SERF_RPC_AUTH: TOKEN });
     this.#servers.push(server);
     return server;
   }

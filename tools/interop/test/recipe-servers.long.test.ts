@@ -4,19 +4,14 @@
  */
 import { execFile } from "node:child_process";
 import { existsSync, mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { get } from "node:http";
+import { once } from "node:events";
+import { createServer, get } from "node:http";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  AgentGroup,
-  type AgentProcess,
-  freePort,
-  runCommand,
-  until,
-} from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess, freePort, until } from "../src/agent-process.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
 import {
   adapted,
@@ -24,6 +19,7 @@ import {
   recipes,
   ServerGroup,
   startCluster,
+  startMember,
 } from "../src/recipe-cluster.ts";
 import { WebService } from "../src/web-service.ts";
 
@@ -56,6 +52,7 @@ function bodyOf(port: number): Promise<string> {
 
 const haproxy = programOnPath("haproxy", "haproxy");
 const nginx = programOnPath("nginx", "nginx");
+const NGINX_CHECK = `${recipes}/nginx/check.sh {}`;
 
 describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx", () => {
   const group = new AgentGroup();
@@ -110,8 +107,8 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
       `${balance}.liquid`,
     );
     const check = `-check=${haproxy} -c -f {}`;
-    const once = ["render", "-once", `-template=${balanceTemplate}:${balance}`, check];
-    await agent.command(ours, once);
+    const first = ["render", "-once", `-template=${balanceTemplate}:${balance}`, check];
+    await agent.command(ours, first);
     const proxy = proxies.start(haproxy, ["-W", "-db", "-f", balance]);
     const reload = `echo haproxy >> ${reloads}; kill -USR2 ${proxy.pid}`;
     const wait = "-wait=4s:30s";
@@ -126,15 +123,16 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     await agent.command(ours, ["render", "-once", template]);
     mkdirSync(join(folder, "logs"), { recursive: true });
     const config = join(folder, "nginx.conf");
+    const listen = { "listen 8080": `listen 127.0.0.1:${proxyPorts[1]}` };
+    const server = adapted("nginx/web.conf", listen, join(folder, "web.conf"));
     writeFileSync(
       config,
       `pid ${folder}/nginx.pid; error_log ${folder}/nginx.log; events {}
-       http { access_log off; include ${upstream};
-         server { listen 127.0.0.1:${proxyPorts[1]}; location / { proxy_pass http://web; } } }`,
+       http { access_log off; include ${upstream}; include ${server}; }`,
     );
     proxies.start(nginx, ["-p", folder, "-c", config, "-g", "daemon off;"]);
     const nginxReload = `echo nginx >> ${reloads}; ${nginx} -p ${folder} -c ${config} -s reload`;
-    await follow(`${template}:${nginxReload}`);
+    await follow(`${template}:${nginxReload}`, `-check=${NGINX_CHECK}`);
   });
   afterAll(async () => {
     proxies.close();
@@ -158,10 +156,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     const more = await startWeb(["web-4", "web-5"]);
     const added = await Promise.all(
       more.map(({ node, services }) =>
-        group.start(ours, {
-          node,
-          flags: ["-profile=local", `-join=${agents[0]?.bind}`, ...services],
-        }),
+        startMember(group, ours, { node, flags: [`-join=${agents[0]?.bind}`], services }),
       ),
     );
     await until("both use five servers", all("web-1,web-2,web-3,web-4,web-5"));
@@ -192,24 +187,46 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     expect(failures).toEqual([]);
   }, 120_000);
 
-  it("never get the result of a broken template", async () => {
-    const target = join(folder, "kept.cfg");
-    const before = "# as it was\n";
-    writeFileSync(target, before);
-    const broken = join(folder, "broken.liquid");
-    writeFileSync(broken, "backend web\n  no such word {{ members.size }}\n");
+  it("pass on the host name that the client has used", async () => {
+    const hosts: unknown[] = [];
+    const web = createServer((request, response) =>
+      response.end(void hosts.push(request.headers.host)),
+    );
+    const port = await freePort();
+    await once(web.listen(port, "127.0.0.1"), "listening");
+    const flags = [`-join=${agents[0]?.bind}`];
+    await startMember(group, ours, { node: "web-6", flags, services: [`-service=web:${port}`] });
 
-    const { exitCode } = await runCommand(ours, [
-      "render",
-      `-rpc-addr=${agents[0]?.rpc}`,
-      "-once",
-      `-template=${broken}:${target}`,
-      `-check=${haproxy} -c -f {}`,
-    ]);
+    const expected = proxyPorts.map((each) => `127.0.0.1:${each}`);
+    await until("both have asked it", async () => {
+      await answering().catch(() => []);
+      return expected.every((host) => hosts.includes(host));
+    });
 
-    expect(exitCode).toBe(1);
-    expect(readFileSync(target, "utf8")).toBe(before);
+    web.close();
+    expect(new Set(hosts)).toEqual(new Set(expected));
   });
+
+  it.each([`${haproxy} -c -f {}`, NGINX_CHECK])(
+    "never get the result of a broken template: %s",
+    async (check) => {
+      const target = join(folder, "kept.cfg");
+      const before = "# as it was\n";
+      writeFileSync(target, before);
+      const broken = join(folder, "broken.liquid");
+      writeFileSync(broken, "backend web\n  no such word {{ members.size }}\n");
+
+      const { exitCode } = await agents[0]!.command(ours, [
+        "render",
+        "-once",
+        `-template=${broken}:${target}`,
+        `-check=${check}`,
+      ]);
+
+      expect(exitCode).toBe(1);
+      expect(readFileSync(target, "utf8")).toBe(before);
+    },
+  );
 });
 
 const memcached = programOnPath("memcached", "memcached");
@@ -452,9 +469,9 @@ describe.skipIf(dig === undefined || dnsmasq === undefined || prometheus === und
         async () => (await scraped().catch(() => "")) === "web-1,web-2",
       );
 
-      await group.start(reference ?? ours, {
+      await startMember(group, reference ?? ours, {
         node: "web-9",
-        flags: ["-profile=local", `-join=${agent.bind}`, "-tag=role=web"],
+        flags: [`-join=${agent.bind}`, "-tag=role=web"],
       });
 
       await until("web-9 is scraped too", async () => (await scraped()) === "web-1,web-2,web-9");

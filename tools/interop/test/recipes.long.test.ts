@@ -39,7 +39,7 @@ function nth<T>(list: readonly T[], index: number): T {
 
 /** Tag KEY of every living member that has it. */
 async function tagValues(agent: AgentProcess, key: string): Promise<Record<string, string>> {
-  await using client = await connectRpc({ address: agent.rpc });
+  await using client = await connectRpc({ address: agent.rpc, authKey: agent.token });
   const members = await client.membersFiltered({ status: "alive" });
   return Object.fromEntries(
     members.flatMap(({ name, tags }) => (key in tags ? [[name, tags[key] ?? ""]] : [])),
