@@ -7,7 +7,8 @@
 import { type ChildProcess, execFileSync, spawn, type SpawnOptions } from "node:child_process";
 import { readFileSync } from "node:fs";
 
-const switchAddress = "10.77.0.254";
+/** The address of the process that runs the test. */
+export const switchAddress = "10.77.0.254";
 /** Where agents take commands: never disturbed, so that the measurement sees them. */
 export const commandPort = 7373;
 

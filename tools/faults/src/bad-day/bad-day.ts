@@ -60,6 +60,7 @@ async function measureSite(kind: (typeof KINDS)[number], day: BadDay): Promise<r
     try {
       await site.start();
       for (const [index, disturbance] of day.chosen.entries()) {
+        if (disturbance.suits?.(product) === false) continue;
         // The victims take turns, or one of them would be held for flapping.
         const victim = site.webs[(run + index) % site.webs.length] as Machine;
         outcomes.push(await measure(site, disturbance, victim));

@@ -1,6 +1,8 @@
 /** What goes wrong on a bad day, in the order of the table. Each is repaired before it returns. */
 import { pause, timeUntil } from "../cluster.ts";
+import { switchAddress } from "../test-network.ts";
 import type { Machine } from "./machine.ts";
+import { type CheckedService, DRAIN_WAIT_S, type Product, serf } from "./products.ts";
 import type { Site } from "./site.ts";
 
 /** Figures of the second table, by the title of their row. Times are in seconds. */
@@ -10,6 +12,8 @@ export type Extras = Readonly<Record<string, number>>;
 export interface Disturbance {
   readonly name: string;
   readonly title: string;
+  /** Default: every product. */
+  readonly suits?: (product: Product) => boolean;
   readonly run: (site: Site, victim: Machine) => Promise<Extras | void>;
 }
 
@@ -18,6 +22,8 @@ const LINGER_MS = 5_000;
 const NOTICE_LIMIT_MS = 60_000;
 const FLAP_MS = 3_000;
 const FLAP_COUNT = 20;
+/** Longer than any product needs to declare members failed. */
+const LONG_FAULT_MS = 20_000;
 
 /** @returns the seconds until DNS answers without the machine. */
 async function goneFromDns(site: Site, service: string, { host }: Machine): Promise<number> {
@@ -50,6 +56,24 @@ async function restartAgents(
   await Promise.all(machines.map((machine) => site.startAgent(machine)));
   await pause(LINGER_MS);
   await site.recovery();
+}
+
+/** Gives every web server other checks for a while. */
+async function withServices(
+  site: Site,
+  servicesOf: (web: Machine) => readonly CheckedService[],
+  during: () => Promise<void>,
+): Promise<void> {
+  // In turn, since a new check of Consul's begins as critical.
+  const declare = async (declared?: typeof servicesOf): Promise<void> => {
+    for (const web of site.webs) {
+      site.product.declare(web, declared?.(web));
+      await pause(2_000);
+    }
+  };
+  await declare(servicesOf);
+  await during();
+  await declare();
 }
 
 export const disturbances: readonly Disturbance[] = [
@@ -144,5 +168,129 @@ export const disturbances: readonly Disturbance[] = [
     name: "seeds-restart",
     title: "both seeds' agents killed and started",
     run: (site) => restartAgents(site, site.webs.slice(0, 2), "SIGKILL"),
+  },
+  {
+    name: "four-restarts",
+    title: "four rolling restarts in a row",
+    async run(site) {
+      for (let round = 0; round < 4; round += 1) {
+        for (const web of site.webs) await restartService(site, web);
+      }
+    },
+  },
+  {
+    name: "all-busy",
+    title: "all answer checks with 200 and 429 in turn",
+    async run(site) {
+      for (let count = 1; count <= 10; count += 1) {
+        await site.answerChecks(count % 2 === 0 ? "usual" : "busy");
+        await pause(FLAP_MS);
+      }
+    },
+  },
+  {
+    name: "gossip-blocked",
+    title: "no gossip between two balancers and the servers",
+    async run(site) {
+      const { balancer, product, server, webs } = site;
+      const block = (from: readonly Machine[]): readonly string[] =>
+        from.map(({ host }) => `ip saddr ${host.address} th dport { 7946, 8300, 8301 } drop`);
+      if (!product.hasServer) await site.startAgent(server);
+      await pause(LINGER_MS);
+      for (const { host } of webs) host.drop(block([balancer, server]));
+      for (const { host } of [balancer, server]) host.drop(block(webs));
+      await pause(LONG_FAULT_MS);
+      for (const { host } of [...webs, balancer, server]) host.drop([]);
+      await site.reunion();
+      await server.stop("agent", "SIGINT");
+    },
+  },
+  {
+    name: "agents-killed",
+    title: "the agents of all servers killed",
+    async run(site) {
+      await Promise.all(site.webs.map((web) => web.stop("agent")));
+      await pause(LONG_FAULT_MS);
+      await Promise.all(site.webs.map((web) => site.startAgent(web)));
+      await site.reunion();
+    },
+  },
+  {
+    name: "agents-restart-at-once",
+    title: "these agents restarted at once, as by the unit",
+    run: (site) => restartAgents(site, site.webs, "SIGTERM"),
+  },
+  {
+    name: "folded-header",
+    title: "a header over two lines",
+    async run(site) {
+      await site.answerChecks("folded");
+      await pause(LINGER_MS);
+      await site.answerChecks("usual");
+    },
+  },
+  {
+    name: "name-server-silent",
+    title: "the name server is silent",
+    async run(site) {
+      const named = [1, 2, 3, 4].map((number) => {
+        return { name: `other-${number}`, url: `http://other-${number}.test/` };
+      });
+      const services = [{ name: "web", url: "http://localhost/health" }, ...named];
+      await withServices(
+        site,
+        () => services,
+        async () => {
+          for (const { host } of site.webs)
+            host.drop([`ip saddr ${switchAddress} ip protocol icmp drop`]);
+          await pause(LONG_FAULT_MS);
+          for (const { host } of site.webs) host.drop([]);
+        },
+      );
+    },
+  },
+  {
+    name: "answer-101",
+    title: "one answer 101 to a check",
+    async run(site) {
+      await site.answerChecks("upgrade-once");
+      await pause(LINGER_MS);
+    },
+  },
+  {
+    name: "dependency-fails",
+    title: "a shared dependency fails (`fail_open`)",
+    async run(site) {
+      const services = ({ host }: Machine): readonly CheckedService[] => [
+        { name: "web", url: `http://${host.address}/health`, failsOpen: true },
+      ];
+      await withServices(site, services, async () => {
+        await site.answerChecks("unavailable");
+        await pause(2 * LINGER_MS);
+        await site.answerChecks("usual");
+        await pause(LINGER_MS);
+      });
+    },
+  },
+  {
+    name: "blue-green",
+    title: "blue and green on one machine",
+    suits: ({ canRegister }) => canRegister,
+    async run(site, victim) {
+      const drain = (id: string): Promise<void> =>
+        victim.run(serf("drain", `-id=${id}`, `-wait=${DRAIN_WAIT_S}s`));
+      site.usesSrv = true;
+      await site.startService(victim, "green", 81);
+      await victim.run(serf("register", "-service=web:81:/health", "-id=green"));
+      await drain("web");
+      await victim.stop("web");
+      await pause(LINGER_MS);
+      await site.startService(victim);
+      await victim.run(serf("drain", "-off", "-id=web"));
+      await drain("green");
+      await victim.run(serf("deregister", "green"));
+      await victim.stop("green");
+      site.usesSrv = false;
+    },
   },
 ];

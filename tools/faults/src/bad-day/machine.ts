@@ -1,9 +1,9 @@
 /** A test host with a host name, and the programs that run on it. */
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
-import { closeSync, mkdirSync, openSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
-import type { TestHost } from "../test-network.ts";
+import { switchAddress, type TestHost } from "../test-network.ts";
 
 /** An executable and its arguments. */
 export type CommandLine = readonly string[];
@@ -21,12 +21,15 @@ export class Machine {
     this.name = `ip-${host.address.replaceAll(".", "-")}.eu-west-1.compute.internal`;
     this.folder = join(parentFolder, this.name);
     mkdirSync(this.folder, { recursive: true });
+    writeFileSync(join(this.folder, "resolv.conf"), `nameserver ${switchAddress}\n`);
   }
 
   start(title: string, line: CommandLine): ChildProcess {
     const log = openSync(join(this.folder, `${title}.log`), "a");
-    const named = 'echo "$0" > /proc/sys/kernel/hostname && exec "$@"';
-    const child = this.host.spawn("unshare", ["--uts", "sh", "-c", named, this.name, ...line], {
+    const setUp = `echo "$0" > /proc/sys/kernel/hostname
+      mount --bind resolv.conf /etc/resolv.conf; exec "$@"`;
+    const words = ["--uts", "--mount", "sh", "-ec", setUp, this.name, ...line];
+    const child = this.host.spawn("unshare", words, {
       cwd: this.folder,
       env: { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "" },
       stdio: ["ignore", log, log],

@@ -13,8 +13,16 @@ import type { CommandLine, Machine } from "./machine.ts";
 export interface Machines {
   readonly webs: readonly Machine[];
   readonly balancer: Machine;
-  /** Only Consul needs it. */
+  /** Consul's server, or a second balancer. */
   readonly server: Machine;
+}
+
+/** A service with an HTTP check every second, in the words that all products read. */
+export interface CheckedService {
+  readonly name: string;
+  readonly url: string;
+  /** Only ours and `serf check` know this. */
+  readonly failsOpen?: boolean;
 }
 
 /** How one product is started and operated. */
@@ -28,6 +36,12 @@ export interface Product {
   startAgent(machine: Machine): void;
   /** Starts what runs beside the agent, and goes on while that restarts. */
   startCompanions(machine: Machine): void;
+  /** Puts these services in the place of `web`, or brings that back, and reloads. */
+  declare(web: Machine, services?: readonly CheckedService[]): void;
+  /** Whether the fifth machine is its server. Otherwise that one is free. */
+  readonly hasServer: boolean;
+  /** Whether `serf register` and its kin work. */
+  readonly canRegister: boolean;
   /** Succeeds when the agent takes commands. */
   readonly probe: CommandLine;
   /** Returns when requests have had `DRAIN_WAIT_S` to end. */
@@ -36,7 +50,15 @@ export interface Product {
 }
 
 export const DNS_PORT = 8653;
-const DRAIN_WAIT_S = 5;
+export const DRAIN_WAIT_S = 5;
+
+function usualServices({ host }: Machine): readonly CheckedService[] {
+  return [{ name: "web", url: `http://${host.address}/health` }];
+}
+
+function writeJson(machine: Machine, file: string, value: unknown): void {
+  writeFileSync(join(machine.folder, file), JSON.stringify(value));
+}
 
 /** A command of our program. */
 export function serf(...words: readonly string[]): CommandLine {
@@ -47,12 +69,16 @@ export function serf(...words: readonly string[]): CommandLine {
 /** The first two web servers are the seeds, as in the recipes. */
 export function serfProduct(program: Program, { webs, balancer }: Machines): Product {
   const isOurs = program.name === "ours";
-  const services = (machine: Machine): readonly string[] => {
-    if (!webs.includes(machine)) return [];
+  const write = (web: Machine, services = usualServices(web)): void => {
     const quick = { name: "quick", port: 80, check: { tcp: ":80", rise: 1, fall: 1 } };
-    writeFileSync(join(machine.folder, "quick.json"), JSON.stringify({ services: [quick] }));
-    return ["-service=web:80:/", "-config-file=quick.json"];
+    const checked = services.map(({ name, url, failsOpen }) => {
+      return { name, port: 80, check: { http: url }, fail_open: failsOpen };
+    });
+    writeJson(web, "services.json", { services: [...checked, quick] });
   };
+  const services = (machine: Machine): readonly string[] =>
+    webs.includes(machine) ? ["-config-file=services.json"] : [];
+  for (const web of webs) write(web);
   return {
     title: isOurs ? "ours" : "HashiCorp's",
     domain: "serf",
@@ -74,6 +100,12 @@ export function serfProduct(program: Program, { webs, balancer }: Machines): Pro
         machine.start("dns", serf("dns", `-dns-addr=${machine.host.address}:${DNS_PORT}`));
       } else if (!isOurs) machine.start("check", serf("check", ...services(machine)));
     },
+    declare(web, declared) {
+      write(web, declared);
+      web.signal(isOurs ? "agent" : "check", "SIGHUP");
+    },
+    hasServer: false,
+    canRegister: isOurs,
     probe: serf("members"),
     drain: serf("drain", `-wait=${DRAIN_WAIT_S}s`),
     endDrain: serf("drain", "-off"),
@@ -89,31 +121,40 @@ export function consulProduct(consul: string, { webs, balancer, server }: Machin
       disable_update_check: true,
       ...more,
     };
-    writeFileSync(join(machine.folder, "consul.json"), JSON.stringify(config));
-    machine.start(title, [consul, "agent", "-config-file=consul.json"]);
+    writeJson(machine, "consul.json", config);
+    const services = webs.includes(machine) ? ["-config-file=services.json"] : [];
+    machine.start(title, [consul, "agent", "-config-file=consul.json", ...services]);
   };
+  const write = (web: Machine, services = usualServices(web)): void => {
+    const timing = { interval: "1s", timeout: "1s" };
+    const quick = { name: "quick", port: 80, check: { tcp: `${web.host.address}:80`, ...timing } };
+    const checked = services.map(({ name, url }) => {
+      return { name, port: 80, check: { http: url, ...timing } };
+    });
+    writeJson(web, "services.json", { services: [...checked, quick] });
+  };
+  for (const web of webs) write(web);
   return {
     title: "Consul",
     domain: "consul",
     hasHaproxy: false,
     startAgent(machine) {
-      const { address } = machine.host;
-      const timing = { interval: "1s", timeout: "1s" };
-      const services = [
-        { name: "web", port: 80, check: { http: `http://${address}/`, ...timing } },
-        { name: "quick", port: 80, check: { tcp: `${address}:80`, ...timing } },
-      ];
+      const dns = { addresses: { dns: machine.host.address }, ports: { dns: DNS_PORT } };
       start(machine, "agent", {
         retry_join: [server.host.address],
         retry_interval: "1s",
-        ...(webs.includes(machine)
-          ? { services }
-          : { addresses: { dns: address }, ports: { dns: DNS_PORT } }),
+        ...(machine === balancer && dns),
       });
     },
     startCompanions(machine) {
       if (machine === balancer) start(server, "server", { server: true, bootstrap: true });
     },
+    declare(web, declared) {
+      write(web, declared);
+      web.signal("agent", "SIGHUP");
+    },
+    hasServer: true,
+    canRegister: false,
     probe: [consul, "members"],
     drain: ["sh", "-c", `"$0" maint -enable && sleep ${DRAIN_WAIT_S}`, consul],
     endDrain: [consul, "maint", "-disable"],

@@ -6,8 +6,8 @@ import { recipes } from "../../../interop/src/recipe-cluster.ts";
 import { timeUntil } from "../cluster.ts";
 import type { Machine } from "./machine.ts";
 import { DNS_PORT, type Machines, type Product, serf } from "./products.ts";
-import { answers, type Routes } from "./traffic.ts";
-import { WEB_SERVER } from "./web-server.ts";
+import { answers, type Routes, type Target } from "./traffic.ts";
+import { type CheckAnswer, WEB_SERVER } from "./web-server.ts";
 
 /** As in the recipe's template. */
 const HAPROXY_PORT = 8080;
@@ -17,14 +17,16 @@ export class Site {
   readonly product: Product;
   readonly webs: readonly Machine[];
   readonly balancer: Machine;
-  readonly #server: Machine;
+  readonly server: Machine;
+  /** The DNS client asks for the port too. */
+  usesSrv = false;
   readonly #resolver = new Resolver({ timeout: 1_000, tries: 1 });
 
   constructor(product: Product, { webs, balancer, server }: Machines) {
     this.product = product;
     this.webs = webs;
     this.balancer = balancer;
-    this.#server = server;
+    this.server = server;
     this.#resolver.setServers([`${balancer.host.address}:${DNS_PORT}`]);
   }
 
@@ -34,6 +36,7 @@ export class Site {
     return {
       ...(this.product.hasHaproxy && { haproxy: () => Promise.resolve(haproxy) }),
       dns: async () => {
+        if (this.usesSrv) return this.#lookUpSrv().catch(() => undefined);
         const [host] = (await this.lookUp("web")) ?? [];
         return host === undefined ? undefined : { host, port: 80 };
       },
@@ -60,9 +63,16 @@ export class Site {
     await this.startAgent(web);
   }
 
-  async startService(web: Machine): Promise<void> {
-    web.start("web", [process.execPath, "--input-type=commonjs", "-e", WEB_SERVER]);
-    await this.#until(`${web.name} answers`, () => answers({ host: web.host.address, port: 80 }));
+  async startService(web: Machine, title = "web", port = 80): Promise<void> {
+    web.start(title, [process.execPath, "--input-type=commonjs", "-e", WEB_SERVER, String(port)]);
+    await this.#until(`${web.name} answers`, () => answers({ host: web.host.address, port }));
+  }
+
+  /** Changes what every web server answers to its check, but not to clients. */
+  async answerChecks(answer: CheckAnswer): Promise<void> {
+    for (const { host } of this.webs) {
+      await (await fetch(`http://${host.address}/answer-checks/${answer}`)).text();
+    }
   }
 
   async startAgent(machine: Machine): Promise<void> {
@@ -93,10 +103,18 @@ export class Site {
     );
   }
 
+  /** Waits until the balancer's agent lists every web server as alive. A last resort hides that in DNS. */
+  async reunion(): Promise<void> {
+    for (const { name } of this.webs) {
+      const listed = ["sh", "-c", '"$@" | grep "^$0 .* alive"', name, ...this.product.probe];
+      await this.#until(`${name} is alive`, () => this.balancer.succeeds(listed));
+    }
+  }
+
   async close(): Promise<void> {
     // Its workers would survive a SIGKILL.
     await this.balancer.stop("haproxy", "SIGTERM");
-    await Promise.all([...this.webs, this.balancer, this.#server].map((each) => each.killAll()));
+    await Promise.all([...this.webs, this.balancer, this.server].map((each) => each.killAll()));
     for (const { host } of this.webs) host.setLink("up");
   }
 
@@ -111,6 +129,12 @@ export class Site {
     await this.#until("HAProxy answers", () => {
       return answers({ host: balancer.host.address, port: HAPROXY_PORT });
     });
+  }
+
+  async #lookUpSrv(): Promise<Target | undefined> {
+    const [record] = await this.#resolver.resolveSrv(`web.service.${this.product.domain}`);
+    const [host] = record === undefined ? [] : await this.#resolver.resolve4(record.name);
+    return record && host !== undefined ? { host, port: record.port } : undefined;
   }
 
   async #hasAllInDns(): Promise<boolean> {

@@ -1,10 +1,31 @@
-/** A web server at port 80, as a program of its own. SIGUSR2 switches between 200 and 500. */
-export const WEB_SERVER = `
+/** What a web server answers at `/health`. */
+export type CheckAnswer = "usual" | "busy" | "unavailable" | "folded" | "upgrade-once";
+
+/**
+ * A web server as a program of its own; its argument is the port. SIGUSR2 switches all answers between 200
+ * and 500. A request for `/answer-checks/ANSWER` changes only those at `/health`.
+ */
+export const WEB_SERVER = String.raw`
 let isBroken = false;
+let answer = "usual";
+const checkAnswers = {
+  busy: (response) => response.writeHead(429).end(),
+  unavailable: (response) => response.writeHead(503).end(),
+  folded: ({ socket }) =>
+    socket.end("HTTP/1.1 200 OK\r\nContent-Security-Policy: a;\n  b\r\nContent-Length: 0\r\n\r\n"),
+  "upgrade-once": ({ socket }) => {
+    answer = "usual";
+    socket.write("HTTP/1.1 101 Switching Protocols\r\nConnection: upgrade\r\nUpgrade: x\r\n\r\n");
+  },
+};
 process.on("SIGUSR2", () => (isBroken = !isBroken));
 require("node:http")
   .createServer((request, response) => {
-    request.resume().on("end", () => response.writeHead(isBroken ? 500 : 200).end());
+    answer = /^\/answer-checks\/(.+)/.exec(request.url)?.[1] ?? answer;
+    request.resume().on("end", () => {
+      if (request.url === "/health" && answer !== "usual") checkAnswers[answer](response);
+      else response.writeHead(isBroken ? 500 : 200).end();
+    });
   })
-  .listen(80);
+  .listen(Number(process.argv[1]));
 `;
