@@ -16,18 +16,15 @@ import type { ProbeOrder } from "../members/probe-order.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { Incarnation } from "./incarnation.ts";
 import { Reminders } from "./reminders.ts";
-import { describeSelf, claimedMember, firstOwnAddress } from "../members/self-description.ts";
+import { describeSelf, claimedMember } from "../members/self-description.ts";
 import { Successors } from "./successors.ts";
 import { SuspicionTable, type SuspectChecks } from "./suspicion-table.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import { topicOfAlive } from "./topic.ts";
 import {
   encodeMessage,
-  sameAddress,
-  WireState,
   type AliveMessage,
   type DeadMessage,
-  type PushPullNode,
   type SuspectMessage,
 } from "../wire/index.ts";
 
@@ -59,8 +56,6 @@ export class Membership {
   readonly #refuted: (nowMs: number) => void;
   readonly #reminders: Reminders;
   readonly #successors: Successors;
-  /** An IPv4 address has 4 bytes or 16 (`adoptAddressForm`). */
-  #address: Uint8Array;
   #isLeaving = false;
 
   /**
@@ -81,7 +76,6 @@ export class Membership {
     this.#reminders = new Reminders(context, dissemination);
     this.#successors = new Successors(context, this.#reminders);
     this.#order = order;
-    this.#address = firstOwnAddress(context.options);
     this.#admission = new Admission(context.options);
     this.#suspicions = new SuspicionTable(context, checks, (row, isUnconfirmed, nowMs) => {
       const claim = { ...this.accusation(row), kind: "dead" } as const;
@@ -102,9 +96,11 @@ export class Membership {
   }
 
   /** Announces this member: at start, with new metadata, or when it is back after a `leave`. */
-  announceSelf(meta: Uint8Array, nowMs: number, finished?: () => void): void {
-    const { options } = this.#context;
-    const self = describeSelf(options, meta, this.#address);
+  announceSelf(meta: Uint8Array, nowMs: number, finished?: () => void, address?: Uint8Array): void {
+    const { options, table } = this.#context;
+    const known = table.find(options.name);
+    const kept = known === undefined ? undefined : table.record(known).address;
+    const self = describeSelf(options, meta, address ?? kept);
     this.#isLeaving = false;
     const claim: AliveMessage = {
       kind: "alive",
@@ -112,30 +108,8 @@ export class Membership {
       node: options.name,
       ...self,
     };
-    const row = this.#context.table.find(options.name) ?? this.#add(options.name, self);
+    const row = known ?? this.#add(options.name, self);
     this.#accept(row, claim, { ...(finished && { finished }) }, nowMs);
-  }
-
-  /**
-   * Announces our address in the form that another member's state has for it.
-   *
-   * Members of the reference compare raw bytes, and keep the form that they heard first. If an earlier program
-   * under our name used the other form, they would answer our pings and refuse all our claims.
-   *
-   * Deviation: the reference's form depends only on its settings.
-   */
-  adoptAddressForm(state: readonly PushPullNode[], nowMs: number): void {
-    const { options, table } = this.#context;
-    const known = state.find(({ name }) => name === options.name);
-    const row = table.find(options.name);
-    if (known === undefined || row === undefined || this.#isLeaving) return;
-    const { address } = known;
-    if (address.length === this.#address.length || !sameAddress(address, this.#address)) return;
-    // A dead record is soon forgotten. It is no reason to leave a form that others have accepted.
-    const isGone = known.state === WireState.dead || known.state === WireState.left;
-    if (isGone && table.size > 1) return;
-    this.#address = address.slice();
-    this.announceSelf(table.record(row).meta, nowMs);
   }
 
   /** Announces that this member leaves. Calls `finished` when this was sent often enough. */
@@ -363,7 +337,7 @@ export class Membership {
   /** What we say about ourselves. */
   #ownClaim(row: number): AliveMessage {
     const { options, table } = this.#context;
-    const self = describeSelf(options, table.record(row).meta, this.#address);
+    const self = describeSelf(options, table.record(row).meta, table.record(row).address);
     return { kind: "alive", incarnation: table.incarnation(row), node: options.name, ...self };
   }
 

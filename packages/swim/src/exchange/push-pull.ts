@@ -11,6 +11,7 @@
  *
  * Source: behaviour specification §3.5, §8, §12, §19.8, §19.24. Read next: `catch-up.ts`.
  */
+import { adoptAddressForm } from "./address-form.ts";
 import { CATCH_UP_WITHIN_MS, CatchUp } from "./catch-up.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
 import type { SpreadPolicy } from "../gossip/spread-policy.ts";
@@ -154,7 +155,7 @@ export class PushPull {
         }
         const checked = this.#check(reply, endpoint);
         if (checked.kind === "refused") return failed(checked, repliedMs);
-        this.#membership.adoptAddressForm(reply.nodes, repliedMs);
+        adoptAddressForm(this.#context, this.#membership, reply.nodes, repliedMs);
         const mustCatchUp =
           purpose !== "regular" && this.#catchUp.end(isJoin || this.#hasNewMembers(reply));
         const merged = (mergedMs: number): void => {
@@ -192,7 +193,7 @@ export class PushPull {
     }
     const checked = this.#check(request, remote);
     if (checked.kind === "refused") return { kind: "error", error: checked.message };
-    this.#membership.adoptAddressForm(request.nodes, nowMs);
+    adoptAddressForm(this.#context, this.#membership, request.nodes, nowMs);
     const reply = isStateAlone(request) ? this.#briefState() : this.#localState(request.isJoin);
     this.#merges.add({ message: request, endpoint: remote, ...checked, merged: () => {} }, nowMs);
     return reply;

@@ -13,7 +13,7 @@ export const PROTOCOL_MIN = 1;
 export const PROTOCOL_MAX = 5;
 
 /** The bytes of its address that this member begins with. */
-export function firstOwnAddress({ advertiseEndpoint, mappedAddress }: SwimOptions): Uint8Array {
+function firstOwnAddress({ advertiseEndpoint, mappedAddress }: SwimOptions): Uint8Array {
   const bytes = canonicalAddress(addressBytes(advertiseEndpoint.address));
   const isMapped = mappedAddress === true && bytes.length === 4;
   return isMapped ? addressBytes(`::ffff:${bytes.join(".")}`) : bytes;

@@ -1,8 +1,8 @@
 /** An IPv4 address has two forms on the wire, and members of the reference take them for two addresses. */
 import { WireState, addressBytes } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
-import { answerJoin, joined, state } from "./support/exchanges.ts";
-import { entryOf, LoneCore } from "./support/lone-core.ts";
+import { answerJoin, joined, state } from "../support/exchanges.ts";
+import { entryOf, LoneCore } from "../support/lone-core.ts";
 
 const SHORT = addressBytes("10.0.0.1");
 const MAPPED = addressBytes("::ffff:10.0.0.1");
