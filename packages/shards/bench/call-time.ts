@@ -86,7 +86,9 @@ async function measure(): Promise<void> {
     const medianMs = timesMs.toSorted((a, b) => a - b)[timesMs.length / 2] ?? 0;
     const seconds = timesMs.reduce((sum, ms) => sum + ms) / 1_000;
     const rate = (datagramCount / BYSTANDERS / seconds).toFixed(1);
-    console.log(`${name}: ${Math.round(medianMs * 1_000)} µs; ${rate} datagrams a second for each bystander`);
+    console.log(
+      `${name}: ${Math.round(medianMs * 1_000)} µs; ${rate} datagrams a second for each bystander`,
+    );
   }
   agent.destroy();
   for (const child of [bystanders, owner]) child.disconnect();
