@@ -12,6 +12,8 @@ Object.defineProperty(process, "title", {
 });
 // The start of an agent does not need the code of the commands. Only they print help and version.
 if (words[0] === "agent" && !words.some((word) => /^--?(h|help|v|version)$/.test(word))) {
+  // Loading takes some time, in which a signal to reload must not end the agent.
+  process.on("SIGHUP", () => {});
   require("../../apps/cli/dist/bundle/agent.cjs").main(words.slice(1));
   // By then, an agent that joins at its start has probably done so.
   setTimeout(() => {
