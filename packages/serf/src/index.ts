@@ -45,6 +45,7 @@ export type {
   UserEvent,
 } from "./serf-event.ts";
 export {
+  type ResolvedSerfOptions,
   resolveSerfOptions,
   SERF_PROTOCOL_MAX,
   SERF_PROTOCOL_MIN,

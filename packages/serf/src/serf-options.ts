@@ -13,7 +13,12 @@ import {
   type ArgumentKind,
   type TagsInput,
 } from "./core/arguments.ts";
-import { resolveSwimOptions, type SwimOptions, type SwimOptionsInput } from "@x/swim";
+import {
+  type ResolvedSwimOptions,
+  resolveSwimOptions,
+  type SwimOptions,
+  type SwimOptionsInput,
+} from "@x/swim";
 import { SerfError } from "./errors.ts";
 import type { Member, Tags } from "./member.ts";
 import { validateMemberName } from "./members/name-rules.ts";
@@ -159,7 +164,9 @@ export interface SerfOptionsInput extends Partial<Omit<SerfOptions, "name" | "sw
 
 /** Options with every field that has a default. A program that lists all fields may leave out newer ones. */
 export type ResolvedSerfOptions = SerfOptions &
-  Required<Pick<SerfOptions, "partitionShare" | "seedRetryMs">>;
+  Required<Pick<SerfOptions, "partitionShare" | "seedRetryMs">> & {
+    readonly swim: ResolvedSwimOptions;
+  };
 
 type Settings = Omit<ResolvedSerfOptions, "name" | "tags" | "swim">;
 
@@ -277,7 +284,8 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
 
 /** Gives their defaults to the fields that a program with its own list of options has left out. */
 export function withNewerDefaults(options: SerfOptions): ResolvedSerfOptions {
-  return Object.freeze({ ...DEFAULTS, ...options });
+  const swim = Object.freeze({ repeatedPingCount: 0, ...options.swim });
+  return Object.freeze({ ...DEFAULTS, ...options, swim });
 }
 
 /** Encodes tags. @throws {SerfError} `tags-too-large`, with the reference's text. */

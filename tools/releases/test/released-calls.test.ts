@@ -1,9 +1,23 @@
 /** Calls as programs for the first release make them. The compiler checks this file too. */
-import { EventFanout, type AgentBackend, type RpcBackend } from "@x/agent";
+import {
+  type Agent,
+  type AgentConfig,
+  defaultAgentConfig,
+  EventFanout,
+  type LoadedConfig,
+  type AgentBackend,
+  type RpcBackend,
+} from "@x/agent";
 import { connectRpc } from "@x/agent/rpc-client";
-import { resolveSerfOptions, Serf, type SerfEvent, type SerfOptions } from "@x/serf";
+import {
+  type ResolvedSerfOptions,
+  resolveSerfOptions,
+  Serf,
+  type SerfEvent,
+  type SerfOptions,
+} from "@x/serf";
 import { startSerf } from "@x/serf/node";
-import { MemberRecordPool } from "@x/swim";
+import { MemberRecordPool, type ResolvedSwimOptions, resolveSwimOptions } from "@x/swim";
 import { fillRandom, startSwim } from "@x/swim/node";
 import { afterEach, beforeEach, describe, expect, expectTypeOf, it, vi } from "vitest";
 
@@ -106,6 +120,29 @@ describe("options that list every field of the first release", () => {
     const serf = new Serf(older satisfies SerfOptions, { random: () => 0.5, fillRandom });
 
     expect(serf.options).toMatchObject({ partitionShare, seedRetryMs });
+  });
+});
+
+describe("the options that a program gets", () => {
+  it("have every field that the second release has added, never as undefined", () => {
+    const swim = { advertiseEndpoint: { address: "192.0.2.1", port: 7946 } };
+    const ofSwim: ResolvedSwimOptions = resolveSwimOptions({ name: "web-1", ...swim });
+    const ofSerf: ResolvedSerfOptions = resolveSerfOptions({ name: "web-1", swim });
+    const { options } = new Serf(ofSerf, { random: () => 0.5, fillRandom });
+
+    const numbers: readonly number[] = [
+      ofSwim.repeatedPingCount,
+      ...[ofSerf, options].flatMap((each) => [
+        each.partitionShare,
+        each.seedRetryMs,
+        each.swim.repeatedPingCount,
+      ]),
+    ];
+
+    expect(numbers).not.toContain(undefined);
+    expectTypeOf<Agent["config"]>().toEqualTypeOf<Required<AgentConfig>>();
+    expectTypeOf<LoadedConfig["config"]>().toEqualTypeOf<Required<AgentConfig>>();
+    expectTypeOf(defaultAgentConfig).toEqualTypeOf<Required<AgentConfig>>();
   });
 });
 
