@@ -19,7 +19,7 @@ const tests = [
   "packages/cli/test/main.test.ts",
   "tools/releases",
   "tools/run/test/root-manifest",
-  "tools/tidy",
+  "tools/tidy/test/cited-sections",
 ];
 
 const folder = mkdtempSync(join(tmpdir(), "serf-rehearsal-"));
