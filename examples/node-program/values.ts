@@ -8,6 +8,7 @@ const serf = await startSerf({ name: "web-1", bind: "127.0.0.1:0" });
 
 void load.answer(serf, () => loadavg());
 for await (const { from, value } of load.ask(serf, null)) console.log(from, value[0]);
+console.log(await load.askMember(serf, "web-1", null));
 
 const deploys = deploy.receive(serf);
 deploy.send(serf, { version: "1.4.2" });

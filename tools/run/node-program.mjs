@@ -5,7 +5,7 @@
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
-import { cpSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
@@ -52,7 +52,8 @@ export function programChecks(project, runtime = [process.execPath]) {
       for (const format of ["esm", "cjs"]) await blocked(start, await bundled(project, format));
     }),
     "workers.mjs makes a member of each worker": check(workers),
-    "restart.mjs leaves, and finds the cluster again without an address": check(restart),
+    "service.mjs serves, and leaves": check(service),
+    "client.mjs asks a service": check(client),
     "values.ts compiles, and sends values": check((start) => values(start, project)),
   };
 }
@@ -65,6 +66,24 @@ export async function runUsersTest(project) {
   assert.equal(JSON.parse(stdout).numPassedTests, 1);
 }
 
+/** Runs the same test with Jest, which must be installed there, and with the lines that the page gives. */
+export async function runUsersTestInJest(project) {
+  const page = readFileSync(join(root, "docs", "library.md"), "utf8");
+  const lines = JSON.parse(/```json\n([^]*?)```/.exec(page)[1]);
+  const manifest = JSON.parse(readFileSync(join(project, "package.json"), "utf8"));
+  writeFileSync(join(project, "package.json"), JSON.stringify({ ...manifest, ...lines }));
+  const test = readFileSync(join(project, "death.test.mjs"), "utf8");
+  mkdirSync(join(project, "jest"));
+  writeFileSync(join(project, "jest", "death.test.js"), test.replace("vitest", "@jest/globals"));
+  cpSync(
+    join(root, "tools/run/test/support/realms.jest.mjs"),
+    join(project, "jest/realms.test.js"),
+  );
+  const words = ["test", "--silent", "--", "--json", "--runInBand", "--roots=jest"];
+  const { stdout } = await promisify(execFile)("npm", words, { cwd: project });
+  assert.equal(JSON.parse(stdout).numPassedTests, 2);
+}
+
 async function ownership(start) {
   const binds = [await freeAddress(), await freeAddress(), await freeAddress()];
   const members = binds.map((bind, index) =>
@@ -73,7 +92,9 @@ async function ownership(start) {
   const writers = () =>
     members.filter(({ output }) => /writes the report(?![^]*stops)/.test(output));
   await until(
-    () => writers().length === 1 && members.every(({ output }) => output.includes("belongs to")),
+    () =>
+      writers().length === 1 &&
+      members.every(({ output }) => output.includes("user:42 belongs to")),
     members,
   );
   const [writer] = writers();
@@ -115,23 +136,27 @@ async function workers(start) {
   await until(() => watcher.output.match(/^member-leave/gm)?.length === 2, [watcher, primary]);
 }
 
-async function restart(start) {
-  const [seed, bind] = [await freeAddress(), await freeAddress()];
+async function service(start) {
+  const seed = await freeAddress();
   const watcher = await startWatcher(start, seed);
-  const first = start("restart.mjs", "web", bind, seed);
-  await until(
-    () => first.output.includes("serves") && watcher.output.includes("member-join web"),
-    [watcher, first],
-  );
+  const program = start("service.mjs", "web", "127.0.0.1:0", seed);
+  await until(() => program.output.includes("serves"), [program]);
 
-  first.killGroup("SIGTERM");
-  await first.succeeds();
-  const second = start("restart.mjs", "web", bind);
+  program.killGroup("SIGTERM");
 
-  await until(
-    () => /member-leave web\n[^]*member-join web/.test(watcher.output),
-    [watcher, second],
-  );
+  await program.succeeds();
+  await until(() => watcher.output.includes("member-leave web\n"), [watcher]);
+}
+
+async function client(start) {
+  const bind = await freeAddress();
+  const server = start("service.mjs", "web", bind);
+  await until(() => server.output.includes("serves"), [server]);
+
+  const program = start("client.mjs", bind);
+
+  await program.succeeds();
+  assert.equal(program.output.trim(), "web");
 }
 
 async function values(start, project) {
@@ -150,18 +175,18 @@ async function values(start, project) {
   await promisify(execFile)(process.execPath, words, { cwd: project });
   const program = start("values.js");
   await program.succeeds();
-  assert.match(program.output, /^web-1 [\d.]+\ndeploying 1\.4\.2\n$/);
+  assert.match(program.output, /^web-1 [\d.]+\n\[[\d.,\s]+\]\ndeploying 1\.4\.2\n$/);
 }
 
 /** Starts a member that prints what happens to the others. */
-async function startWatcher(start, bind) {
+export async function startWatcher(start, bind) {
   const watcher = start("watcher.mjs", bind);
   await until(() => watcher.output.includes("member-join watcher"), [watcher]);
   return watcher;
 }
 
 /** Starts a program in a process group of its own. */
-function startProgram([command, ...words], cwd) {
+export function startProgram([command, ...words], cwd) {
   const env = { ...process.env, NO_COLOR: "1", FORCE_COLOR: undefined };
   const child = spawn(command, words, {
     cwd,
@@ -192,9 +217,10 @@ function startProgram([command, ...words], cwd) {
   return program;
 }
 
-async function until(condition, programs) {
+/** @param condition - may be async. @throws with the output of the programs if it stays false. */
+export async function until(condition, programs) {
   const endMs = performance.now() + WAIT_LIMIT_MS;
-  while (!condition()) {
+  while (!(await condition())) {
     const outputs = programs.map(({ output }) => output).join("\n---\n");
     assert.ok(
       performance.now() < endMs,
@@ -204,7 +230,8 @@ async function until(condition, programs) {
   }
 }
 
-async function freeAddress() {
+/** A free port of the loopback address, as `address:port`. */
+export async function freeAddress() {
   const server = createServer();
   await once(server.listen(0, "127.0.0.1"), "listening");
   const { port } = server.address();

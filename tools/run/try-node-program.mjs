@@ -1,14 +1,17 @@
 /**
  * Packs the built libraries, adds them to an empty project with pnpm, and runs the programs of
- * docs/library.md there. It fails if one of them does. `npm run test:install` tries more ways.
+ * docs/library.md and examples/node-services there. It fails if one of them does. `npm run test:install` tries more ways.
  */
 import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { addPrograms, programChecks, runUsersTest } from "./node-program.mjs";
+import { addPrograms, programChecks, runUsersTest, runUsersTestInJest } from "./node-program.mjs";
+import { tryServices } from "./node-services.mjs";
 import { packInto, withOurs } from "./pack.mjs";
 import { root } from "./prepare.mjs";
+
+const JEST = "jest@30.5.2";
 
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const folder = mkdtempSync(join(tmpdir(), "serf-node-program-"));
@@ -17,7 +20,7 @@ try {
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
   const files = withOurs("@x/shards", packInto(join(folder, "packages")));
-  execFileSync("npx", ["--yes", packageManager, "add", ...files], {
+  execFileSync("npx", ["--yes", packageManager, "add", JEST, ...files], {
     cwd: project,
     stdio: ["ignore", 2, 2],
   });
@@ -25,11 +28,13 @@ try {
   const checks = {
     ...programChecks(project),
     "death.test.mjs passes": () => runUsersTest(project),
+    "death.test.mjs passes under Jest": () => runUsersTestInJest(project),
   };
   for (const [claim, check] of Object.entries(checks)) {
     await check();
     console.log(`ok: ${claim}`);
   }
+  for (const line of await tryServices(project)) console.log(`ok: ${line}`);
 } finally {
   rmSync(folder, { recursive: true, force: true });
 }

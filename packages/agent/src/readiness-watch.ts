@@ -4,7 +4,7 @@
  * A load balancer that used the list of an agent that has just started would lose all its servers.
  * `ClusterWait` has the rule; this file adds what the agent knows about its joins.
  */
-import type { SerfReport } from "@x/serf";
+import type { Member, SerfReport } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
 import { ClusterWait } from "@x/swim/internal";
@@ -49,6 +49,8 @@ export class ReadinessWatch {
   /** By setting, and then by address, or by text if there is no address. */
   readonly #outcomes = new Map<JoinSetting, Map<string, AddressOutcome>>();
   readonly #suspects = new Set<string>();
+  /** The name of each living member, by its address. Readers ask at every change, so no list is searched. */
+  readonly #living = new Map<string, string>();
   readonly #listeners = new Set<() => void>();
   readonly #isTold: boolean;
   readonly #wait: ClusterWait;
@@ -60,6 +62,7 @@ export class ReadinessWatch {
     const { config, serf } = options;
     if (config.startJoin.length > 0) this.#outcomes.set("start_join", new Map());
     if (config.retryJoin.length > 0) this.#outcomes.set("retry_join", new Map());
+    for (const member of serf.members) this.#noteStatus(member);
     this.#hasMetOthers = serf.members.length > 1;
     this.#isTold = this.#outcomes.size > 0 || config.discover !== "" || this.#missing.length > 0;
     this.#wasInDoubt = this.#isTold && !this.#hasMetOthers;
@@ -129,6 +132,7 @@ export class ReadinessWatch {
       this.#suspects.delete(report.member.name);
     } else if (report.kind === "member-changed") {
       this.#suspects.delete(report.member.name);
+      this.#noteStatus(report.member);
       if (!this.#hasMetOthers) this.#meet(report.member.name);
     }
   }
@@ -140,6 +144,12 @@ export class ReadinessWatch {
 
   get #missing(): Readiness["missingMembers"] {
     return this.#options.serf.missingMembers ?? [];
+  }
+
+  #noteStatus({ name, status, endpoint }: Member): void {
+    const address = endpointText(endpoint);
+    if (status === "alive") this.#living.set(address, name);
+    else if (this.#living.get(address) === name) this.#living.delete(address);
   }
 
   #meet(name: string): void {
@@ -174,13 +184,8 @@ export class ReadinessWatch {
     const outcomes = [...all.values()];
     if (outcomes.every(hasAnswered)) return outcomes;
     // A member that was down at the last attempt may have joined by itself since.
-    const living = new Set(
-      this.#options.serf.members
-        .filter(({ status }) => status === "alive")
-        .map(({ endpoint }) => endpointText(endpoint)),
-    );
     return outcomes.map((outcome) =>
-      !hasAnswered(outcome) && living.has(outcome.address)
+      !hasAnswered(outcome) && this.#living.has(outcome.address)
         ? { ...outcome, kind: "joined", message: "" }
         : outcome,
     );

@@ -2,12 +2,11 @@
  * The recipes of `examples/recipes`, in one cluster of our agents and the reference's, with real
  * servers beside them.
  */
-import { type ChildProcessByStdio, execFile, spawn } from "node:child_process";
+import { execFile } from "node:child_process";
 import { chmodSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import type { Readable, Writable } from "node:stream";
 import { promisify } from "node:util";
 import { connectRpc } from "@x/agent/rpc-client";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
@@ -168,68 +167,5 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
 
     expect(stdout.split("\t").slice(1)).toEqual([node, `${agent.bind}\n`]);
     expect(connectionCount).toBe(0);
-  });
-});
-
-interface Worker {
-  readonly process: ChildProcessByStdio<Writable, Readable, null>;
-  output: string;
-}
-
-describe("sharding inside a Node program", () => {
-  const workers: Worker[] = [];
-  afterAll(() => {
-    for (const worker of workers) worker.process.kill("SIGKILL");
-  });
-
-  async function ownersOf(worker: Worker, keys: readonly string[]): Promise<string[]> {
-    const start = worker.output.length;
-    worker.process.stdin.write(keys.map((key) => `${key}\n`).join(""));
-    const answers = (): string[] => worker.output.slice(start).split("\n").slice(0, -1);
-    await until("the worker answers", () => answers().length === keys.length);
-    return answers().map((line) => line.split(" belongs to ")[1] ?? "");
-  }
-
-  it("moves only the keys of the worker that died", async () => {
-    const keys = Array.from({ length: 40 }, (_, index) => `customer-${index}`);
-    const group = new AgentGroup();
-    const agent = await group.start(reference ?? ours, {
-      node: "agent",
-      flags: ["-profile=local"],
-    });
-    try {
-      for (let index = 0; index < 5; index += 1) {
-        const words = ["--conditions=@x/source", "--import=tsx", `${recipes}/sharding/worker.ts`];
-        const bind = `127.0.0.1:${await freePort()}`;
-        const child = spawn(process.execPath, [...words, `worker-${index}`, bind, agent.bind], {
-          cwd: root,
-          stdio: ["pipe", "pipe", "inherit"],
-        });
-        const worker: Worker = { process: child, output: "" };
-        workers.push(worker);
-        child.stdout.on("data", (chunk: Buffer) => (worker.output += chunk.toString()));
-        await until(`worker ${index} is ready`, () => worker.output.includes("is ready"));
-      }
-      const first = nth(workers, 0);
-      const everybody = ["worker-0", "worker-1", "worker-2", "worker-3", "worker-4"];
-      await until("all know all", async () => (await agent.members()).size === 6);
-      await until("all agree", async () => {
-        const views = await Promise.all(workers.map((worker) => ownersOf(worker, keys)));
-        return new Set(views.map(String)).size === 1 && new Set(views[0]).size === 5;
-      });
-      const before = await ownersOf(first, keys);
-      expect([...new Set(before)].sort()).toEqual(everybody);
-
-      nth(workers, 4).process.kill("SIGKILL");
-      await until("worker-4 owns nothing", async () => {
-        return !(await ownersOf(first, keys)).includes("worker-4");
-      });
-
-      const after = await ownersOf(first, keys);
-      const moved = keys.filter((_, index) => before[index] !== after[index]);
-      expect(moved).toEqual(keys.filter((_, index) => before[index] === "worker-4"));
-    } finally {
-      await group.close();
-    }
   });
 });

@@ -1,75 +1,70 @@
-/** The recipe `examples/recipes/sharding`, under load. */
-import { type ChildProcess, spawn } from "node:child_process";
-import { once } from "node:events";
-import { afterAll, expect, it } from "vitest";
-import { freePort, until } from "../src/agent-process.ts";
-import { recipes, root } from "../src/recipe-cluster.ts";
+/** Queries that go straight to a member, beside the reference's agents: the recipe `sharding`, and `serf query`. */
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, it, onTestFinished } from "vitest";
+import { AgentGroup, freePort, until } from "../src/agent-process.ts";
+import { ourProgram, referenceProgram } from "../src/programs.ts";
+import { recipes, ServerGroup } from "../src/recipe-cluster.ts";
+import { releasedProgram } from "../src/released-program.ts";
 
-const KEYS = Array.from({ length: 60 }, (_, index) => `customer-${index}`);
-const WORKERS = ["ip-10-0-1-185.eu-west-1.compute.internal", "worker-2", "worker-3"];
+const ours = ourProgram();
+const reference = referenceProgram();
+const KEYS = Array.from({ length: 40 }, (_, index) => `customer-${index}`);
 
-const children = new Map<string, ChildProcess>();
-afterAll(() => {
-  for (const child of children.values()) child.kill("SIGKILL");
-});
-
-async function start(program: string, name: string, ...words: readonly string[]): Promise<void> {
-  const file = `${recipes}/sharding/${program}.ts`;
-  const child = spawn(process.execPath, ["--import=tsx", file, name, ...words], {
-    cwd: root,
-    stdio: ["ignore", "pipe", "ignore"],
-  });
-  children.set(name, child);
-  let output = "";
-  child.stdout.on("data", (chunk: Buffer) => (output += chunk.toString()));
-  await until(`${name} is ready`, () => output.includes("is ready"));
+function agents(): AgentGroup {
+  const group = new AgentGroup();
+  onTestFinished(() => group.close());
+  return group;
 }
 
-async function stop(name: string, signal: NodeJS.Signals): Promise<unknown> {
-  const child = children.get(name) as ChildProcess;
-  child.kill(signal);
-  const [status] = (await once(child, "exit")) as unknown[];
-  return status;
-}
-
-it("answers every request during a kill -9 and a rolling restart", async () => {
-  const [seed, httpPort] = [`127.0.0.1:${await freePort()}`, await freePort()];
-  const binds = new Map<string, string>();
-  for (const name of WORKERS) binds.set(name, `127.0.0.1:${await freePort()}`);
-  const startWorker = (name: string): Promise<void> =>
-    start("worker", name, binds.get(name) ?? "", seed);
-  await start("router", "router", seed, String(httpPort));
-  await Promise.all(WORKERS.map(startWorker));
-  const workerOf = async (key: string): Promise<string> => {
-    const response = await fetch(`http://127.0.0.1:${httpPort}/${key}`);
-    const text = await response.text();
-    return response.ok ? (JSON.parse(text) as { worker: string }).worker : "FAILED";
+it("the limiter moves only the keys of a process that is killed, and fails no request", async () => {
+  const seed = await agents().start(reference ?? ours, { node: "agent" });
+  const servers = new ServerGroup();
+  onTestFinished(() => servers.close());
+  const start = async (name: string) => {
+    const [bind, port] = [`127.0.0.1:${await freePort()}`, String(await freePort())];
+    const words = [`${recipes}/sharding/limiter.mjs`, name, bind, port, seed.bind];
+    return { port, program: servers.start(process.execPath, words) };
   };
-  const owners = (): Promise<string[]> => Promise.all(KEYS.map(workerOf));
-  await until("all workers own keys", async () => new Set(await owners()).size === WORKERS.length);
+  const [first, , third] = [await start("first"), await start("second"), await start("third")];
+  const ownerOf = async (key: string): Promise<string> => {
+    const response = await fetch(`http://127.0.0.1:${first.port}/${key}`);
+    return ((await response.json()) as { owner: string }).owner;
+  };
+  const owners = (): Promise<string[]> => Promise.all(KEYS.map(ownerOf));
+  await until("all own keys", async () => new Set(await owners().catch(() => [])).size === 3);
   const before = await owners();
-  const answers = new Set<string>();
-  let isDone = false;
-  const load = (async () => {
-    while (!isDone) for (const worker of await owners()) answers.add(worker);
-  })();
-  const allAreBack = (): Promise<unknown> =>
-    until("the keys are back", async () => String(await owners()) === String(before));
 
-  await stop("worker-3", "SIGKILL");
-  const afterKill = await owners();
-  await startWorker("worker-3");
-  await allAreBack();
-  for (const name of WORKERS) {
-    expect(await stop(name, "SIGTERM")).toBe(0);
-    await startWorker(name);
-    await allAreBack();
-  }
-  isDone = true;
-  await load;
+  await third.program.kill("SIGKILL");
+  const after = await owners();
 
-  expect([...answers].sort()).toEqual(WORKERS);
-  expect(KEYS.filter((_, index) => before[index] !== afterKill[index])).toEqual(
-    KEYS.filter((_, index) => before[index] === "worker-3"),
+  expect(KEYS.filter((_, index) => before[index] !== after[index])).toEqual(
+    KEYS.filter((_, index) => before[index] === "third"),
   );
-}, 180_000);
+}, 60_000);
+
+it.skipIf(reference === undefined).for(["the reference", "e206de5"])(
+  "an agent of %s answers `serf query -node`, also after a restart from its snapshot",
+  { timeout: 120_000 },
+  async (name) => {
+    const program = name === "e206de5" ? await releasedProgram(name) : (reference ?? ours);
+    const folder = mkdtempSync(join(tmpdir(), "direct-query-"));
+    onTestFinished(() => rmSync(folder, { recursive: true, force: true }));
+    const group = agents();
+    const asker = await group.start(ours, { node: "asker" });
+    const flags = [`-join=${asker.bind}`, "-event-handler=query=wc -c"];
+    const options = { node: "other", flags: [...flags, `-snapshot=${join(folder, "snapshot")}`] };
+    const other = await group.start(program, options);
+    await asker.lists({ asker: "alive", other: "alive" });
+    const ask = async (payload: string): Promise<string> =>
+      (await asker.command(ours, ["query", "-node=other", "-timeout=5s", "size", payload])).stdout;
+
+    expect(await ask("x".repeat(30_000))).toContain("Response from 'other': 30001");
+    await other.kill("SIGTERM");
+    await group.start(program, { ...options, bindPort: other.bindPort });
+    await asker.lists({ asker: "alive", other: "alive" });
+
+    expect(await ask("x")).toContain("Response from 'other': 2");
+  },
+);

@@ -11,12 +11,13 @@ const folder = join(root, "examples", "node-program");
 describe("the programs of docs/library.md", () => {
   const programs = readdirSync(folder).filter((name) => !name.startsWith("."));
 
-  it("are exactly those of examples/node-program", () => {
+  it("are exactly those of examples/node-program, shown whole or linked", () => {
     const page = readFileSync(join(root, "docs", "library.md"), "utf8");
     const shown = [...page.matchAll(/```[jt]s\n([^]*?)```/g)].map(([, code]) => code);
+    const unlinked = programs.filter((name) => !page.includes(`/node-program/${name})`));
 
     expect(shown.toSorted()).toEqual(
-      programs.map((name) => readFileSync(join(folder, name), "utf8")).toSorted(),
+      unlinked.map((name) => readFileSync(join(folder, name), "utf8")).toSorted(),
     );
   });
 
@@ -26,5 +27,6 @@ describe("the programs of docs/library.md", () => {
     const { stdout } = await promisify(execFile)(process.execPath, [script]);
 
     expect(programs.filter((name) => !stdout.includes(`ok: ${name} `))).toEqual([]);
+    expect(stdout.match(/: 0 of \d{3,} requests failed/g)).toHaveLength(3);
   }, 600_000);
 });

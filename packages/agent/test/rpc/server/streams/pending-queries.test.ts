@@ -17,6 +17,15 @@ describe("PendingQueries", () => {
     expect(pending.find(3n, 0)).toBeUndefined();
   });
 
+  it("keeps only what an answer needs of a long query", () => {
+    const pending = new PendingQueries(10);
+    const event = { ...queryEvent("n".repeat(30_000)), payload: new Uint8Array(30_000) };
+
+    const kept = pending.find(pending.register(event, 100, 0), 0);
+
+    expect(kept).toEqual({ ...event, name: "", sourceNode: "", payload: new Uint8Array(0) });
+  });
+
   it("removes expired entries at its limit, otherwise the oldest", () => {
     const pending = new PendingQueries(2);
     const [first, second, third] = [queryEvent("1"), queryEvent("2"), queryEvent("3")];

@@ -1,0 +1,64 @@
+/**
+ * A cache in front of a shared store, and a chat. Any process takes any request:
+ *
+ *     PUT /values/KEY    stores a value, and tells all processes to forget their copy
+ *     GET /values/KEY    from the cache, or else from the store
+ *     POST /chat         sends a line to all processes
+ *     GET /chat          the last lines
+ *
+ * Usage: cache.mjs NAME BIND HTTP_PORT FOLDER [JOIN...]. The folder stands for your database.
+ */
+import { randomUUID } from "node:crypto";
+import { readFile, rename, writeFile } from "node:fs/promises";
+import { createServer } from "node:http";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { announceService, startSerf } from "@x/serf/node";
+import { defineEvent } from "@x/serf/typed";
+
+const [name, bind, port, folder, ...retryJoin] = process.argv.slice(2);
+const serf = await startSerf({ name, bind, retryJoin });
+const changed = defineEvent("changed");
+const said = defineEvent("said");
+
+// It holds promises, so that a read which a change overtakes is forgotten too.
+const cache = new Map();
+const chat = [];
+// After a loss of events, nobody knows which values have changed.
+void forEach(changed.receive(serf, { onProblem: () => cache.clear() }), (key) => cache.delete(key));
+void forEach(said.receive(serf), (line) => chat.push(line) > 1_000 && chat.shift());
+
+async function forEach(events, handle) {
+  for await (const { value } of events) handle(value);
+}
+
+async function serve(request) {
+  const { method, url } = request;
+  if (url === "/chat" && method === "POST") return said.send(serf, await text(request));
+  if (url === "/chat") return chat.join("\n");
+  const [, key] = /^\/values\/([\w-]+)$/.exec(url) ?? [];
+  if (key === undefined) throw Object.assign(new Error("no such path"), { code: "ENOENT" });
+  if (method === "PUT") {
+    const draft = join(folder, `.${randomUUID()}`);
+    await writeFile(draft, await text(request));
+    await rename(draft, join(folder, key));
+    cache.delete(key);
+    return changed.send(serf, key);
+  }
+  if (!cache.has(key)) {
+    cache.set(key, readFile(join(folder, key)));
+    cache.get(key).catch(() => cache.delete(key));
+  }
+  return cache.get(key);
+}
+
+// Before the member has met the cluster, it would not hear of changes.
+await serf.ready;
+const server = createServer((request, response) => {
+  serve(request).then(
+    (body) => response.end(body),
+    (error) => response.writeHead(error.code === "ENOENT" ? 404 : 500).end(`${error.code}\n`),
+  );
+}).listen(Number(port), serf.localMember.endpoint.address);
+const stop = await announceService(serf, { name: "cache", server });
+process.once("SIGTERM", stop).once("SIGINT", stop);

@@ -1,0 +1,55 @@
+/** These tests need a build: the thread runs the built code. */
+import { expect, it, vi } from "vitest";
+import { startSerf } from "@x/serf/node";
+import { startSerfThread } from "@x/serf/thread";
+import { defineQuery } from "@x/serf/typed";
+
+const bind = "127.0.0.1:0";
+
+it("a member in a thread waits for its cluster, and is asked and asks directly", async () => {
+  const echo = defineQuery<string, string>("echo");
+  await using plain = await startSerf({ name: "plain", bind });
+  let tell = (_addresses: string[]): void => {};
+  const addresses = new Promise<string[]>((resolve) => (tell = resolve));
+  await using serf = await startSerfThread({ name: "thread", bind, retryJoin: () => addresses });
+  for (const each of [plain, serf]) void echo.answer(each, (text) => text);
+  const early = echo.ask(serf, "early", { timeoutMs: 30_000 });
+  expect([serf.isReady, serf.member("plain"), early.expected]).toEqual([false, undefined, []]);
+
+  tell([`127.0.0.1:${plain.localMember.endpoint.port}`]);
+  await serf.ready;
+
+  expect([serf.isReady, serf.member("plain")?.status]).toEqual([true, "alive"]);
+  await expect
+    .poll(() => [early.expected.length, early.missing()], { timeout: 30_000 })
+    .toEqual([2, []]);
+  expect(await echo.askMember(serf, "plain", "x".repeat(65_536))).toHaveLength(65_536);
+  expect(await echo.askMember(plain, "thread", "x".repeat(65_536))).toHaveLength(65_536);
+});
+
+it("a program that was blocked does not get the queries that have expired meanwhile", async () => {
+  const names: string[] = [];
+  await using serf = await startSerfThread({
+    name: "thread",
+    bind,
+    onEvent: (event) =>
+      void (event.kind === "query" && names.push(JSON.parse(JSON.stringify(event)).name)),
+  });
+
+  serf.query("expired", "", { timeoutMs: 20 });
+  serf.query("patient", "", { timeoutMs: 30_000 });
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+
+  await expect.poll(() => names, { timeout: 30_000 }).toEqual(["patient"]);
+});
+
+it("a preload in NODE_OPTIONS does not run in the thread", async () => {
+  vi.stubEnv("NODE_OPTIONS", "--require ./a-preload-that-would-fail.cjs");
+  try {
+    await using serf = await startSerfThread({ name: "thread", bind });
+
+    expect(serf.state).toBe("alive");
+  } finally {
+    vi.unstubAllEnvs();
+  }
+});

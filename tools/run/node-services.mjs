@@ -1,0 +1,175 @@
+/**
+ * Runs the services of examples/node-services under load, each through a rolling restart, a crash and a
+ * pause, and counts the requests that fail.
+ */
+import assert from "node:assert/strict";
+import { cpSync, mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { setTimeout } from "node:timers/promises";
+import { freeAddress, startProgram, startWatcher, until } from "./node-program.mjs";
+import { root } from "./prepare.mjs";
+
+const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "second", "third"];
+const REQUEST_INTERVAL_MS = 25;
+const REQUEST_LIMIT_MS = 30_000;
+
+/**
+ * Runs all three at once. Call `addPrograms` before.
+ *
+ * @returns a line for each service. @throws if a request has failed.
+ */
+export async function tryServices(project) {
+  cpSync(join(root, "examples", "node-services"), project, { recursive: true });
+  cpSync(join(root, "examples/recipes/sharding/limiter.mjs"), join(project, "limiter.mjs"));
+  const programs = [];
+  const start = (...words) => {
+    programs.push(startProgram([process.execPath, ...words], project));
+    return programs.at(-1);
+  };
+  const outcomes = await Promise.allSettled(
+    Object.entries({ limiter, cache, nearest }).map(async ([name, story]) => {
+      const seed = await freeAddress();
+      const watcher = await startWatcher(start, seed);
+      const { requestCount, failures } = await story({ project, start, seed, watcher });
+      assert.deepEqual(failures, [], `${name}: ${failures.length} of ${requestCount} failed`);
+      return `${name}.mjs: 0 of ${requestCount} requests failed`;
+    }),
+  );
+  for (const program of programs) program.killGroup();
+  return outcomes.map(({ value, reason }) => value ?? assert.fail(reason));
+}
+
+function limiter({ start, seed, watcher }) {
+  return throughFaults({
+    watcher,
+    start: (name, bind, port) => listening(start("limiter.mjs", name, bind, port, seed), port),
+    request: async (port, number) =>
+      assert.match(await call(port, `/user-${number % 200}`), /"count":/),
+  });
+}
+
+async function cache({ project, start, seed, watcher }) {
+  const store = join(project, "store");
+  mkdirSync(store);
+  return throughFaults({
+    watcher,
+    start: (name, bind, port) => listening(start("cache.mjs", name, bind, port, store, seed), port),
+    async request(port, number) {
+      const path = `/values/key-${number % 20}`;
+      if (number % 4 === 0) await call(port, path, { method: "PUT", body: String(number) });
+      await call(port, number % 4 === 0 ? path : "/chat");
+    },
+    async beforePause({ paused, other }) {
+      await call(other, "/values/price", { method: "PUT", body: "old" });
+      assert.equal(await call(paused, "/values/price"), "old");
+    },
+    async duringPause({ other }) {
+      await call(other, "/values/price", { method: "PUT", body: "new" });
+      await call(other, "/chat", { method: "POST", body: "are you there?" });
+    },
+    hasCaughtUp: async ({ paused }) =>
+      (await call(paused, "/values/price")) === "new" &&
+      (await call(paused, "/chat")) === "are you there?",
+  });
+}
+
+async function nearest({ start, seed, watcher }) {
+  const port = await freePort();
+  await listening(start("nearest.mjs", "nearest", await freeAddress(), port, seed), port);
+  return throughFaults({
+    watcher,
+    async start(name, bind) {
+      const program = start("service.mjs", name, bind, seed);
+      await until(() => program.output.includes("serves"), [program]);
+      return program;
+    },
+    request: async () => assert.ok(NAMES.includes((await call(port, "/")).trim())),
+  });
+}
+
+/** Sends requests to the processes that are up, as a load balancer does, while the faults happen. */
+async function throughFaults(service) {
+  const { watcher } = service;
+  const processes = [];
+  const start = async (each) => {
+    each.program = await service.start(each.name, each.bind, each.port);
+    each.isUp = true;
+  };
+  for (const name of NAMES) {
+    processes.push({
+      name,
+      bind: await freeAddress(),
+      port: await freePort(),
+      requests: Promise.resolve(),
+    });
+    await start(processes.at(-1));
+  }
+  const failures = [];
+  let requestCount = 0;
+  const load = setInterval(() => {
+    const up = processes.filter(({ isUp }) => isUp);
+    const each = up[Math.floor(requestCount / 4) % up.length];
+    const failed = (error) => failures.push(`${error.message} ${error.cause?.message ?? ""}`);
+    const request = service.request(each.port, requestCount++).catch(failed);
+    each.requests = each.requests.then(() => request);
+  }, REQUEST_INTERVAL_MS);
+  const strike = async (each, signal) => {
+    each.isUp = false;
+    await each.requests;
+    each.program.killGroup(signal);
+  };
+  const hasFailed = ({ name }) =>
+    until(() => watcher.output.includes(`member-failed ${name}\n`), [watcher]);
+  try {
+    for (const each of processes) {
+      each.isUp = false;
+      each.program.killGroup("SIGTERM");
+      await each.program.succeeds();
+      await start(each);
+    }
+    const [killed, paused, other] = processes;
+    await strike(killed, "SIGKILL");
+    await hasFailed(killed);
+
+    const ports = { paused: paused.port, other: other.port };
+    await service.beforePause?.(ports);
+    await strike(paused, "SIGSTOP");
+    await hasFailed(paused);
+    await service.duringPause?.(ports);
+    paused.program.killGroup("SIGCONT");
+    paused.isUp = true;
+    await until(() => service.hasCaughtUp?.(ports) ?? true, [paused.program]);
+    // The load goes on while the paused one comes back.
+    await setTimeout(2_000);
+  } finally {
+    clearInterval(load);
+  }
+  for (const { requests } of processes) await requests;
+  return { requestCount, failures };
+}
+
+async function call(port, path, options = {}) {
+  const signal = AbortSignal.timeout(REQUEST_LIMIT_MS);
+  const response = await fetch(`http://127.0.0.1:${port}${path}`, { ...options, signal });
+  const text = await response.text();
+  if (!response.ok) throw new Error(`${path}: ${response.status} ${text}`);
+  return text;
+}
+
+async function listening(program, port) {
+  await until(
+    () =>
+      fetch(`http://127.0.0.1:${port}/`)
+        .then(
+          (answer) => answer.text(),
+          () => undefined,
+        )
+        .then((text) => text !== undefined),
+    [program],
+  );
+  return program;
+}
+
+async function freePort() {
+  return (await freeAddress()).split(":")[1];
+}
