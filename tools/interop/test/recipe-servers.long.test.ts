@@ -442,10 +442,13 @@ describe.skipIf(dig === undefined || dnsmasq === undefined || prometheus === und
       const [agent] = agents;
       if (agent === undefined) throw new Error("no agent");
       const [uiPort, port] = [await freePort(), await freePort()];
-      startSerf(servers, agent, ["ui", `-http-addr=127.0.0.1:${uiPort}`]);
+      const token = join(folder, "serf-read-token");
+      writeFileSync(token, "only-reads\n");
+      const flags = [`-http-addr=127.0.0.1:${uiPort}`, `-http-read-token-file=${token}`];
+      startSerf(servers, agent, ["ui", ...flags]);
       const config = adapted(
         "prometheus/prometheus.yml",
-        { "127.0.0.1:8373": `127.0.0.1:${uiPort}`, "10s": "1s" },
+        { "127.0.0.1:8373": `127.0.0.1:${uiPort}`, "10s": "1s", "/etc/prometheus": folder },
         join(folder, "prometheus.yml"),
       );
       servers.start(prometheus ?? "", [
