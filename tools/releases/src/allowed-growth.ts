@@ -1,11 +1,11 @@
 /** The types that may grow in a way that others may not. */
 
 /**
- * Reports, error codes, measured quantities, and events that a client gets only if it asks for them
- * by name get new kinds. None of their kinds may go.
+ * Reports, error codes, the doctor's findings, measured quantities, and events that a client gets only
+ * if it asks for them by name get new kinds. None of their kinds may go.
  */
 export function isOpenUnion(name: string): boolean {
-  return /(Report|Code|Quantity|^RpcMemberEventKind)$/.test(name);
+  return /(Report|Code|Quantity|^FindingKind|^RpcMemberEventKind)$/.test(name);
 }
 
 /**
