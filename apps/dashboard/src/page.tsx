@@ -70,9 +70,10 @@ function Page({ model, source, extras }: PageProps): ComponentChild {
   const [search, setSearch] = useState("");
   const searchBox = useRef<HTMLInputElement>(null);
   const revision = model.memberRevision;
+  const { memberList, services } = model;
   const found = useMemo(
-    () => (search.trim() === "" ? model.memberList : model.memberList.filter(memberFilter(search))),
-    [model, revision, search],
+    () => (search.trim() === "" ? memberList : memberList.filter(memberFilter(search, services))),
+    [memberList, search, services],
   );
   const [wantsMap, setWantsMap] = useState<boolean>();
   const isSpreadOut = useMemo(() => areSpreadOut(model.memberList), [model, revision]);
@@ -104,7 +105,7 @@ function Page({ model, source, extras }: PageProps): ComponentChild {
       <TopBar model={model} panels={panels} show={(kind) => setSide({ kind })} />
       <main class={connection.kind === "lost" ? "is-stale" : undefined}>
         <Headline model={model} nowMs={nowMs} open={open} filter={filter} />
-        <ServicesPanel model={model} source={source} open={open} filter={filter} />
+        <ServicesPanel {...{ model, source, nowMs, open, filter }} />
         <div class={hasMap ? "overview has-map" : "overview"}>
           {hasMap && (
             <MapPanel

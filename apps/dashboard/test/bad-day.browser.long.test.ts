@@ -99,6 +99,17 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await takePicture(page, "dashboard.png");
   });
 
+  it("cuts no tag off, however many a member has", async () => {
+    const rule = `rule=${"Host(shop.example.com)||".repeat(6)}`;
+    await members[2]?.command(ourProgram(), ["tags", "-set", rule, "-set", "team=checkout"]);
+    await page.getByRole("row").getByText("team=checkout").waitFor();
+
+    const isCut = "(each) => each.scrollWidth > each.clientWidth";
+    const cutCount = `[...document.querySelectorAll("td.column-tags, td .tag")].filter(${isCut}).length`;
+    expect(await page.evaluate(cutCount)).toBe(0);
+    await members[2]?.command(ourProgram(), ["tags", "-delete", "rule"]);
+  });
+
   it("drains its own member, and ends the drain", async () => {
     await page
       .getByRole("row")
@@ -161,6 +172,16 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await page.getByRole("button", { name: "Mark it as left" }).click();
     await headline(page, "All 6 members are alive.");
     await closePanel(page);
+  });
+
+  it("says that it may be cut off while failed members still get traffic", async () => {
+    await Promise.all([members[5]?.kill(), members[6]?.kill()]);
+
+    await headline(page, "This agent may be cut off: it keeps the list of cache.");
+    const cards = page.getByRole("region", { name: "Services" });
+    await cards.getByText("Last resort: instances on failed members").waitFor();
+    await cards.getByText("still gets traffic").first().waitFor();
+    expect(await seriousFindings(page)).toEqual([]);
   });
 
   it("fits on a phone, in the dark", async () => {

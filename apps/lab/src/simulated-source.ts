@@ -4,9 +4,11 @@ import type {
   ClusterSource,
   KeyChange,
   KeyResult,
+  MemberRecord,
   Question,
   SourceObserver,
 } from "@x/dashboard/source";
+import { plainCatalogue, type ServiceJson, serviceJson } from "@x/serf/services";
 import type { Call, Command, LabSetup, LabState, News } from "./worker-messages.ts";
 
 interface PendingCall {
@@ -120,6 +122,7 @@ export class SimulatedSource implements ClusterSource {
       case "state":
         return this.#changeState(news.state);
       case "members":
+        observer?.servicesListed(servicesOn(news.members));
         return observer?.membersListed(news.members, news.atMs);
       case "happened":
         return observer?.happened(news.happening, false);
@@ -153,4 +156,12 @@ export class SimulatedSource implements ClusterSource {
     }
     for (const listener of this.#listeners) listener();
   }
+}
+
+/** What a gateway would list. A record has its port in its address. */
+function servicesOn(members: readonly MemberRecord[]): readonly ServiceJson[] {
+  const catalogue = plainCatalogue(
+    members.map((member) => ({ ...member, address: member.address.replace(/:\d+$/, "") })),
+  );
+  return catalogue.services().map((service) => serviceJson(service));
 }

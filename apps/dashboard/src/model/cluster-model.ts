@@ -4,6 +4,7 @@
  *
  * A source updates it, and the views read it. Read next: `timeline.ts`, `summary.ts`.
  */
+import type { ServiceJson } from "@x/serf/services";
 import { areCompatible, estimatedRttSeconds, type Coordinate } from "@x/vivaldi";
 import type {
   AgentFigures,
@@ -18,7 +19,7 @@ import type {
 import { FigureHistory } from "./figure-history.ts";
 import { LogLines } from "./log-lines.ts";
 import { byName, isGone, type Condition, type MemberView } from "./member-view.ts";
-import { serviceViews, type ServiceView } from "./services.ts";
+import { ServiceList } from "./services.ts";
 import { shortNamesOf } from "./short-names.ts";
 import { TagChanges } from "./tag-changes.ts";
 import { Timeline } from "./timeline.ts";
@@ -49,6 +50,7 @@ export class ClusterModel implements SourceObserver {
   readonly log = new LogLines();
   connection: Connection = { kind: "connecting" };
   figures: AgentFigures = {};
+  services: ServiceList = new ServiceList([], new Map());
   status: AgentStatus = { doubt: "", missing: [], may: { change: true, keys: true, logs: true } };
   /** Whether a list of members was received. */
   isLoaded = false;
@@ -72,7 +74,6 @@ export class ClusterModel implements SourceObserver {
   #names: readonly string[] | undefined;
   #shortNames: ReadonlyMap<string, string> | undefined;
   #sorted: readonly MemberView[] | undefined;
-  #services: readonly ServiceView[] | undefined;
   #coordinates: ReadonlyMap<string, Coordinate> = new Map();
 
   /** All members by name. */
@@ -91,12 +92,6 @@ export class ClusterModel implements SourceObserver {
   get shortNames(): ReadonlyMap<string, string> {
     this.#shortNames ??= shortNamesOf([...this.#members.keys()]);
     return this.#shortNames;
-  }
-
-  /** All services, those in trouble first. The same array until a member changes. */
-  get services(): readonly ServiceView[] {
-    this.#services ??= serviceViews(this.memberList);
-    return this.#services;
   }
 
   get counts(): Readonly<Record<Condition, number>> {
@@ -189,13 +184,13 @@ export class ClusterModel implements SourceObserver {
     this.#changed();
   }
 
-  /** @param outputs - what the checks of this service say, by member. */
-  outputsRead(service: string, outputs: ReadonlyMap<string, string>): void {
-    for (const [name, output] of outputs) {
-      const member = this.#members.get(name);
-      if (member === undefined || (member.outputs?.get(service) ?? "") === output) continue;
-      this.#put({ ...member, outputs: new Map(member.outputs).set(service, output) });
-    }
+  servicesListed(services: readonly ServiceJson[]): void {
+    this.services = this.services.withList(services);
+    this.#changed();
+  }
+
+  detailsRead(service: ServiceJson): void {
+    this.services = this.services.withDetails(service);
     this.#changed();
   }
 
@@ -258,7 +253,7 @@ export class ClusterModel implements SourceObserver {
         : isKnown
           ? { sinceMs: before.sinceMs, isSinceExact: before.isSinceExact }
           : { sinceMs: atMs, isSinceExact: isExact };
-    const view = { name, address, tags, protocol, condition, outputs: before?.outputs, ...since };
+    const view = { name, address, tags, protocol, condition, ...since };
     this.#put(this.#placed({ ...view, coordinate: undefined, rttMs: undefined }));
   }
 
@@ -319,7 +314,6 @@ export class ClusterModel implements SourceObserver {
 
   #membersChanged(): void {
     this.#sorted = undefined;
-    this.#services = undefined;
     this.memberRevision += 1;
   }
 }

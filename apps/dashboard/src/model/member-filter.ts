@@ -4,32 +4,42 @@
  * A member must match all words. `service:NAME` selects the members with that service, and
  * `service:NAME:STATE` those on which it has that state. `key:text` and `key=text` search in a tag,
  * the name of a condition selects that condition, and all other words are searched in names,
- * addresses and tags. Upper and lower case are the same.
+ * addresses, tags and the ids of instances. Upper and lower case are the same.
  */
+import { shownState } from "@x/serf/services";
 import { CONDITIONS, type MemberView } from "./member-view.ts";
-import { instancesOn } from "./services.ts";
+import type { ServiceList } from "./services.ts";
 
 type Test = (member: MemberView) => boolean;
 
 /** Returns a function that says whether a member matches. An empty text matches all members. */
-export function memberFilter(text: string): (member: MemberView) => boolean {
-  const tests = text.toLowerCase().split(/\s+/).filter(Boolean).map(testOf);
+export function memberFilter(text: string, services: ServiceList): (member: MemberView) => boolean {
+  const tests = text
+    .toLowerCase()
+    .split(/\s+/)
+    .filter(Boolean)
+    .map((word) => testOf(word, services));
   return (member) => tests.every((test) => test(member));
 }
 
-function testOf(word: string): Test {
+function testOf(word: string, services: ServiceList): Test {
   if (CONDITIONS.some((each) => each === word)) return ({ condition }) => condition === word;
   const [, key = "", value = ""] = /^([^:=]+)[:=](.*)$/.exec(word) ?? [];
   const isAnywhere: Test = ({ address, name, tags }) =>
     name.toLowerCase().includes(word) ||
     address.includes(word) ||
-    Object.values(tags).some((tag) => tag.toLowerCase().includes(word));
+    Object.values(tags).some((tag) => tag.toLowerCase().includes(word)) ||
+    services.on(name).some((each) => `${each.id} ${each.address}`.toLowerCase().includes(word));
   if (key === "") return isAnywhere;
   const hasService: Test = (member) =>
     key === "service" &&
-    instancesOn(member).some(({ service, state }) =>
-      [service, `${service}:${state}`].some((text) => text.toLowerCase() === value),
-    );
+    services
+      .on(member.name)
+      .some((each) =>
+        [each.service, `${each.service}:${shownState(each)}`].some(
+          (text) => text.toLowerCase() === value,
+        ),
+      );
   // An address with a port looks like a tag, so both are tried.
   return (member) =>
     hasService(member) ||

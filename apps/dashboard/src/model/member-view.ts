@@ -25,8 +25,6 @@ export interface MemberView {
   readonly sinceMs: number;
   /** False if the member was already in this condition when the page was opened. */
   readonly isSinceExact: boolean;
-  /** What its checks said when they were last asked, by service. */
-  readonly outputs?: ReadonlyMap<string, string> | undefined;
   readonly coordinate: Coordinate | undefined;
   /**
    * The estimated round-trip time from the agent's own member, in milliseconds. A member that is

@@ -1,75 +1,99 @@
-/** The services of the cluster, read from the tags of its members. */
+/**
+ * The services of the cluster, as the gateway's catalogue lists them. The page only sorts them: which
+ * instances exist, and which get traffic, is decided there.
+ */
 import {
-  instancesOf,
+  type InstanceJson,
   isDrainTag,
+  isStateTag,
+  type LastResort,
   readServiceTag,
-  servicesOf,
-  type ServiceInstance,
+  type ServiceJson,
+  shownState,
 } from "@x/serf/services";
 import { byName, type MemberView } from "./member-view.ts";
 
-interface Provider {
-  readonly name: string;
-  readonly status: string;
-  readonly tags: MemberView["tags"];
-  readonly outputs: MemberView["outputs"];
-}
+/** An instance, with the name of its service. */
+export type InstanceView = InstanceJson & { readonly service: string };
 
-export interface InstanceView extends Omit<ServiceInstance<Provider>, "state"> {
-  /** `standby`: critical on purpose, because another instance is the active one. */
-  readonly state: ServiceInstance["state"] | "standby";
-  /** What its check says if it does not pass; empty while that is not known. */
-  readonly output: string;
-}
+/** The word that the page shows for an instance. */
+export type ShownState = ReturnType<typeof shownState>;
 
-/** `down`: no instance is usable. `degraded`: some are not, and not on purpose. */
-export type ServiceHealth = "down" | "degraded" | "healthy";
+/**
+ * - `down`: no instance gets traffic.
+ * - `last-resort`: only instances that are not usable do.
+ * - `degraded`: some are not usable, and not on purpose.
+ */
+export type ServiceHealth = "down" | "last-resort" | "degraded" | "healthy";
 
 export interface ServiceView {
   readonly name: string;
+  /** Members that have left do not count. */
   readonly instances: readonly InstanceView[];
   readonly usableCount: number;
+  readonly lastResort: LastResort | undefined;
   readonly health: ServiceHealth;
   /** The instances that do not pass, the worst first. */
   readonly notPassing: readonly InstanceView[];
 }
 
-const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "degraded", "healthy"];
-const STATE_ORDER: readonly string[] = ["critical", "failed", "warning", "draining", "standby"];
-/** The output of a check that stands by. Source: docs/services.md, "One active instance". */
-const STANDBY = /^standby\b/i;
+const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "last-resort", "degraded", "healthy"];
+const FAULTS: readonly ShownState[] = ["critical", "held", "failed"];
+const STATE_ORDER: readonly ShownState[] = [...FAULTS, "warning", "draining", "standby"];
 /** Up to this number a card names each instance. */
 export const NAMED_LIMIT = 4;
 
-/** The services of these members, the worst off first. Members that have left do not count. */
-export function serviceViews(members: readonly MemberView[]): readonly ServiceView[] {
-  const providers = members.map(asProvider).filter(({ status }) => status !== "left");
-  return servicesOf(providers)
-    .map((service) => {
-      const instances = service.instances.map(withOutput);
-      const notPassing = instances
-        .filter(({ state }) => state !== "passing")
-        .toSorted((one, other) => {
-          const urgency = STATE_ORDER.indexOf(one.state) - STATE_ORDER.indexOf(other.state);
-          return urgency || byName(one.member.name, other.member.name);
-        });
-      const isDegraded = notPassing.some(({ state }) => state === "critical" || state === "failed");
-      const health = service.usableCount === 0 ? "down" : isDegraded ? "degraded" : "healthy";
-      return { ...service, instances, health, notPassing } as const;
-    })
-    .toSorted(
-      (one, other) =>
-        HEALTH_ORDER.indexOf(one.health) - HEALTH_ORDER.indexOf(other.health) ||
-        one.usableCount / one.instances.length - other.usableCount / other.instances.length ||
-        Math.sign(other.notPassing.length) - Math.sign(one.notPassing.length),
-    );
+/** Immutable: after a change there is a new object. */
+export class ServiceList {
+  /** The worst off first. */
+  readonly all: readonly ServiceView[];
+  readonly #listed: readonly ServiceJson[];
+  readonly #detailed: ReadonlyMap<string, ServiceJson>;
+  readonly #byMember = new Map<string, InstanceView[]>();
+
+  /** @param detailed - by name, the services for which outputs and drains were fetched. */
+  constructor(listed: readonly ServiceJson[], detailed: ReadonlyMap<string, ServiceJson>) {
+    this.#listed = listed;
+    this.#detailed = detailed;
+    const views = listed.map((service) => {
+      const instances = withDetails(service, detailed.get(service.name));
+      for (const instance of instances) {
+        const others = this.#byMember.get(instance.name);
+        if (others === undefined) this.#byMember.set(instance.name, [instance]);
+        else others.push(instance);
+      }
+      return viewOf(service, instances);
+    });
+    this.all = views.filter(({ instances }) => instances.length > 0).sort(byUrgency);
+  }
+
+  /** The instances of one member. */
+  on(member: string): readonly InstanceView[] {
+    return this.#byMember.get(member) ?? [];
+  }
+
+  /** Takes a new list. The details of a service stay while any of its instances does not pass. */
+  withList(listed: readonly ServiceJson[]): ServiceList {
+    const kept = listed.filter(({ instances }) => instances.some(hasDetails));
+    const names = new Set(kept.map(({ name }) => name));
+    return new ServiceList(listed, new Map([...this.#detailed].filter(([key]) => names.has(key))));
+  }
+
+  withDetails(service: ServiceJson): ServiceList {
+    return new ServiceList(this.#listed, new Map(this.#detailed).set(service.name, service));
+  }
+}
+
+/** Whether the member of this instance can be asked why it does not pass, or since when. */
+export function hasDetails({ state }: InstanceJson): boolean {
+  return state === "warning" || state === "critical" || state === "draining";
 }
 
 /** What a service's card says about the instances that do not pass. */
 export interface Troubles {
   readonly named: readonly InstanceView[];
   /** How many others there are in each state, the worst first. */
-  readonly unnamed: readonly { readonly state: InstanceView["state"]; readonly count: number }[];
+  readonly unnamed: readonly { readonly state: ShownState; readonly count: number }[];
 }
 
 /**
@@ -78,48 +102,67 @@ export interface Troubles {
  */
 export function troublesOf({ notPassing }: ServiceView): Troubles {
   if (notPassing.length <= NAMED_LIMIT) return { named: notPassing, unnamed: [] };
-  const groups = STATE_ORDER.map((state) => notPassing.filter((each) => each.state === state));
+  const groups = STATE_ORDER.map((state) =>
+    notPassing.filter((each) => shownState(each) === state),
+  );
   return {
     // The second of two needs no more room than "and 1 more".
     named: groups.flatMap((group) => (group.length === 2 ? group : group.slice(0, 1))),
     unnamed: groups.flatMap(([first, ...others]) =>
       first !== undefined && others.length > 1
-        ? [{ state: first.state, count: others.length }]
+        ? [{ state: shownState(first), count: others.length }]
         : [],
     ),
   };
 }
 
-/** The services of one member. */
-export function instancesOn(member: MemberView): readonly InstanceView[] {
-  return instancesOf(asProvider(member)).map(withOutput);
-}
-
-/** The tags that say more than {@link instancesOn} does. */
-export function plainTags(member: MemberView): readonly (readonly [string, string])[] {
-  const hasServices = instancesOn(member).length > 0;
-  return Object.entries(member.tags).filter(([key, value]) => {
-    if (isDrainTag(key)) return !hasServices;
-    return key !== "role" && readServiceTag(key, value) === undefined;
+/** The tags of a member that say more than its instances do. */
+export function plainTags(
+  { tags }: MemberView,
+  instances: readonly InstanceView[],
+): readonly (readonly [string, string])[] {
+  return Object.entries(tags).filter(([key, value]) => {
+    if (isDrainTag(key)) return instances.length === 0;
+    return key !== "role" && !isServiceTag(key, value);
   });
 }
 
-/** Whether the member of this instance can be asked why its check does not pass. */
-export function hasOutput({ check, member }: Pick<InstanceView, "check" | "member">): boolean {
-  return check !== "passing" && member.status === "alive";
+/** Whether a tag announces a service or its state. */
+export function isServiceTag(key: string, value: string): boolean {
+  return isStateTag(key) || readServiceTag(key, value) !== undefined;
 }
 
-function withOutput(instance: ServiceInstance<Provider>): InstanceView {
-  const { member, service, state } = instance;
-  const output = hasOutput(instance) ? (member.outputs?.get(service)?.trim() ?? "") : "";
-  return {
-    ...instance,
-    output,
-    state: state === "critical" && STANDBY.test(output) ? "standby" : state,
-  };
+/** Tells an instance apart from the others of its service. */
+export function instanceKey({ name, id }: InstanceJson): string {
+  return JSON.stringify([name, id]);
 }
 
-function asProvider({ condition, name, outputs, tags }: MemberView): Provider {
-  const status = condition === "suspect" ? "alive" : condition === "leaving" ? "left" : condition;
-  return { name, status, tags, outputs };
+/** Details count only while the instance has the state for which they were fetched. */
+function withDetails(listed: ServiceJson, detailed: ServiceJson | undefined): InstanceView[] {
+  const details = new Map(detailed?.instances.map((each) => [instanceKey(each), each]));
+  return listed.instances.map((instance) => {
+    const known = hasDetails(instance) ? details.get(instanceKey(instance)) : undefined;
+    return { ...(known?.state === instance.state && known), ...instance, service: listed.name };
+  });
+}
+
+function viewOf(service: ServiceJson, all: readonly InstanceView[]): ServiceView {
+  const { name, usable: usableCount, last_resort: lastResort } = service;
+  const instances = all.filter(({ state }) => state !== "left");
+  const urgency = (instance: InstanceView): number => STATE_ORDER.indexOf(shownState(instance));
+  const notPassing = instances
+    .filter(({ state }) => state !== "passing")
+    .sort((one, other) => urgency(one) - urgency(other) || byName(one.name, other.name));
+  const isDegraded = notPassing.some((instance) => FAULTS.includes(shownState(instance)));
+  let health: ServiceHealth = isDegraded ? "degraded" : "healthy";
+  if (usableCount === 0) health = lastResort === undefined ? "down" : "last-resort";
+  return { name, instances, usableCount, lastResort, health, notPassing };
+}
+
+function byUrgency(one: ServiceView, other: ServiceView): number {
+  return (
+    HEALTH_ORDER.indexOf(one.health) - HEALTH_ORDER.indexOf(other.health) ||
+    one.usableCount / one.instances.length - other.usableCount / other.instances.length ||
+    Math.sign(other.notPassing.length) - Math.sign(one.notPassing.length)
+  );
 }

@@ -4,10 +4,9 @@
  *
  * The result is data without markup, so that tests can check it and screen readers can read it.
  */
-import { readServiceTag } from "@x/serf/services";
 import type { ClusterModel } from "./cluster-model.ts";
 import { byName, type MemberView } from "./member-view.ts";
-import type { ServiceView } from "./services.ts";
+import { isServiceTag, type ServiceView } from "./services.ts";
 import type { TimelineEntry } from "./timeline.ts";
 import { countText, numberText } from "./time-text.ts";
 
@@ -98,11 +97,15 @@ export function summaryOf(model: ClusterModel): Summary {
 }
 
 /** Why the page may not show everything, in sentences. */
-export function caveatsOf({
-  counts: { missing },
-  status: { doubt },
-}: ClusterModel): readonly string[] {
+export function caveatsOf({ counts, services, status }: ClusterModel): readonly string[] {
+  const [{ missing }, { doubt }] = [counts, status];
   const caveats: string[] = [];
+  if (services.all.some(isKept)) {
+    caveats.push(
+      "Instances on failed members still get traffic from here. " +
+        "The page of another agent shows whether only this one has lost them.",
+    );
+  }
   if (doubt !== "") {
     caveats.push(`This list may be incomplete: ${doubt}.`);
   }
@@ -117,17 +120,24 @@ export function caveatsOf({
 }
 
 /** The state of the services, in a sentence; `undefined` if there are none, or it is not known. */
-export function serviceSummaryOf({
-  counts,
-  services,
-  status,
-}: ClusterModel): Pick<Summary, "tone" | "sentence"> | undefined {
+export function serviceSummaryOf(
+  model: ClusterModel,
+): Pick<Summary, "tone" | "sentence"> | undefined {
+  const { counts, status } = model;
+  const services = model.services.all;
   const [worst] = services;
   // An agent that has not found its cluster knows only its own services.
   if (worst === undefined || status.doubt !== "") return undefined;
   const down = services.filter(({ health }) => health === "down");
-  if (down.length > 0) {
-    return { tone: "failure", sentence: `${subjectOf(down)} no usable instance.` };
+  const kept = services.filter(isKept);
+  const resorting = services.filter((each) => each.health === "last-resort" && !isKept(each));
+  const sentences = [
+    ...(kept.length === 0 ? [] : [`This agent may be cut off: it keeps the ${listsText(kept)}.`]),
+    ...(down.length === 0 ? [] : [`${subjectOf(down)} no usable instance.`]),
+    ...(resorting.length === 0 ? [] : [`${subjectOf(resorting)} only a last resort.`]),
+  ];
+  if (sentences.length > 0) {
+    return { tone: down.length > 0 ? "failure" : "warning", sentence: sentences.join(" ") };
   }
   const degraded = services.filter(({ health }) => health === "degraded");
   if (degraded.length > 1) {
@@ -149,14 +159,28 @@ export function serviceSummaryOf({
 export function titleOf({ connection, counts, services, status }: ClusterModel): string {
   if (connection.kind === "lost") return "Disconnected – Serf";
   if (status.doubt !== "") return "No cluster found – Serf";
-  const [worst] = services;
+  const [worst] = services.all;
+  if (services.all.some(isKept)) return "Perhaps cut off – Serf";
   if (worst?.health === "down") return `${worst.name} is down – Serf`;
   if (counts.failed > 0) return `${counts.failed} failed – Serf`;
   if (counts.missing > 0) return `${counts.missing} missing – Serf`;
-  if (worst?.health === "degraded") {
+  if (worst !== undefined && worst.health !== "healthy") {
     return `${worst.name} ${worst.usableCount}/${worst.instances.length} – Serf`;
   }
   return counts.alive > 0 ? `${counts.alive} alive – Serf` : "Serf";
+}
+
+/** Whether its traffic goes to the instances of failed members. */
+function isKept({ lastResort }: ServiceView): boolean {
+  return lastResort === "failed-member";
+}
+
+/** Such as "list of web", "lists of cache, db and web" or "lists of a, b, c and 4 more". */
+function listsText(services: readonly ServiceView[]): string {
+  const names = services.map(({ name }) => name).toSorted(byName);
+  const isLong = names.length > NAMED_LIMIT + 1;
+  const last = isLong ? `${numberText(names.splice(NAMED_LIMIT).length)} more` : names.pop();
+  return names.length === 0 ? `list of ${last}` : `lists of ${names.join(", ")} and ${last}`;
 }
 
 /** Such as "web has", "db and web have" or "5 services have". */
@@ -215,7 +239,7 @@ function sharedTag(
   if (first === undefined || affected.length < 3) return undefined;
   const healthy = all.filter(({ condition }) => condition === "alive");
   const shared = Object.entries(first.tags)
-    .filter(([key, value]) => readServiceTag(key, value) === undefined)
+    .filter(([key, value]) => !isServiceTag(key, value))
     .filter(([key, value]) => affected.every(({ tags }) => tags[key] === value))
     .map(([key, value]) => ({
       text: `${key}=${value}`,

@@ -1,5 +1,5 @@
 /** Says what a change of tags means, above all for services. Its event has only the new tags. */
-import { instancesOf } from "@x/serf/services";
+import { instancesOf, readDocumentTag, shownState } from "@x/serf/services";
 import type { MemberHappening, MemberRecord } from "../source/cluster-source.ts";
 
 type Tags = MemberRecord["tags"];
@@ -60,15 +60,24 @@ function serviceChange(before: Tags, after: Tags): string | undefined {
   const changes = [...new Set([...now.keys(), ...old.keys()])]
     .filter((service) => old.get(service) !== now.get(service))
     .map((service) => `${service} is ${now.get(service) ?? "gone"}`);
-  return changes.length === 0 ? undefined : changes.join(", ");
+  return changes.length === 0 ? documentChange(before, after) : changes.join(", ");
+}
+
+/** Plain tags show one instance of each name. Of the others, an event tells the states only. */
+function documentChange(before: Tags, after: Tags): string | undefined {
+  const [old, now] = [readDocumentTag(before), readDocumentTag(after)];
+  if (old?.hash !== now?.hash) return "a change of its instances";
+  const states = new Set(now?.states.filter((state, index) => state !== old?.states[index]));
+  return [...states].map((state) => `an instance is ${state ?? "gone"}`).join(", ") || undefined;
 }
 
 function statesOf(tags: Tags): ReadonlyMap<string, string> {
   const instances = instancesOf({ name: "", status: "alive", tags });
   return new Map(
-    instances.map(({ check, service, state }) => [
-      service,
-      state === check || check === "passing" ? state : `${check} and ${state}`,
-    ]),
+    instances.map((instance) => {
+      const { check, service, state, withheld = check } = instance;
+      const isBoth = state !== check && check !== "passing";
+      return [service, isBoth ? `${withheld} and ${state}` : shownState(instance)];
+    }),
   );
 }

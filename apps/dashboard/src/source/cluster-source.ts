@@ -5,6 +5,7 @@
  * Times are milliseconds since 1970 by the source's clock. In a simulation this clock may run
  * faster or slower than real time.
  */
+import type { ServiceJson } from "@x/serf/services";
 import type { Coordinate } from "@x/vivaldi";
 
 /** A member's status, as the agent reports it. */
@@ -99,6 +100,8 @@ export interface SourceObserver {
   connectionChanged(connection: Connection): void;
   /** The complete list with members of every status. It replaces the list before. */
   membersListed(members: readonly MemberRecord[], atMs: number): void;
+  /** All services, without the outputs of checks. It replaces the list before. */
+  servicesListed(services: readonly ServiceJson[]): void;
   /** `isPast`: the event is older than the list, so it does not change a status. */
   happened(happening: Happening, isPast: boolean): void;
   coordinatesKnown(coordinates: ReadonlyMap<string, Coordinate>): void;
@@ -177,14 +180,15 @@ export interface ClusterSource {
   /** Calls `told` for each answer, the last time with `done`. Aborting ends this. */
   ask(question: Question, told: (answer: Answer) => void, signal: AbortSignal): Promise<void>;
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;
-  /** Starts or ends a drain of the agent's own member, or of one of its services. */
+  /** Starts or ends a drain of the agent's own member, of one of its services, or of one instance. */
   drain?(change: {
     readonly isDrained: boolean;
     readonly service?: string | undefined;
+    readonly id?: string | undefined;
     readonly reason?: string;
   }): Promise<void>;
-  /** What the checks of a service say that do not pass, by member. */
-  checkOutputs?(service: string, signal: AbortSignal): Promise<ReadonlyMap<string, string>>;
+  /** One service, with what only its members know: outputs of checks, and ages of drains. */
+  serviceDetails?(service: string, signal: AbortSignal): Promise<ServiceJson>;
   /** Looks for problems, which takes some seconds. A simulation does not have it. */
   examine?(): Promise<Diagnosis>;
   listKeys(): Promise<KeyResult>;

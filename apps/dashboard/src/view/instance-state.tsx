@@ -1,13 +1,16 @@
-/** Shows the state of one instance of a service, as a symbol and a word. */
+/** Shows one instance of a service: its state as a symbol and a word, its place, and why it is so. */
+import { shownState } from "@x/serf/services";
 import type { ComponentChild } from "preact";
 import type { Condition } from "../model/member-view.ts";
-import type { InstanceView } from "../model/services.ts";
+import type { InstanceView, ShownState } from "../model/services.ts";
+import { durationText, shortClockText } from "../model/time-text.ts";
 import { ConditionSign } from "./member-sign.tsx";
 
 /** Instances have the symbols and colours of members. */
-export const stateSigns: Readonly<Record<InstanceView["state"], Condition>> = {
+export const stateSigns: Readonly<Record<ShownState, Condition>> = {
   passing: "alive",
   warning: "suspect",
+  held: "suspect",
   critical: "failed",
   failed: "failed",
   draining: "leaving",
@@ -21,7 +24,8 @@ export interface InstanceStateProps {
   readonly label?: string;
 }
 
-export function InstanceState({ instance: { state }, label }: InstanceStateProps): ComponentChild {
+export function InstanceState({ instance, label }: InstanceStateProps): ComponentChild {
+  const state = shownState(instance);
   const sign = stateSigns[state];
   return (
     <span class={`condition condition-${sign}`}>
@@ -32,13 +36,37 @@ export function InstanceState({ instance: { state }, label }: InstanceStateProps
   );
 }
 
-/** Why an instance does not pass: the reason of its drain, and the output of its check. */
-export function InstanceReason({ instance }: { readonly instance: InstanceView }): ComponentChild {
-  const { drainReason, output, state } = instance;
-  const reasons = [state === "draining" ? drainReason : undefined, output];
-  return reasons.filter(Boolean).map((text, index) => (
-    <p key={index} class="output" title={text}>
-      <bdi>{text}</bdi>
-    </p>
-  ));
+export interface InstanceFactsProps {
+  readonly instance: InstanceView;
+  readonly nowMs: number;
+}
+
+/** Its id and address, since when it does not pass, the reason of its drain, and its check's output. */
+export function InstanceFacts({ instance, nowMs }: InstanceFactsProps): ComponentChild {
+  const { address, id, output, reason, service, state } = instance;
+  const facts = [id === service ? address : `${id} at ${address}`, ...notesOf(instance, nowMs)];
+  return (
+    <>
+      <p class="soft instance-facts">
+        <bdi>{facts.join(", ")}</bdi>
+      </p>
+      {[state === "draining" ? reason : "", output?.trim()].filter(Boolean).map((text, index) => (
+        <p key={index} class="output" title={text}>
+          <bdi>{text}</bdi>
+        </p>
+      ))}
+    </>
+  );
+}
+
+function notesOf(instance: InstanceView, nowMs: number): readonly string[] {
+  const { drain, held_until: heldUntil, serving, since, state } = instance;
+  const isDrained = state === "draining";
+  const [start, end] = isDrained ? [drain?.since, drain?.until] : [since, heldUntil];
+  return [
+    start && `for ${durationText(nowMs - Date.parse(start))}`,
+    isDrained && drain?.account && `by ${drain.account}`,
+    end && `${isDrained ? "" : "held "}until ${shortClockText(Date.parse(end), nowMs)}`,
+    serving && state !== "passing" && "still gets traffic",
+  ].flatMap((note) => note || []);
 }

@@ -40,7 +40,7 @@ export function MemberDrawer(props: MemberDrawerProps): ComponentChild {
         <Facts member={member} nowMs={nowMs} />
       )}
       {member !== undefined && more}
-      {member !== undefined && <MemberServices {...{ member, model, source }} />}
+      {member !== undefined && <MemberServices {...{ member, model, source, nowMs }} />}
       <h3>History</h3>
       {history.length === 0 ? (
         <p class="soft">Nothing has happened to it since this page was opened.</p>

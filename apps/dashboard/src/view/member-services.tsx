@@ -4,22 +4,28 @@ import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
 import { isGone, type MemberView } from "../model/member-view.ts";
-import { instancesOn, type InstanceView } from "../model/services.ts";
+import type { InstanceView } from "../model/services.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { ActionNote } from "./action-note.tsx";
 import { useAction } from "./action-state.ts";
-import { useCheckOutputs } from "./check-outputs.ts";
-import { InstanceReason, InstanceState } from "./instance-state.tsx";
+import { useInstanceDetails } from "./instance-details.ts";
+import { InstanceFacts, InstanceState } from "./instance-state.tsx";
 
 export interface MemberServicesProps {
   readonly member: MemberView;
   readonly model: ClusterModel;
   readonly source: ClusterSource;
+  readonly nowMs: number;
 }
 
-export function MemberServices({ member, model, source }: MemberServicesProps): ComponentChild {
-  const instances = instancesOn(member);
-  useCheckOutputs({ model, source }, instances);
+export function MemberServices({
+  member,
+  model,
+  source,
+  nowMs,
+}: MemberServicesProps): ComponentChild {
+  const instances = model.services.on(member.name);
+  useInstanceDetails({ model, source }, instances);
   const isOwn = member.name === model.ownName;
   const canDrain = source.drain !== undefined && model.status.may.change && !isGone(member);
   if (instances.length === 0 && !(isOwn && canDrain)) return null;
@@ -29,15 +35,19 @@ export function MemberServices({ member, model, source }: MemberServicesProps): 
       {instances.length === 0 && <p class="soft">It announces none.</p>}
       <ul class="instances">
         {instances.map((instance) => (
-          <li key={instance.service}>
+          <li key={`${instance.service} ${instance.id}`}>
             <p>
-              <span>
-                <bdi>{instance.service}</bdi>
-                {instance.port !== undefined && <span class="soft"> port {instance.port}</span>}
-              </span>{" "}
-              <InstanceState instance={instance} />
+              <bdi>{instance.service}</bdi> <InstanceState instance={instance} />
             </p>
-            <InstanceReason instance={instance} />
+            <InstanceFacts instance={instance} nowMs={nowMs} />
+            {[
+              ...instance.service_tags,
+              ...Object.entries(instance.meta).map((pair) => pair.join("=")),
+            ].map((text, index) => (
+              <span class="tag tag-whole" key={index}>
+                <bdi>{text}</bdi>
+              </span>
+            ))}
           </li>
         ))}
       </ul>
@@ -51,7 +61,7 @@ export function MemberServices({ member, model, source }: MemberServicesProps): 
   );
 }
 
-interface DrainFormProps extends MemberServicesProps {
+interface DrainFormProps extends Omit<MemberServicesProps, "nowMs"> {
   readonly instances: readonly InstanceView[];
 }
 
@@ -67,18 +77,28 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
       return "Drained. It gets no new traffic.";
     });
   };
-  const end = (service?: string): void => {
+  const end = (which: { service?: string; id?: string } = {}): void => {
     void run(async () => {
-      await source.drain?.({ isDrained: false, service });
+      await source.drain?.({ isDrained: false, ...which });
       return "The drain has ended.";
     });
   };
   const isDrained = drainReason(member.tags) !== undefined;
-  const drainedAlone = instances.filter(({ service }) => drainTagName(service) in member.tags);
-  const lastOf = instances
-    .filter(({ isUsable }) => isUsable)
-    .map(({ service }) => service)
-    .filter((name) => model.services.find((each) => each.name === name)?.usableCount === 1);
+  // Without a tag for its name, a drained instance is drained by its id.
+  const otherDrains = new Map(
+    instances
+      .filter(({ state }) => state === "draining")
+      .flatMap(({ id, service }): (readonly [string, Parameters<typeof end>[0]])[] => {
+        if (drainTagName(service) in member.tags) return [[service, { service }]];
+        return isDrained ? [] : [[id, { id }]];
+      }),
+  );
+  const lastOf = model.services.all
+    .filter(({ instances: all, usableCount }) => {
+      const serving = all.filter((each) => each.serving);
+      return usableCount > 0 && serving.every(({ name }) => name === member.name);
+    })
+    .map(({ name }) => name);
   return (
     <>
       {isAsked ? (
@@ -113,9 +133,9 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
           <button type="button" onClick={() => (isDrained ? end() : setAsked(true))}>
             {isDrained ? "End the drain" : "Drain this member …"}
           </button>
-          {drainedAlone.map(({ service }) => (
-            <button type="button" key={service} onClick={() => end(service)}>
-              End the drain of <bdi>{service}</bdi>
+          {[...otherDrains].map(([label, which]) => (
+            <button type="button" key={label} onClick={() => end(which)}>
+              End the drain of <bdi>{label}</bdi>
             </button>
           ))}
         </div>

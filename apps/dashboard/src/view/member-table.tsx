@@ -9,7 +9,7 @@ import type { ComponentChild } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import type { MemberView } from "../model/member-view.ts";
 import { inOldOrder, inOrder, type Order, type SortKey } from "../model/member-order.ts";
-import { instancesOn, plainTags } from "../model/services.ts";
+import { type InstanceView, plainTags, type ServiceList } from "../model/services.ts";
 import { rttText } from "../model/time-text.ts";
 import { InstanceState } from "./instance-state.tsx";
 import { MemberName, ShortNames } from "./member-name.tsx";
@@ -33,6 +33,7 @@ const COLUMNS: readonly { readonly key: SortKey | undefined; readonly title: str
 
 export interface MemberTableProps {
   readonly members: readonly MemberView[];
+  readonly services: ServiceList;
   readonly nowMs: number;
   readonly chosen: string | undefined;
   readonly ownName: string | undefined;
@@ -40,7 +41,7 @@ export interface MemberTableProps {
 }
 
 export function MemberTable(props: MemberTableProps): ComponentChild {
-  const { members, nowMs, chosen, ownName, open } = props;
+  const { members, services, nowMs, chosen, ownName, open } = props;
   const [order, setOrder] = useState<Order>({ key: "condition", isReversed: false });
   const [isRead, setRead] = useState(false);
   const [range, setRange] = useState({ first: 0, count: 40 });
@@ -136,6 +137,7 @@ export function MemberTable(props: MemberTableProps): ComponentChild {
             <Row
               key={member.name}
               member={member}
+              instances={services.on(member.name)}
               nowMs={nowMs}
               index={firstIndex + index}
               isActive={firstIndex + index === Math.min(active, sorted.length - 1)}
@@ -210,6 +212,7 @@ function Heading({ title, sortKey, order, choose }: HeadingProps): ComponentChil
 
 interface RowProps {
   readonly member: MemberView;
+  readonly instances: readonly InstanceView[];
   readonly nowMs: number;
   readonly index: number;
   readonly isActive: boolean;
@@ -220,9 +223,8 @@ interface RowProps {
 }
 
 function Row(props: RowProps): ComponentChild {
-  const { member, nowMs, index, isActive, isChosen, isOwn, open, focused } = props;
+  const { member, instances, nowMs, index, isActive, isChosen, isOwn, open, focused } = props;
   const { address, condition, isSinceExact, name, rttMs, sinceMs } = member;
-  const instances = instancesOn(member);
   const moreCount = instances.length - INSTANCE_LIMIT;
   return (
     <tr
@@ -258,12 +260,16 @@ function Row(props: RowProps): ComponentChild {
       <td class="column-tags">
         {isOwn && <span class="tag own">this agent</span>}
         {instances.slice(0, INSTANCE_LIMIT).map((instance) => (
-          <span class="tag tag-service" key={`service ${instance.service}`}>
-            <InstanceState instance={instance} label={instance.service} />
+          <span
+            class="tag tag-service"
+            key={`${instance.service} ${instance.id}`}
+            title={`${instance.service} at ${instance.address}`}
+          >
+            <InstanceState instance={instance} label={instance.id} />
           </span>
         ))}
         {moreCount > 0 && <span class="tag">and {moreCount} more</span>}
-        {plainTags(member).map(([key, value]) => (
+        {plainTags(member, instances).map(([key, value]) => (
           <span class="tag" key={key}>
             <bdi>
               {key}={value}

@@ -91,6 +91,7 @@ export function MembersPanel(props: MembersPanelProps): ComponentChild {
         </p>
       ) : (
         <MemberTable
+          services={model.services}
           members={found}
           nowMs={nowMs}
           chosen={chosen}

@@ -1,12 +1,13 @@
 /** One card for each service: how many instances are usable, and why the others are not. */
+import { lastResortText, shownState } from "@x/serf/services";
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
-import { NAMED_LIMIT, troublesOf, type ServiceView } from "../model/services.ts";
+import { instanceKey, NAMED_LIMIT, troublesOf, type ServiceView } from "../model/services.ts";
 import { countText, numberText } from "../model/time-text.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
-import { useCheckOutputs } from "./check-outputs.ts";
-import { InstanceReason, InstanceState, stateSigns } from "./instance-state.tsx";
+import { useInstanceDetails } from "./instance-details.ts";
+import { InstanceFacts, InstanceState, stateSigns } from "./instance-state.tsx";
 import { MemberLink, MemberLinks } from "./member-name.tsx";
 
 const CARDS_SHOWN = 8;
@@ -16,16 +17,17 @@ const PIECES_LIMIT = 24;
 export interface ServicesPanelProps {
   readonly model: ClusterModel;
   readonly source: ClusterSource;
+  readonly nowMs: number;
   readonly open: (name: string) => void;
   readonly filter: (text: string) => void;
 }
 
 export function ServicesPanel(props: ServicesPanelProps): ComponentChild {
-  const { model, open, filter } = props;
-  const { services } = model;
+  const { model, nowMs, open, filter } = props;
+  const services = model.services.all;
   const [showsAll, setShowsAll] = useState(false);
   const shown = showsAll ? services : services.slice(0, CARDS_SHOWN);
-  useCheckOutputs(
+  useInstanceDetails(
     props,
     shown.flatMap(({ notPassing }) => notPassing),
   );
@@ -34,7 +36,7 @@ export function ServicesPanel(props: ServicesPanelProps): ComponentChild {
     <section class="services-panel" aria-label="Services">
       <ul class="services">
         {shown.map((service) => (
-          <Card key={service.name} {...{ service, open, filter }} />
+          <Card key={service.name} {...{ service, nowMs, open, filter }} />
         ))}
       </ul>
       {shown.length < services.length && (
@@ -46,12 +48,12 @@ export function ServicesPanel(props: ServicesPanelProps): ComponentChild {
   );
 }
 
-interface CardProps extends Pick<ServicesPanelProps, "open" | "filter"> {
+interface CardProps extends Pick<ServicesPanelProps, "nowMs" | "open" | "filter"> {
   readonly service: ServiceView;
 }
 
-function Card({ service, open, filter }: CardProps): ComponentChild {
-  const { health, instances, name, usableCount } = service;
+function Card({ service, nowMs, open, filter }: CardProps): ComponentChild {
+  const { health, instances, lastResort, name, usableCount } = service;
   const { named, unnamed } = troublesOf(service);
   const listMembers = (): void => filter(`service:${name}`);
   return (
@@ -66,16 +68,18 @@ function Card({ service, open, filter }: CardProps): ComponentChild {
         </span>
       </h2>
       <Bar service={service} />
+      {lastResort !== undefined && (
+        <p class="instance last-resort">Last resort: {lastResortText(lastResort)}.</p>
+      )}
       {named.length === 0 && instances.length <= NAMED_LIMIT && (
-        <MemberLinks names={instances.map(({ member }) => member.name)} open={open} />
+        <MemberLinks names={[...new Set(instances.map((each) => each.name))]} open={open} />
       )}
       {named.map((instance) => (
-        <div class="instance" key={instance.member.name}>
+        <div class="instance" key={instanceKey(instance)}>
           <p>
-            <MemberLink name={instance.member.name} open={open} />{" "}
-            <InstanceState instance={instance} />
+            <MemberLink name={instance.name} open={open} /> <InstanceState instance={instance} />
           </p>
-          <InstanceReason instance={instance} />
+          <InstanceFacts instance={instance} nowMs={nowMs} />
         </div>
       ))}
       {unnamed.map(({ count, state }) => (
@@ -96,7 +100,7 @@ function Card({ service, open, filter }: CardProps): ComponentChild {
 function Bar({ service }: { readonly service: ServiceView }): ComponentChild {
   const { instances } = service;
   const pieces = Object.entries(stateSigns).flatMap(([state, sign]) => {
-    const { length } = instances.filter((instance) => instance.state === state);
+    const { length } = instances.filter((instance) => shownState(instance) === state);
     if (instances.length <= PIECES_LIMIT) return Array.from({ length }, () => ({ sign, size: 1 }));
     return length === 0 ? [] : [{ sign, size: length }];
   });

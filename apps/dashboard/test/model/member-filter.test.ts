@@ -24,6 +24,8 @@ describe("memberFilter", () => {
     ["fe80::7", ["db-1"]],
     ["constructor", []],
   ])("%j finds %j", (text, names) => {
-    expect(model.memberList.filter(memberFilter(text)).map(({ name }) => name)).toEqual(names);
+    expect(
+      model.memberList.filter(memberFilter(text, model.services)).map(({ name }) => name),
+    ).toEqual(names);
   });
 });

@@ -5,19 +5,20 @@ import { memberFilter } from "../../src/model/member-filter.ts";
 import { troublesOf } from "../../src/model/services.ts";
 import { caveatsOf, serviceSummaryOf } from "../../src/model/summary.ts";
 import type { MemberRecord } from "../../src/source/cluster-source.ts";
-import { record } from "../support/member-records.ts";
+import { record, servicesJson } from "../support/member-records.ts";
 
 const passing = { tags: { "service.web": "80:passing" } };
 const critical = { tags: { "service.web": "80:critical" } };
 const drained = { tags: { ...passing.tags, "serf.drain": "new disk" } };
+const standby = { tags: { ...critical.tags, "serf.withheld": "web:standby" } };
+const held = { tags: { ...critical.tags, "serf.withheld": "web:held" } };
 const database = { tags: { role: "db" } };
 
 function modelOf(...members: readonly Partial<MemberRecord>[]): ClusterModel {
   const model = new ClusterModel();
-  model.membersListed(
-    members.map((more, index) => record(`m${index}`, more)),
-    1_000,
-  );
+  const listed = members.map((more, index) => record(`m${index}`, more));
+  model.membersListed(listed, 1_000);
+  model.servicesListed(servicesJson(listed));
   return model;
 }
 
@@ -28,6 +29,10 @@ describe("the services of the page", () => {
     ["Both services are up.", [passing, database]],
     ["web runs on 1 of 2 instances.", [passing, critical, database]],
     ["web runs on 1 of 2 instances.", [passing, { ...passing, status: "failed" }]],
+    ["web is up.", [passing, standby, standby]],
+    ["web runs on 1 of 3 instances.", [passing, standby, held]],
+    ["web has no usable instance.", [standby, standby]],
+    ["web has only a last resort.", [held, critical]],
     ["web has no usable instance.", [critical, drained, database]],
     ["db and web have no usable instance.", [critical, { ...database, status: "failed" }]],
   ])("are summed up as %j", (sentence, members) => {
@@ -45,11 +50,11 @@ describe("the services of the page", () => {
       ["m4 critical", "m5 critical", "m0 failed", "m6 draining", "3 more failed"],
     ],
   ])("name an instance in every state that does not pass (%#)", (members, lines) => {
-    const cards = modelOf(...members).services.map(troublesOf);
+    const cards = modelOf(...members).services.all.map(troublesOf);
 
     expect(
       cards.flatMap(({ named, unnamed }) => [
-        ...named.map(({ member, state }) => `${member.name} ${state}`),
+        ...named.map(({ name, state }) => `${name} ${state}`),
         ...unnamed.map(({ count, state }) => `${count} more ${state}`),
       ]),
     ).toEqual(lines);
@@ -60,12 +65,12 @@ describe("the services of the page", () => {
     const cache = { tags: { role: "cache" } };
     const { services } = modelOf(cache, database, database, lostDatabase, passing, critical);
 
-    expect(services.map(({ name }) => name)).toEqual(["web", "db", "cache"]);
+    expect(services.all.map(({ name }) => name)).toEqual(["web", "db", "cache"]);
   });
 
   it("can be searched for by their state", () => {
-    const { memberList } = modelOf(passing, critical, drained);
-    const found = memberList.filter(memberFilter("service:web:draining"));
+    const { memberList, services } = modelOf(passing, critical, drained);
+    const found = memberList.filter(memberFilter("service:web:draining", services));
 
     expect(found.map(({ name }) => name)).toEqual(["m2"]);
   });
@@ -91,38 +96,64 @@ describe("the services of the page", () => {
     ]);
   });
 
-  it("are up while the other instances stand by, but not without an active one", () => {
-    const model = modelOf(passing, critical, critical);
-    const read = (m1: string, m2: string): string | undefined => {
-      model.outputsRead("web", new Map(Object.entries({ m1, m2 })));
-      return serviceSummaryOf(model)?.sentence;
-    };
+  it("say that this agent may be cut off, and which lists it keeps", () => {
+    const tags = Object.fromEntries(
+      ["web", "api", "db"].map((name) => [`service.${name}`, "80:passing"]),
+    );
+    const members = [record("m0", { tags, status: "failed" })];
+    const model = modelOf(...members);
 
-    expect(read("standby", "connection refused")).toBe("web runs on 1 of 3 instances.");
-    expect(read("standby", "Standby: a replica")).toBe("web is up.");
-    model.happened({ kind: "member-failed", atMs: 2_000, names: ["m0"] }, false);
-    expect(serviceSummaryOf(model)?.sentence).toBe("web has no usable instance.");
+    model.servicesListed(servicesJson(members, { isServing: true }));
+
+    expect(serviceSummaryOf(model)).toEqual({
+      tone: "warning",
+      sentence: "This agent may be cut off: it keeps the lists of api, db and web.",
+    });
+    expect(caveatsOf(model).join()).toContain("still get traffic");
   });
 
-  it("stay usable while their member is only suspected", () => {
-    const model = modelOf(passing, passing);
-    model.happened({ kind: "member-suspected", atMs: 2_000, names: ["m1"] }, false);
+  it("keep the output of a check until its instance has another state", () => {
+    const model = modelOf(critical, critical);
+    const [web] = servicesJson([record("m0", critical), record("m1", critical)]);
+    if (web === undefined) throw new Error("no service");
+    model.detailsRead({
+      ...web,
+      instances: web.instances.map((each) => ({ ...each, output: "500" })),
+    });
 
-    expect(model.services[0]?.usableCount).toBe(2);
+    model.servicesListed(servicesJson([record("m0", critical), record("m1", drained)]));
+
+    expect(model.services.all[0]?.instances.map(({ output }) => output)).toEqual([
+      "500",
+      undefined,
+    ]);
+  });
+
+  it("tell in the timeline of a standby, and of an instance that only a document lists", () => {
+    const withLetters = (letters: string) => ({
+      tags: { ...passing.tags, "serf.services": `abc:${letters}` },
+    });
+    const model = modelOf(passing, withLetters("pp"));
+    const members = [record("m0", standby), record("m1", withLetters("ph"))];
+    model.happened({ kind: "member-update", atMs: 3_000, names: ["m0", "m1"], members }, false);
+
+    expect(model.timeline.entries.map((entry) => entryText(entry).verb)).toEqual([
+      "reports web is standby",
+      "reports an instance is held",
+    ]);
   });
 
   it("can be searched for, whichever tag announces them", () => {
-    const { memberList } = modelOf(
+    const { memberList, services } = modelOf(
       passing,
       database,
       { tags: { role: "web" } },
       { tags: { role: "web2" } },
     );
 
-    expect(memberList.filter(memberFilter("service:web")).map(({ name }) => name)).toEqual([
-      "m0",
-      "m2",
-    ]);
+    expect(
+      memberList.filter(memberFilter("service:web", services)).map(({ name }) => name),
+    ).toEqual(["m0", "m2"]);
   });
 
   it("explain a change of tags in the timeline, also if a list has shown it first", () => {

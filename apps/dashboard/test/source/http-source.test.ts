@@ -41,6 +41,7 @@ class Notes implements SourceObserver {
     return this.memberCount;
   }
 
+  servicesListed(): void {}
   happened(): void {}
   coordinatesKnown(): void {}
   figuresRead(): void {}

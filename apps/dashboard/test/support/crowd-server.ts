@@ -6,6 +6,7 @@
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { dashboardFiles } from "../../build.mjs";
+import { servicesJson } from "./member-records.ts";
 
 export interface CrowdMember {
   readonly name: string;
@@ -138,6 +139,7 @@ export class CrowdServer {
       };
     }
     if (path === "/v1/status") return { agent: { answers: this.agent === "there", fault: "gone" } };
+    if (path === "/v1/services") return { services: servicesJson(this.members) };
     if (path === "/v1/doctor") return { findings: [FINDING] };
     if (path !== "/v1/coordinates") return undefined;
     return { coordinates: this.members.map(({ name }, index) => ({ name, ...placeOf(index) })) };

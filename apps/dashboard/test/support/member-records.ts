@@ -1,3 +1,4 @@
+import { Catalogue, type ServiceJson, serviceJson, type TaggedMember } from "@x/serf/services";
 import type { MemberRecord } from "../../src/source/cluster-source.ts";
 
 export function record(name: string, more: Partial<MemberRecord> = {}): MemberRecord {
@@ -14,4 +15,16 @@ export function record(name: string, more: Partial<MemberRecord> = {}): MemberRe
 /** `m0`, `m1`, … */
 export function records(count: number): readonly MemberRecord[] {
   return Array.from({ length: count }, (_, index) => record(`m${index}`));
+}
+
+/** What `/v1/services` says of these members. @param isServing - whether failed ones still answer. */
+export function servicesJson(
+  members: readonly TaggedMember[],
+  { isServing = false } = {},
+): readonly ServiceJson[] {
+  const catalogue = new Catalogue({ makesTries: isServing });
+  const placed = members.map((member) => ({ ...member, address: "10.0.0.1" }));
+  const own = { name: "balancer", status: "alive", tags: {} };
+  catalogue.update({ self: own.name, members: [own, { ...own, name: "other" }, ...placed] }, 0);
+  return catalogue.services().map((service) => serviceJson(service));
 }

@@ -4,6 +4,7 @@
  * Fields that are missing or have another type become empty, so that the page works with older and
  * newer gateways.
  */
+import type { ServiceJson } from "@x/serf/services";
 import type { Coordinate } from "@x/vivaldi";
 import type {
   AgentFigures,
@@ -67,10 +68,9 @@ export function readStatus(answer: unknown): GatewayStatus {
   };
 }
 
-/** The outputs of the checks of one service, by member. */
-export function readOutputs(answer: unknown): ReadonlyMap<string, string> {
-  const instances = listOf(fieldsOf(answer)["instances"]).map(fieldsOf);
-  return new Map(instances.map(({ name, output }) => [textOf(name), textOf(output)]));
+/** The gateway that serves the page is of its version, so services are taken as they come. */
+export function readServices(answer: unknown): readonly ServiceJson[] {
+  return listOf(fieldsOf(answer)["services"]) as readonly ServiceJson[];
 }
 
 export function readCoordinates(answer: unknown): ReadonlyMap<string, Coordinate> {

@@ -4,6 +4,7 @@
  * If the gateway does not answer, it tries again, with pauses of up to ten seconds, and continues
  * where it stopped.
  */
+import type { ServiceJson } from "@x/serf/services";
 import type {
   AgentStatus,
   Answer,
@@ -24,7 +25,7 @@ import {
   readHappening,
   readKeyResult,
   readMembers,
-  readOutputs,
+  readServices,
   readStatus,
   recordId,
   timeOf,
@@ -51,6 +52,13 @@ const RETRY_MS = { first: 500, most: 10_000 };
  * Events say which members have changed. The list is read after them, in case an event was lost.
  */
 const LIST_AFTER_EVENT_MS = 1_000;
+/**
+ * A document or the result of a connection try comes a moment after its event, and causes none. So
+ * the services are read several times after each event, with growing pauses.
+ */
+const SERVICES_PAUSE_MS = { first: 200, growth: 3, most: 30_000, withLastResort: 5_000 };
+/** The list of a large cluster is long. Reading it takes at most this share of the time. */
+const SERVICES_TIME_SHARE = 0.1;
 /** Events and log lines that are older than this are history, not news. */
 const PAST_MS = 2_000;
 
@@ -64,7 +72,7 @@ export class HttpSource implements ClusterSource {
   /** Whether the agent reports suspicions as events. Then they need not be read from its log. */
   #hearsSuspicions = false;
   #wake: (() => void) | undefined;
-  /** Reads the members again soon. */
+  /** Reads the members and the services again soon. */
   #relist: (() => void) | undefined;
 
   /** @param storage - stores the token after the user has typed it, and the charts. */
@@ -131,19 +139,18 @@ export class HttpSource implements ClusterSource {
   }
 
   async drain(change: Parameters<NonNullable<ClusterSource["drain"]>>[0]): Promise<void> {
-    const { isDrained, reason, service } = change;
-    const query = service === undefined ? "" : `?service=${encodeURIComponent(service)}`;
-    if (!isDrained) await this.#client.json("DELETE", `v1/drain${query}`);
+    const { isDrained, reason, ...which } = change;
+    if (!isDrained) await this.#client.json("DELETE", "v1/drain", { body: which });
     else
       await this.#client.json("PUT", "v1/drain", {
-        body: { service, reason: reason || undefined },
+        body: { ...which, reason: reason || undefined },
       });
     this.#relist?.();
   }
 
-  async checkOutputs(service: string, signal: AbortSignal): Promise<ReadonlyMap<string, string>> {
+  async serviceDetails(service: string, signal: AbortSignal): Promise<ServiceJson> {
     const path = `v1/services/${encodeURIComponent(service)}`;
-    return readOutputs(await this.#client.json("GET", path, { signal }));
+    return (await this.#client.json("GET", path, { signal })) as ServiceJson;
   }
 
   async examine(): Promise<Diagnosis> {
@@ -189,7 +196,11 @@ export class HttpSource implements ClusterSource {
         if (live === undefined) {
           live = new AbortController();
           const whileLive = AbortSignal.any([signal, live.signal]);
-          this.#relist = this.#listMembers(observer, whileLive);
+          const lists = [
+            this.#listMembers(observer, whileLive),
+            this.#listServices(observer, whileLive),
+          ];
+          this.#relist = () => lists.forEach((soon) => soon());
           void this.#followCoordinates(observer, whileLive);
           void this.#followEvents(observer, log, whileLive);
           if (agentStatus.may.logs) void this.#followLog(observer, log, whileLive);
@@ -242,6 +253,7 @@ export class HttpSource implements ClusterSource {
   async #readLastData(observer: SourceObserver): Promise<boolean> {
     try {
       observer.membersListed(await this.#members(), this.nowMs());
+      observer.servicesListed(await this.#services());
       return true;
     } catch {
       // A gateway that never had a connection to its agent has no data.
@@ -251,6 +263,33 @@ export class HttpSource implements ClusterSource {
 
   async #members(): Promise<ReturnType<typeof readMembers>> {
     return readMembers(await this.#client.json("GET", "v1/members"));
+  }
+
+  async #services(): Promise<readonly ServiceJson[]> {
+    return readServices(await this.#client.json("GET", "v1/services"));
+  }
+
+  /** Reads the services now, and more often for a while after each call of the returned function. */
+  #listServices(observer: SourceObserver, signal: AbortSignal): () => void {
+    const { first, growth, most, withLastResort } = SERVICES_PAUSE_MS;
+    let news = new AbortController();
+    const follow = async (): Promise<void> => {
+      let pauseMs = first;
+      while (!signal.aborted) {
+        pauseMs = news.signal.aborted ? first * growth : Math.min(most, pauseMs * growth);
+        news = new AbortController();
+        const startMs = performance.now();
+        // `#followFigures` reports connection errors.
+        const services = await this.#services().catch(() => undefined);
+        if (services !== undefined && !signal.aborted) observer.servicesListed(services);
+        if (services?.some((each) => each.last_resort)) pauseMs = Math.min(pauseMs, withLastResort);
+        const restMs = (performance.now() - startMs) / SERVICES_TIME_SHARE;
+        await sleep(Math.min(most, Math.max(first, restMs)), signal);
+        await sleep(pauseMs, AbortSignal.any([signal, news.signal]));
+      }
+    };
+    void follow();
+    return () => news.abort();
   }
 
   /** Reads the members regularly, and soon after each call of the returned function. */
