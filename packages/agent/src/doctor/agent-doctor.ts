@@ -3,6 +3,7 @@
  * wherever the operator is, and can send from the member's socket.
  */
 import type { RunningSerf } from "@x/serf/node";
+import { followServices } from "@x/serf/services/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { Readiness } from "../readiness.ts";
 import type { Ask } from "./collect/gossiped-pings.ts";
@@ -58,6 +59,7 @@ function patientOf(agent: ExaminedAgent): Patient {
     ask,
     members: () => Promise.resolve(serf.members.map((each) => ({ ...each, ...each.endpoint }))),
     stats: () => Promise.resolve(backend.stats()),
+    followServices: (options) => followServices(serf, { ...options, makesTries: true }),
     readiness: () => agent.readiness,
     log() {
       const now = readMarkedLog(backend);

@@ -1,5 +1,6 @@
 /** The doctor beside an agent that cannot examine itself: HashiCorp's, or an older one of ours. */
 import type { RpcClient } from "../rpc/client/rpc-client.ts";
+import { followServices } from "../catalogue/follow-services.ts";
 import { findAgentProcess } from "./collect/agent-process.ts";
 import { diagnosisOf } from "./rules/diagnosis.ts";
 import { examine, ownAddresses } from "./collect/examine.ts";
@@ -44,6 +45,7 @@ export async function diagnoseOverRpc(
     ask: (query) => client.query(query, cancellable),
     members: () => client.members(cancellable),
     stats: () => client.stats(cancellable),
+    followServices: (options) => followServices(client, options),
     readiness: () => undefined,
     log: () => log,
     testPaths: (input) => queryPaths(patient, input),

@@ -1,76 +1,21 @@
-import { instancesOf } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
-import { diagnosisOf } from "../../src/doctor/rules/diagnosis.ts";
-import type {
-  Examination,
-  JoinAttempt,
-  Path,
-  SeenMember,
-} from "../../src/doctor/facts/examination.ts";
-import type { Diagnosis, Finding } from "../../src/doctor/rules/finding.ts";
 import { parseChains } from "../../src/doctor/collect/firewall-chains.ts";
+import type { Examination, JoinAttempt, SeenMember } from "../../src/doctor/facts/examination.ts";
 import { failedPings, loggedJoinAttempts, readLog } from "../../src/doctor/facts/log-lines.ts";
-
-function member(name: string, number: number, change: Partial<SeenMember> = {}): SeenMember {
-  return { name, address: `10.0.0.${number}`, port: 7946, status: "alive", tags: {}, ...change };
-}
-
-const NOW_MS = Date.UTC(2026, 11, 18, 10);
-const self = member("a", 1);
-const [b, c, d] = [member("b", 2), member("c", 3), member("d", 4)];
-const network = {
-  interfaces: new Map([["10.0.0.1", "ens5"]]),
-  tcp: "answers",
-  sourceAddress: "10.0.0.1",
-  chains: [],
-} as const;
-
-function path(to: SeenMember, change: Partial<Path> = {}): Path {
-  return { member: to, tcp: "answers", udp: "works", delayMs: 1, ...change };
-}
-
-const all = (change: Partial<Path>): Path[] => [b, c, d].map((to) => path(to, change));
-const onlyB = (change: Partial<Path>): Path[] => [path(b, change), path(c), path(d)];
-
-/** What member `a` finds in a healthy cluster of four, with changes. */
-function diagnosis(change: Partial<Examination> = {}, rpcAddress?: string): Diagnosis {
-  const { paths = all({}) } = change;
-  const examination: Examination = {
-    nowMs: NOW_MS,
-    self,
-    members: [
-      self,
-      ...paths.map((each) => each.member).filter(({ status }) => status !== "missing"),
-    ],
-    paths,
-    isEncrypted: true,
-    lamportTime: 12,
-    healthScore: 0,
-    readiness: undefined,
-    joinAttempts: [],
-    answeringAddresses: new Set(),
-    callers: [],
-    network,
-    host: { isLinux: true, pid: 1, userId: 0, unwritable: [], unchecked: [] },
-    settings: { bind: "0.0.0.0", advertise: "", keyringFile: "" },
-    log: [],
-    instances: [],
-    unchecked: [],
-    ...change,
-  };
-  return diagnosisOf(examination, rpcAddress);
-}
-
-function find(change?: Partial<Examination>, rpcAddress?: string): readonly Finding[] {
-  return diagnosis(change, rpcAddress).findings;
-}
-
-/** Kind, member, and the command of the remedy. */
-function brief(change: Partial<Examination>, rpcAddress?: string): string[] {
-  return find(change, rpcAddress).map(
-    ({ kind, member: who, fix }) => `${kind} ${who}: ${fix.split("    # ")[0]}`,
-  );
-}
+import {
+  all,
+  b,
+  brief,
+  c,
+  d,
+  diagnosis,
+  find,
+  member,
+  network,
+  onlyB,
+  path,
+  self,
+} from "../support/examinations.ts";
 
 function logOf(...lines: readonly string[]): Pick<Examination, "log"> {
   const timed = lines.map((line) => (/^\d/.test(line) ? line : `10:00:00 ${line}`));
@@ -127,6 +72,15 @@ describe("findings about paths", () => {
       "nft insert rule inet filter input ip saddr 10.0.0.1 accept    # on b",
       "Packets between this agent and b are lost both ways, though others reach both.",
       "nft insert rule inet filter input ip saddr 10.0.0.2 accept    # here",
+    ]);
+  });
+
+  it("do not blame this machine for two paths that alone are cut", () => {
+    const cut = { udp: "lost", tcp: "unanswered", worksWithOthers: true } as const;
+
+    expect(find({ paths: [path(b, cut), path(c, cut), path(d)] })).toMatchObject([
+      { member: "b" },
+      { member: "c" },
     ]);
   });
 
@@ -432,52 +386,5 @@ describe("findings from the log", () => {
     expect(brief(logOf(conflict.replace("for b.", "for $(reboot) x.")))).toEqual([
       "duplicate-name $(reboot) x: serf agent '-node=$(reboot) x-2' ...",
     ]);
-  });
-});
-
-describe("findings about services", () => {
-  function withTags(...tags: readonly Record<string, string>[]): Partial<Examination> {
-    const members = [b, c, d].map((each, index) => ({ ...each, tags: tags[index] ?? {} }));
-    const instances = members
-      .flatMap(instancesOf)
-      .map((each) => ({ ...each, output: "HTTP 500\nrm -rf" }));
-    return { paths: members.map((each) => path(each)), instances };
-  }
-
-  it("are one for instances that fail alike, with the output on one line", () => {
-    const critical = { "service.web": "80:critical" };
-
-    expect(find(withTags(critical, critical, { "service.web": "80:passing" }))).toMatchObject([
-      {
-        service: "web",
-        member: "b, c",
-        problem: "The service web is critical on b, c.",
-        evidence: 'Its check says "HTTP 500\\nrm -rf".',
-      },
-    ]);
-  });
-
-  it("name instances on standby only if no instance is usable", () => {
-    const [standby, active] = [{ "service.db": "5432:critical" }, { "service.db": "5432:passing" }];
-    const saying = (outputs: readonly string[], ...tags: Record<string, string>[]): string[] => {
-      const { instances = [], ...rest } = withTags(...tags);
-      const said = instances.map((each, index) => ({ ...each, output: outputs[index] ?? "" }));
-      return find({ ...rest, instances: said }).map(({ problem }) => problem);
-    };
-
-    expect(saying(["standby: a replica", "Standby"], standby, standby, active)).toEqual([]);
-    expect(saying(["standby", "standbys lost"], standby, standby, active)).toEqual([
-      "The service db is critical on c.",
-    ]);
-    expect(saying(["standby", "standby"], standby, standby)).toEqual([
-      "The service db is critical on b, c, and no instance is usable.",
-    ]);
-  });
-
-  it("name a drain only if it leaves no instance", () => {
-    const drained = { "service.db": "5432:passing", "serf.drain.db": "backup" };
-
-    expect(brief(withTags(drained, { "service.db": "5432:passing" }))).toEqual([]);
-    expect(brief(withTags(drained))).toEqual(["not-responding b: serf drain -off -service=db"]);
   });
 });

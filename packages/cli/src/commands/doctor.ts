@@ -6,6 +6,7 @@ import { type Command, exitFailure, formatFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
 import { LiveLines, paint } from "../format/live-lines.ts";
 import { withFormat } from "../output-format.ts";
+import { lastResortNote } from "../format/service-line.ts";
 import { shownJson, shownText } from "../format/shown-text.ts";
 
 /** `serf doctor`. */
@@ -48,7 +49,11 @@ export const doctorCommand: Command = {
 
 function diagnosisText(diagnosis: Diagnosis): string {
   const { findings, services = [], unchecked = [] } = diagnosis;
-  const counts = services.map(({ name, usable, total }) => [name, `${usable}/${total}`]);
+  const counts = services.map(({ name, usable, total, last_resort: lastResort }) => [
+    name,
+    `${usable}/${total}`,
+    ...lastResortNote({ lastResort }),
+  ]);
   const paragraphs = [
     ...(counts.length === 0 ? [] : [formatColumns(counts)]),
     summaryText(diagnosis),

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { joinHostPort } from "@x/agent/flags";
 import type { RpcClient, RpcEvent, RpcMember } from "@x/agent/rpc-client";
-import { CHECK_QUERY, servicesOf } from "@x/agent/services";
+import { CHECK_QUERY, DOCUMENT_QUERY, followServices } from "@x/agent/services";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
@@ -14,6 +14,9 @@ import { shownText } from "../format/shown-text.ts";
 
 /** How often values that cause no events are read, in milliseconds. */
 const REFRESH_MS = 2_000;
+/** How long the first screen waits for the documents of members, in milliseconds. */
+const DOCUMENTS_MS = 2_000;
+const OWN_QUERIES: readonly string[] = [CHECK_QUERY, DOCUMENT_QUERY];
 const EVENT_COUNT = 5;
 /** For how many members round-trip times are shown, since each needs a call. */
 const RTT_COUNT = 100;
@@ -45,10 +48,11 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
   const screen = new LiveLines(terminal);
   const quit = (terminal.isInteractive ? terminal.quit : undefined) ?? terminal.interrupt;
   const services = new ServiceOverview((query) => client.query(query));
+  const catalogue = await followServices(client, { waitMs: DOCUMENTS_MS });
   const show = async (): Promise<void> => {
     const overview = await readOverview(client, events);
     const lines = [
-      ...(await services.lines(servicesOf(overview.members), terminal)),
+      ...(await services.lines(catalogue.services(), terminal)),
       ...overviewLines(overview, invocation),
     ];
     if (terminal.isInteractive) screen.show(lines);
@@ -69,12 +73,14 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
   } catch (error) {
     if (quit.aborted) return 0;
     throw error;
+  } finally {
+    await catalogue.close();
   }
 }
 
 async function follow(stream: AsyncIterable<RpcEvent>, events: string[]): Promise<void> {
   for await (const event of stream) {
-    if (event.kind === "query" && event.name === CHECK_QUERY) continue;
+    if (event.kind === "query" && OWN_QUERIES.includes(event.name)) continue;
     events.push(`${new Date().toTimeString().slice(0, 8)}  ${eventText(event)}`);
     if (events.length > EVENT_COUNT) events.shift();
   }

@@ -14,7 +14,9 @@ export function usableText({ usableCount, instances }: Service): string {
 }
 
 /** What a service's last resort is; nothing if it has none. */
-export function lastResortNote({ lastResort }: CatalogueService): readonly string[] {
+export function lastResortNote({
+  lastResort,
+}: Pick<CatalogueService, "lastResort">): readonly string[] {
   return lastResort === undefined ? [] : [`last resort: ${lastResortText(lastResort)}`];
 }
 

@@ -1,26 +1,30 @@
 /** The services at the top of `serf top`, with the instances that do not pass. */
 import {
-  type AddressedMember,
   type AskCluster,
+  type CatalogueService,
   fetchCheckOutputs,
-  type Service,
-  type ServiceInstance,
-  serviceJson,
+  type Instance,
+  instanceJson,
+  type ShownDetails,
+  shownState,
 } from "@x/agent/services";
 import type { Terminal } from "../terminal.ts";
 import { formatColumns } from "./columns.ts";
 import { paint } from "./live-lines.ts";
-import { instanceCells, lineText, usableText } from "./service-line.ts";
+import { instanceCells, lastResortNote, lineText, usableText } from "./service-line.ts";
 
 /** So many instances are listed, since the members need room too. */
 const INSTANCE_COUNT = 8;
-/** A query is gossiped to all members, so outputs are not fetched for every screen. */
-const OUTPUT_AGE_MS = 10_000;
+/** A query is gossiped to all members, so details are not fetched for every screen. */
+const DETAILS_AGE_MS = 10_000;
+/** The states that are listed, in order. The table of members shows failed ones anyway. */
+const LISTED: readonly string[] = ["critical", "held", "warning", "draining", "failed", "standby"];
+const ON_PURPOSE: readonly string[] = ["draining", "standby"];
 
-/** Remembers the outputs of checks between two screens. */
+/** Remembers what the members have said between two screens. */
 export class ServiceOverview {
   readonly #ask: AskCluster;
-  #fetched: { key: string; atMs: number; outputs: readonly (string | undefined)[] } | undefined;
+  #fetched: { key: string; atMs: number; details: readonly ShownDetails[] } | undefined;
 
   constructor(ask: AskCluster) {
     this.#ask = ask;
@@ -28,49 +32,52 @@ export class ServiceOverview {
 
   /** @returns no lines for a cluster without services. */
   async lines(
-    services: readonly Service<AddressedMember>[],
+    services: readonly CatalogueService[],
     terminal: Terminal,
   ): Promise<readonly string[]> {
     if (services.length === 0) return [];
+    const rankOf = (instance: Instance): number => LISTED.indexOf(shownState(instance));
     const troubled = services
       .flatMap(({ instances }) => instances)
-      .filter(({ state }) => state !== "passing" && state !== "left")
-      // The table of members shows failed ones anyway.
-      .sort((left, right) => Number(left.state === "failed") - Number(right.state === "failed"));
+      .filter((instance) => rankOf(instance) >= 0)
+      .sort((left, right) => rankOf(left) - rankOf(right));
     const instances = troubled.slice(0, INSTANCE_COUNT);
-    const outputs = await this.#outputs(instances);
-    const rows = serviceJson({ name: "", instances, usableCount: 0 }, outputs).instances.map(
-      (each, index) => [lineText(instances[index]?.service ?? "")].concat(instanceCells(each)),
-    );
+    const details = await this.#details(instances);
+    const serving = new Set(services.flatMap((each) => (each.lastResort ? each.serving : [])));
+    const shown = instances.map((each, index) => {
+      const json = instanceJson(each, { ...details[index], isServing: serving.has(each) });
+      const label = each.id === each.service ? each.service : `${each.service} (${each.id})`;
+      const colour = ON_PURPOSE.includes(shownState(json)) ? "faint" : "bad";
+      return { cells: [lineText(label), ...instanceCells(json)], colour } as const;
+    });
+    const rows = formatColumns(shown.map(({ cells }) => cells)).split("\n");
     const counts = services.map((service) => {
       const colour = service.usableCount > 0 ? "good" : "bad";
       return paint(terminal, colour, `${lineText(service.name)} ${usableText(service)}`);
     });
+    const lastResorts = services.flatMap((service) =>
+      lastResortNote(service).map((note) => `${lineText(service.name)} uses its ${note}`),
+    );
     const moreCount = troubled.length - instances.length;
     return [
       `Services ${counts.join(", ")}`,
       ...[
-        ...(rows.length === 0 ? [] : formatColumns(rows).split("\n")),
+        ...lastResorts.slice(0, INSTANCE_COUNT).map((line) => paint(terminal, "bad", line)),
+        ...shown.map(({ colour }, index) => paint(terminal, colour, rows[index] ?? "")),
         ...(moreCount === 0 ? [] : [`and ${moreCount} more: serf services NAME`]),
-      ].map((line) => `         ${paint(terminal, "bad", line)}`),
+      ].map((line) => `         ${line}`),
     ];
   }
 
-  async #outputs(instances: readonly ServiceInstance[]): Promise<Map<ServiceInstance, string>> {
+  async #details(instances: readonly Instance[]): Promise<readonly ShownDetails[]> {
     const key = JSON.stringify(
-      instances.map((each) => [each.service, each.member.name, each.check]),
+      instances.map((each) => [each.member.name, each.id, each.state, each.check, each.withheld]),
     );
-    if (this.#fetched?.key !== key || performance.now() - this.#fetched.atMs > OUTPUT_AGE_MS) {
+    if (this.#fetched?.key !== key || performance.now() - this.#fetched.atMs > DETAILS_AGE_MS) {
       const found = await fetchCheckOutputs(instances, this.#ask);
-      const outputs = instances.map((each) => found.get(each));
-      this.#fetched = { key, atMs: performance.now(), outputs };
+      const details = instances.map((each) => ({ output: found.get(each) }));
+      this.#fetched = { key, atMs: performance.now(), details };
     }
-    const { outputs } = this.#fetched;
-    return new Map(
-      instances.flatMap((each, index) => {
-        const output = outputs[index];
-        return output === undefined ? [] : [[each, output] as const];
-      }),
-    );
+    return this.#fetched.details;
   }
 }

@@ -38,6 +38,17 @@ describe("serf top", () => {
     ]);
   });
 
+  it("says which instance is held, and that it gets the traffic as a last resort", async () => {
+    const tags = { "service.web": "80:critical", "serf.withheld": "web:held" };
+    agent.memberList = [member("b", { tags })];
+
+    const [first, second, third] = (await agent.serf(["top"], authorized)).stdout.split("\n");
+
+    expect(first).toBe("Services web 0/1");
+    expect(second).toMatch(/web uses its last resort: instances that are held/);
+    expect(third).toMatch(/web {2}b {2}127.0.0.1:80 {2}held {2}gets traffic/);
+  });
+
   it("escapes control characters in names, and ends when the user wants", async () => {
     agent.memberList = [member("x\u001b[2J\ny")];
     const terminal = agent.terminal({ ...authorized, isInteractive: true });

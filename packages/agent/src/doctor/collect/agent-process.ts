@@ -99,11 +99,6 @@ function describe(pid: number): AgentProcess | undefined {
     if (uid === userId) return (mode & 0o200) !== 0;
     return (mode & (groupIds.includes(gid) ? 0o020 : 0o002)) !== 0;
   };
-  return {
-    isLinux: true,
-    pid,
-    userId,
-    config: parts.reduce(mergeConfig, defaultAgentConfig),
-    writer: { locate, mayWrite },
-  };
+  const config = parts.reduce(mergeConfig, defaultAgentConfig);
+  return { isLinux: true, pid, userId, config, writer: { locate, mayWrite } };
 }

@@ -1,7 +1,7 @@
 /** Collects the facts about a cluster. It takes a moment in a healthy one, and some seconds otherwise. */
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
-import { instancesOf } from "@x/serf/services";
+import { serviceJson } from "@x/serf/services";
 import { splitHostPort } from "../../go-text/host-port.ts";
 import { fetchCheckOutputs } from "../../services/check-query.ts";
 import { contact, contactAll, type ContactTarget } from "./contact.ts";
@@ -26,6 +26,7 @@ import { at, someNames } from "../facts/wording.ts";
 const TARGET_LIMIT = 256;
 /** At most so many addresses of no member are contacted. */
 const STRANGER_LIMIT = 32;
+const DOCUMENT_WAIT_MS = 6_000;
 const CLOCKS = ["member_time", "event_time", "query_time"];
 
 /** @throws the error of the agent if it does not answer, or cannot send queries. */
@@ -60,9 +61,9 @@ async function examineOnce(
   const isTroubled =
     tests.acceptsTcp === false ||
     paths.some(({ udp, tcp }) => udp !== "works" || tcp !== "answers");
-  const [contacted, instances, own, chains] = await Promise.all([
+  const [contacted, services, own, chains] = await Promise.all([
     contactAll(strangers),
-    examineServices(patient, members),
+    examineServices(patient),
     patient.isHere ? contact(self) : undefined,
     patient.isHere && isTroubled ? readFirewallChains() : [],
   ]);
@@ -85,7 +86,7 @@ async function examineOnce(
     host: await readHost?.({ self, members }),
     settings: patient.process?.config,
     log,
-    instances,
+    ...services,
     unchecked,
   };
   const returned = changed
@@ -114,11 +115,9 @@ async function testNetwork(
     const acks = await heard;
     const rank = ({ name, status }: SeenMember): number =>
       (status === "left" ? 2 : Number(isPrompt(acks, name))) + Math.random();
-    targets = others
-      .map((member) => [rank(member), member] as const)
-      .sort(([a], [b]) => a - b)
-      .slice(0, TARGET_LIMIT)
-      .map(([, member]) => member);
+    const ranked = others.map((member) => ({ member, rank: rank(member) }));
+    ranked.sort((one, other) => one.rank - other.rank);
+    targets = ranked.slice(0, TARGET_LIMIT).map(({ member }) => member);
     const restCount = others.length - TARGET_LIMIT;
     unchecked.push(
       `The paths to ${restCount} members: ${TARGET_LIMIT} were tested, first those that failed or did not answer a query at once.`,
@@ -193,16 +192,16 @@ function strangersOf(
     .slice(0, STRANGER_LIMIT);
 }
 
+/** Asks a catalogue, and then the members whose instances do not pass. */
 async function examineServices(
   patient: Patient,
-  members: readonly SeenMember[],
-): Promise<Examination["instances"]> {
-  const instances = members.filter(({ status }) => status === "alive").flatMap(instancesOf);
-  const outputs = await fetchCheckOutputs(instances, patient.ask);
-  return instances.map((instance) => {
-    const output = outputs.get(instance);
-    return output === undefined ? instance : { ...instance, output };
-  });
+): Promise<Pick<Examination, "services" | "missingDocuments">> {
+  const catalogue = await patient.followServices({ waitMs: DOCUMENT_WAIT_MS });
+  const [services, missingDocuments] = [catalogue.services(), [...catalogue.missingDocuments()]];
+  await catalogue.close();
+  const instances = services.flatMap((service) => service.instances);
+  const details = await fetchCheckOutputs(instances, patient.ask);
+  return { services: services.map((service) => serviceJson(service, details)), missingDocuments };
 }
 
 /** The addresses of this machine's interfaces that work, each with the name of its interface. */

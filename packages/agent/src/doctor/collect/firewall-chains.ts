@@ -4,17 +4,15 @@
  * Source: nft(8). A packet must be accepted by every base chain of its hook.
  */
 import { execFile } from "node:child_process";
+import { promisify } from "node:util";
 import type { FirewallChain } from "../facts/examination.ts";
 
 const TIMEOUT_MS = 2_000;
 
 /** @returns nothing without nftables, or without the right to read it. */
 export function readFirewallChains(): Promise<readonly FirewallChain[]> {
-  return new Promise((resolve) => {
-    execFile("nft", ["list", "chains"], { timeout: TIMEOUT_MS }, (error, output) =>
-      resolve(error === null ? parseChains(output) : []),
-    );
-  });
+  const listing = promisify(execFile)("nft", ["list", "chains"], { timeout: TIMEOUT_MS });
+  return listing.then(({ stdout }) => parseChains(stdout)).catch(() => []);
 }
 
 /** @param output - of `nft list chains`. */

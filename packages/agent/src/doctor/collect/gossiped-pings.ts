@@ -68,12 +68,8 @@ export async function pingAll(
     if (waiting.size === 0) break;
     if (attempt >= ATTEMPTS && !awaited.every((name) => acks.has(name))) break;
     const startMs = performance.now();
-    for await (const { kind, from } of ask({
-      name: PING_QUERY,
-      ack: true,
-      timeoutMs,
-      ...question,
-    })) {
+    const query = { name: PING_QUERY, ack: true, timeoutMs, ...question };
+    for await (const { kind, from } of ask(query)) {
       const delayMs = performance.now() - startMs;
       if (kind !== "ack") continue;
       if (delayMs < (acks.get(from)?.delayMs ?? Infinity)) {

@@ -63,12 +63,8 @@ function readProgram(text: string): MemberProgram {
   }
   const { program, version, runtime, packet_size: packetSizeBytes } = answer ?? {};
   if (!isShort(program) || !isShort(version) || !isShort(runtime)) return {};
-  return {
-    program,
-    version,
-    runtime,
-    ...(typeof packetSizeBytes === "number" && { packetSizeBytes }),
-  };
+  const size = typeof packetSizeBytes === "number" && { packetSizeBytes };
+  return { program, version, runtime, ...size };
 }
 
 function isShort(value: unknown): value is string {

@@ -1,4 +1,5 @@
 /** What the doctor needs of an agent, whether it runs inside it or talks to it over RPC. */
+import type { FollowedServices } from "@x/serf/services/node";
 import type { Readiness } from "../../readiness.ts";
 import type { Contact, PathTests, SeenMember } from "../facts/examination.ts";
 import type { Acks, Ask } from "./gossiped-pings.ts";
@@ -25,6 +26,8 @@ export interface Patient {
   readonly ask: Ask;
   members(): Promise<readonly SeenMember[]>;
   stats(): Promise<Readonly<Record<string, Readonly<Record<string, string>>>>>;
+  /** The catalogue, with the documents that arrive within this time. */
+  followServices(options: { readonly waitMs: number }): Promise<FollowedServices>;
   readiness(): Readiness | undefined;
   /** The records of the log so far, oldest first. */
   log(): readonly string[];

@@ -8,7 +8,7 @@ import { type Ask, pingAll } from "./gossiped-pings.ts";
 import { fetchPrograms, type MemberProgram } from "./member-programs.ts";
 import { findPassingSizes } from "./packet-sizes.ts";
 import type { PathTestInput } from "./patient.ts";
-import { PROBE_TIMEOUTS_MS, type Prober } from "./prober.ts";
+import { PROBE_TIMEOUTS_MS, type Probe, type Prober } from "./prober.ts";
 import { someNames } from "../facts/wording.ts";
 
 /** The parts of the agent that send. */
@@ -26,7 +26,7 @@ const RELAY_FACTOR = 3;
 const STREAM_BYTES = 4_000;
 /** So many members are asked to open a connection. One that succeeds is enough. */
 const CALLER_LIMIT = 8;
-const HANDSHAKE_TIMEOUT_MS = 3_000;
+const HANDSHAKE: Probe = { path: "handshake", timeoutsMs: [3_000] };
 const KEY_FAILURE = new RegExp(`^(?:malformed|remote-error): .*(?:${KEY_ERRORS})`);
 
 /** @throws if the member has shut down. */
@@ -40,10 +40,8 @@ export async function probePaths(
   const living = targets.filter(isLiving).map(({ name }) => name);
   const [acked, tcp] = await Promise.all([probe(living, { path: "outward" }), contacts]);
   const answers = (name: string): boolean => tcp.get(name) === "answers";
-  const absent = targets
-    .filter((member) => !isLiving(member) && member.status !== "missing")
-    .map(({ name }) => name)
-    .filter(answers);
+  const former = targets.filter((member) => !isLiving(member) && member.status !== "missing");
+  const absent = former.map(({ name }) => name).filter(answers);
   const silent = living.filter((name) => !acked.has(name));
   const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
   const cut = silent.filter((name) => tcp.get(name) === "unanswered");
@@ -53,10 +51,7 @@ export async function probePaths(
     // Others carry both the query and its ack.
     pingAll(ask, alive, { relayFactor, only: cut }),
     probe(absent, { path: "outward" }),
-    probe([...silent.filter(answers), ...absent], {
-      path: "handshake",
-      timeoutsMs: [HANDSHAKE_TIMEOUT_MS],
-    }),
+    probe([...silent.filter(answers), ...absent], HANDSHAKE),
   ]);
   const { areStreamsLost, passing, undecided } = await findPassingSizes({
     probe,
@@ -69,14 +64,7 @@ export async function probePaths(
 
   const pathOf = (name: string): UdpPath => {
     const ack = acked.get(name) ?? returned.get(name);
-    const passingBytes = passing.get(name);
-    if (ack !== undefined) {
-      return {
-        udp: "works",
-        delayMs: ack.delayMs,
-        ...(passingBytes !== undefined && { passingBytes }),
-      };
-    }
+    if (ack) return { udp: "works", delayMs: ack.delayMs, passingBytes: passing.get(name) };
     const failure = handshakes.get(name)?.failure ?? "";
     const refusal = refusalOf(failure);
     if (refusal !== undefined) return { udp: "lost", refusal, hasNoKey: isPlainAnswer(failure) };
@@ -114,11 +102,9 @@ export async function probePaths(
     "the test did not get through. If long TCP messages are lost there, only a correct MTU helps";
   return {
     paths,
-    ...(acceptsTcp !== undefined && { acceptsTcp }),
-    ...(known !== undefined && {
-      areStreamsLost,
-      canShrinkPackets: alive.every((name) => known.get(name)?.packetSizeBytes !== undefined),
-    }),
+    acceptsTcp,
+    areStreamsLost,
+    canShrinkPackets: alive.every((name) => known?.get(name)?.packetSizeBytes !== undefined),
     unchecked: untested.length === 0 ? [] : [`Large packets from ${someNames(untested)}: ${why}.`],
   };
 }

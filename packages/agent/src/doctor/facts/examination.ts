@@ -1,5 +1,6 @@
 /** The facts that an examination collects. The rules read nothing else. */
-import type { ServiceInstance } from "@x/serf/services";
+import type { MissingDocument, ServiceJson } from "@x/serf/services";
+import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import type { CertificateDates } from "../../config/certificate-dates.ts";
 import type { WriteFault } from "../../config/written-file.ts";
 import type { Readiness } from "../../readiness.ts";
@@ -41,21 +42,18 @@ export interface UdpPath {
   /** It refuses because of the key, and has none itself. */
   readonly hasNoKey?: boolean;
   /** Set if larger datagrams are sent on this path, and are lost. */
-  readonly passingBytes?: number;
+  readonly passingBytes?: number | undefined;
 }
 
 /** The way between the agent and one member. */
-export interface Path extends UdpPath {
-  readonly member: SeenMember;
-  readonly tcp: Contact;
-}
+export type Path = UdpPath & { readonly member: SeenMember; readonly tcp: Contact };
 
 /** What the tests of the network have found. */
 export interface PathTests {
   /** By the name of the member. */
   readonly paths: ReadonlyMap<string, UdpPath>;
   /** Whether members can open TCP connections to the agent. Absent if that is not known. */
-  readonly acceptsTcp?: boolean;
+  readonly acceptsTcp?: boolean | undefined;
   /** Whether all members are known to have `packet_size`. Only found out if large packets are lost. */
   readonly canShrinkPackets?: boolean;
   /** Whether long TCP messages are lost where large packets are. */
@@ -101,13 +99,6 @@ export interface Host {
   readonly unchecked: readonly string[];
 }
 
-/** The settings that remedies depend on. */
-export interface KnownSettings {
-  readonly bind: string;
-  readonly advertise: string;
-  readonly keyringFile: string;
-}
-
 /** The last outcome of a join at one address. */
 export type JoinAttempt = Readiness["joinAddresses"][number];
 
@@ -135,11 +126,12 @@ export interface Examination extends Omit<PathTests, "paths"> {
   readonly network: OwnNetwork | undefined;
   /** Absent, like `settings`, if the agent's process was not found. */
   readonly host: Host | undefined;
-  readonly settings: KnownSettings | undefined;
+  readonly settings: Pick<CompleteAgentConfig, "bind" | "advertise" | "keyringFile"> | undefined;
   /** From level DEBUG: the last few hundred lines, and those written meanwhile. */
   readonly log: readonly LogLine[];
-  /** Instances of services on alive members, with the last output of checks that do not pass. */
-  readonly instances: readonly (ServiceInstance & { readonly output?: string })[];
+  /** With what the members say of the instances that do not pass. */
+  readonly services: readonly ServiceJson[];
+  readonly missingDocuments: readonly MissingDocument[];
 }
 
 /** Whether a member takes part, as far as the agent knows. */

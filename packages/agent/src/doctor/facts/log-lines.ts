@@ -62,12 +62,9 @@ export function isSendingForbidden(log: readonly LogLine[]): boolean {
 
 /** The IP addresses from which several connections have come recently. */
 export function frequentCallers(log: readonly LogLine[]): readonly string[] {
-  const pattern = new RegExp(
-    String.raw`^\[DEBUG\] memberlist: Stream connection from=${ENDPOINT}$`,
-  );
-  return [...countRecent(log, pattern)].flatMap(([address, count]) =>
-    count >= CALLER_CONNECTIONS ? [address] : [],
-  );
+  const line = String.raw`^\[DEBUG\] memberlist: Stream connection from=${ENDPOINT}$`;
+  const counts = [...countRecent(log, new RegExp(line))];
+  return counts.flatMap(([address, count]) => (count >= CALLER_CONNECTIONS ? address : []));
 }
 
 /** The reference's words for a message that cannot be decrypted. Source: wire specification §13. */

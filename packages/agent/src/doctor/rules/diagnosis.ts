@@ -2,7 +2,6 @@
  * Applies the rules to the facts, so that each cause has one finding, and what explains most comes
  * first.
  */
-import { servicesOf } from "@x/serf/services";
 import type { Examination } from "../facts/examination.ts";
 import { familyFault } from "./family-finding.ts";
 import type { Diagnosis, Finding } from "./finding.ts";
@@ -20,24 +19,25 @@ const HOST_UNCHECKED =
 
 /** @param rpcAddress - where the operator reaches the agent. */
 export function diagnosisOf(examination: Examination, rpcAddress?: string): Diagnosis {
-  const { host, members, self } = examination;
+  const { host, members, self, services } = examination;
   const serf = agentCommand(rpcAddress);
   const cluster = clusterFindings(examination, serf);
+  // What this agent sees of services may be wrong because of its own faults. And a member that has
+  // taken the last instance of a service with it may be why other services fail.
+  const lost = services.flatMap(({ usable, instances }) => (usable === 0 ? instances : []));
+  const causes = new Set(lost.filter(({ state }) => state === "failed").map(({ name }) => name));
+  const isCause = ({ member }: Finding): boolean =>
+    member === self.name || member.split(", ").some((name) => causes.has(name));
   return {
     findings: [
       ...clockFindings(examination),
-      // What this agent sees of services may be wrong because of these.
-      ...cluster.filter(({ member }) => member === self.name),
+      ...cluster.filter(isCause),
       ...serviceFindings(examination, serf),
-      ...cluster.filter(({ member }) => member !== self.name),
+      ...cluster.filter((finding) => !isCause(finding)),
       ...hostFindings(examination),
     ],
     memberCount: members.length,
-    services: servicesOf(members).map(({ name, instances, usableCount }) => ({
-      name,
-      usable: usableCount,
-      total: instances.length,
-    })),
+    services: services.map(({ instances: _instances, ...counts }) => counts),
     unchecked: [
       // A finding about a failed join says more.
       ...(cluster.some(({ member }) => member === self.name) ? [] : aloneNotes(examination, serf)),
@@ -63,14 +63,10 @@ function clusterFindings(examination: Examination, serf: AgentCommand): readonly
 function pathFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   return [
     ...ownNetworkFindings(examination),
-    ...[...symptomsOf(examination)].flatMap(([symptom, paths]) =>
-      paths.length === 0
-        ? []
-        : [
-            ...memberFindings(examination, symptom, paths, serf),
-            ...networkFindings(examination, symptom, paths),
-          ],
-    ),
+    ...symptomsOf(examination).flatMap(([symptom, paths]) => [
+      ...memberFindings(examination, symptom, paths, serf),
+      ...networkFindings(examination, symptom, paths),
+    ]),
     ...logFindings(examination),
   ];
 }

@@ -1,4 +1,5 @@
 /** The findings of `serf doctor` and the dashboard, as plain data. */
+import type { LastResort } from "@x/serf/services";
 
 /** The kind of problem. Programs may depend on it; later versions may add kinds. */
 export type FindingKind =
@@ -14,6 +15,9 @@ export type FindingKind =
   | "other-label"
   | "other-protocol"
   | "slow"
+  | "several-active"
+  | "old-drain"
+  | "missing-document"
   | "not-responding"
   | "split"
   | "merged"
@@ -27,7 +31,7 @@ export interface Finding {
   readonly kind: FindingKind;
   /** The affected member, or an address if it is not a member. */
   readonly member: string;
-  /** Set if the problem is one of a service on that member. */
+  /** Set if the problem is one of a service on that member. Of several, the first that failed. */
   readonly service?: string;
   /** The problem in one sentence. */
   readonly problem: string;
@@ -46,6 +50,7 @@ export interface ServiceCount {
   readonly name: string;
   readonly usable: number;
   readonly total: number;
+  readonly last_resort?: LastResort;
 }
 
 /** The result of an examination. */

@@ -149,12 +149,9 @@ function downFinding({ paths, member, names, places }: Group, serf: AgentCommand
   const isStopped = paths.every(({ tcp }) => tcp === "refused");
   const isMissing = paths.every((path) => path.member.status === "missing");
   const verb = paths.length === 1 ? "is" : "are";
-  const since = isMissing
-    ? "It is in the snapshot, and has not been seen since this agent's start. "
-    : "";
-  const commands = paths
-    .slice(0, COMMAND_LIMIT)
-    .map((path) => serf("force-leave", [], path.member.name));
+  const since = isMissing ? "It is in the snapshot, and was not seen since the start. " : "";
+  const listed = paths.slice(0, COMMAND_LIMIT);
+  const commands = listed.map((path) => serf("force-leave", [], path.member.name));
   return {
     kind: "unreachable-address",
     member,

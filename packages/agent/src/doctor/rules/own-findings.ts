@@ -32,13 +32,9 @@ function addressFault(examination: Examination): Finding | undefined {
     sourceAddress !== self.address &&
     present.some(({ udp, tcp: other }) => udp === "lost" && other === "answers");
   if (!isVanished && !isWrong) return undefined;
-  const isSameFamily = (other: string): boolean =>
-    other.includes(":") === self.address.includes(":");
-  const address =
-    sourceAddress ??
-    [...interfaces.keys()].find(
-      (other) => isSameFamily(other) && ownNetworkOf(other) === undefined,
-    );
+  const isUsable = (other: string): boolean =>
+    other.includes(":") === self.address.includes(":") && ownNetworkOf(other) === undefined;
+  const address = sourceAddress ?? [...interfaces.keys()].find(isUsable);
   return {
     kind: "unreachable-address",
     member: self.name,
@@ -67,10 +63,9 @@ export function addressFlags({ self, settings }: Examination, address: string): 
 function refusalFault(examination: Examination, serf: AgentCommand): Finding | undefined {
   const { isEncrypted, joinAttempts, paths, self, settings } = examination;
   if (paths.some(({ udp }) => udp !== undefined && udp !== "lost")) return undefined;
+  const present = paths.filter(({ member }) => member.status !== "left");
   const refusing = (refusal: "key" | "label", kind: JoinAttempt["kind"]): readonly string[] => {
-    const members = paths.filter(
-      (path) => path.refusal === refusal && path.member.status !== "left",
-    );
+    const members = present.filter((path) => path.refusal === refusal);
     const attempts = joinAttempts.filter((attempt) => attempt.kind === kind);
     // Of two members, the one that has come back with other settings is the one that joins.
     if (members.length > 1) return members.map(({ member }) => member.name);
@@ -123,19 +118,13 @@ const JOIN_FAULTS: readonly (readonly [JoinAttempt["kind"], what: string, first:
 /** The agent was told where to join, and has not. Addresses of known members have their own findings. */
 export function joinFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const { answeringAddresses, joinAttempts, paths, readiness, self } = examination;
-  const known = new Set(
-    paths.filter(({ member }) => member.status !== "left").map(({ member }) => at(member)),
-  );
+  const present = paths.filter(({ member }) => member.status !== "left");
+  const known = new Set(present.map(({ member }) => at(member)));
   const attempts = joinAttempts.filter(({ address }) => !known.has(address));
   // A command may hold credentials, and so may what it has printed. Only the evidence shows them.
   const secret = attempts.some(isCommand) && ({ quotesLog: true } as const);
-  const make = (
-    problem: string,
-    evidence: string,
-    places: string[],
-    comment: string,
-  ): Finding[] => {
-    const fix = remedy(serf("join", [], ...places), `here${comment}`);
+  const make = (problem: string, evidence: string, to: string[], comment: string): Finding[] => {
+    const fix = remedy(serf("join", [], ...to), `here${comment}`);
     return [{ kind: "split", member: self.name, problem, evidence, fix, ...secret }];
   };
   const left = new Set(paths.filter(({ udp }) => udp === "works").map(({ member }) => at(member)));

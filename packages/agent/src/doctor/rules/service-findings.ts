@@ -1,68 +1,141 @@
 /** Findings about services on alive members. A member that is down has its own finding. */
-import { isDrained, servicesOf } from "@x/serf/services";
+import { drainReason, type InstanceJson, type ServiceJson, shownState } from "@x/serf/services";
 import type { Examination } from "../facts/examination.ts";
+import { quoted, shown, someNames } from "../facts/wording.ts";
 import type { Finding } from "./finding.ts";
 import { type AgentCommand, agentCommand, remedy } from "./remedies.ts";
-import { quoted, shown, someNames } from "../facts/wording.ts";
+
+/** An instance that has a finding, with its service. */
+type Case = InstanceJson & { readonly service: ServiceJson };
+type Group = readonly [Case, ...Case[]];
 
 /** Other members decide how many services there are. */
 const FINDING_LIMIT = 32;
-/** How a check says that it fails on purpose, as that for a primary does on each replica. */
-const STANDBY = /^standby\b/i;
+const OLD_DRAIN_MS = 86_400_000;
+/** The states that may have a finding, in the order of the findings. */
+const STATES: readonly string[] = ["critical", "held", "standby", "draining", "warning"];
 
-/**
- * One finding for the instances of a service that have the same state and the same output. Those that
- * are drained or on standby count only if no instance is usable.
- */
-export function serviceFindings(
-  { instances, members, self }: Examination,
-  serf: AgentCommand,
-): readonly Finding[] {
-  const unusable = new Set(
-    servicesOf(members)
-      .filter(({ usableCount }) => usableCount === 0)
-      .map(({ name }) => name),
-  );
-  const groups = new Map<string, Examination["instances"][number][]>();
-  for (const instance of instances) {
-    const { service, state, output } = instance;
-    const isOnPurpose = state === "draining" || STANDBY.test(output ?? "");
-    if (state === "passing" || (isOnPurpose && !unusable.has(service))) continue;
-    const key = JSON.stringify([state, service, output]);
-    groups.set(key, [...(groups.get(key) ?? []), instance]);
+/** Instances that fail in the same words have one finding. The earliest failure is the likely cause. */
+export function serviceFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
+  const { nowMs, services } = examination;
+  const cases = services
+    .flatMap((service) => service.instances.map((instance) => ({ ...instance, service })))
+    .filter((each) => isTrouble(each, nowMs))
+    .sort((a, b) => rankOf(a) - rankOf(b) || startOf(a, nowMs) - startOf(b, nowMs));
+  const groups = new Map<string, [Case, ...Case[]]>();
+  for (const each of cases) {
+    const key = JSON.stringify([shownState(each), ...causeOf(each)]);
+    if (groups.get(key)?.push(each) === undefined) groups.set(key, [each]);
   }
-  // `critical`, then `draining`, then `warning`.
-  const sorted = [...groups].sort(([left], [right]) => (left < right ? -1 : 1));
-  return sorted.slice(0, FINDING_LIMIT).flatMap(([, group]): Finding[] => {
-    const [first] = group;
-    if (first === undefined) return [];
-    const { drainReason = "", output, service, state } = first;
-    const names = group.map(({ member }) => member.name);
-    const where = someNames(names);
-    const about = { kind: "not-responding", member: names.join(", "), service } as const;
-    const none = unusable.has(service) ? ", and no instance is usable" : "";
-    if (state === "draining") {
-      const flags = ["-off", ...(isDrained(first.member) ? [] : [`-service=${service}`])];
-      const fix = names.includes(self.name)
-        ? remedy(serf("drain", flags), "here")
-        : remedy(agentCommand()("drain", flags), `on ${where}`);
-      const problem = `The service ${shown(service)} is drained on ${where}${none}.`;
-      const evidence = `The reason for the drain is ${quoted(drainReason)}.`;
-      return [{ ...about, problem, evidence, fix }];
-    }
-    const help = STANDBY.test(output ?? "")
-      ? "make one of its instances the active one"
-      : `repair or start the service on ${where}`;
-    return [
-      {
-        ...about,
-        problem: `The service ${shown(service)} is ${state} on ${where}${none}.`,
-        evidence:
-          output === undefined
-            ? "Its check does not pass, and its output did not come."
-            : `Its check says ${quoted(output)}.`,
-        fix: remedy(serf("services", [], service), `here, shows when it passes again; ${help}`),
-      },
-    ];
+  return [
+    ...services.flatMap(severalActive),
+    ...documentFindings(examination),
+    ...[...groups.values()].map((group) => groupFinding(group, examination, serf)),
+  ].slice(0, FINDING_LIMIT);
+}
+
+function isTrouble(each: Case, nowMs: number): boolean {
+  const [state, { instances, usable }] = [shownState(each), each.service];
+  if (state === "draining") return usable === 0 || nowMs - startOf(each, nowMs) > OLD_DRAIN_MS;
+  // If the active instance is critical, that is the finding.
+  if (state === "standby")
+    return usable === 0 && !instances.some((it) => shownState(it) === "critical");
+  return STATES.includes(state);
+}
+
+function rankOf(each: Case): number {
+  return STATES.indexOf(shownState(each));
+}
+
+/** Members that do not say since when come last. */
+function startOf({ drain, since, state }: Case, nowMs: number): number {
+  return Date.parse((state === "draining" ? drain?.since : since) ?? "") || nowMs;
+}
+
+/** What instances of one finding share. An output counts without the address that was checked. */
+function causeOf(each: Case): readonly unknown[] {
+  const { ip, output = "", reason, service, state } = each;
+  if (state === "draining") return [reason, ...drainFlags(each)];
+  const plain = output.replaceAll(/https?:\S+/g, "").replaceAll(ip, "");
+  return plain !== "" && each.withheld === undefined ? [plain] : ["", service.name];
+}
+
+function drainFlags({ id, service, tags }: Case): readonly string[] {
+  if (drainReason(tags) !== undefined) return [];
+  return [drainReason(tags, service.name) === undefined ? `-id=${id}` : `-service=${service.name}`];
+}
+
+function groupFinding(group: Group, examination: Examination, serf: AgentCommand): Finding {
+  const [first] = group;
+  const { address, drain, held_until: heldUntil, id, output, reason = "", since } = first;
+  const [state, service] = [shownState(first), first.service.name];
+  const services = [...new Set(group.map((each) => each.service))];
+  const members = [...new Set(group.map(({ name }) => name))];
+  const [all, where] = [someNames(services.map(({ name }) => name)), someNames(members)];
+  const lost = services.filter(({ usable }) => usable === 0).map(({ name }) => name);
+  const ofLost = services.length > 1 ? ` of ${someNames(lost)}` : "";
+  const none = lost.length === 0 ? "" : `, and no instance${ofLost} is usable`;
+  const word = state === "draining" ? "drained" : state === "standby" ? "on standby" : state;
+  const problem = `The ${services.length > 1 ? `services ${all} are` : `service ${all} is`} ${word} on ${where}${none}.`;
+  const about = { kind: "not-responding", member: members.join(", "), service, problem } as const;
+  const instance = `${shown(id)} at ${shown(address)}`;
+  if (state === "draining") {
+    const by = drain?.account === undefined ? "" : ` by ${shown(drain.account)}`;
+    const evidence = `${instance} is drained${by}${when("since", drain?.since)}: ${quoted(reason)}.`;
+    const isHere = members.length === 1 && first.name === examination.self.name;
+    const command = (isHere ? serf : agentCommand())("drain", ["-off", ...drainFlags(first)]);
+    const kind = lost.length === 0 ? "old-drain" : about.kind;
+    return { ...about, kind, evidence, fix: remedy(command, isHere ? "here" : `on ${where}`) };
+  }
+  const says = output === undefined ? "its output did not come" : `it says ${quoted(output)}`;
+  const evidence =
+    state === "held"
+      ? `${instance} has changed its state too often, and is held${when("until", heldUntil)}.`
+      : `The check of ${instance} has not passed${when("since", since)}; ${says}.`;
+  const help = state === "standby" ? promotion(examination) : `repair or start it on ${where}`;
+  const fix = remedy(serf("services", [], service), `here, shows when it passes again; ${help}`);
+  return { ...about, evidence, fix };
+}
+
+function when(word: string, time: string | undefined): string {
+  return time === undefined ? "" : ` ${word} ${time.replace(/\.\d+Z$/, "Z")}`;
+}
+
+/** A member that this agent cannot reach may have the active instance, and clients. */
+function promotion({ members, paths, readiness }: Examination): string {
+  const isWhole =
+    readiness?.isInDoubt !== true &&
+    members.every(({ status }) => status !== "failed") &&
+    paths.every(({ member, udp }) => member.status === "left" || udp === "works");
+  return isWhole
+    ? "make one of its instances the active one"
+    : "promote no standby while members are out of reach: the active instance may run there";
+}
+
+function severalActive({ instances, name, usable }: ServiceJson): Finding[] {
+  if (usable < 2 || !instances.some((each) => shownState(each) === "standby")) return [];
+  const active = instances.filter(({ serving }) => serving);
+  const members = [...new Set(active.map((each) => each.name))];
+  const member = members.join(", ");
+  const problem = `The service ${shown(name)} has standbys, but ${usable} active instances: on ${someNames(members)}.`;
+  const evidence = `Traffic goes to ${someNames(active.map(({ address }) => address))}.`;
+  const comment = "on all but the right one; then compare their data, and make them standbys";
+  const fix = remedy(agentCommand()("drain", [`-service=${name}`]), comment);
+  return [{ kind: "several-active", member, service: name, problem, evidence, fix }];
+}
+
+/** Members that run, but whose instances beyond their plain tags are not known. */
+function documentFindings({ members, missingDocuments, paths }: Examination): readonly Finding[] {
+  // A member that is away, or on a broken path, has its own finding.
+  const silent = new Set(paths.flatMap(({ member, udp }) => (udp === "works" ? [] : member.name)));
+  const running = members.filter(({ name, status }) => status === "alive" && !silent.has(name));
+  return missingDocuments.flatMap(({ members: announcing, refusal }) => {
+    const names = running.map(({ name }) => name).filter((name) => announcing.has(name));
+    const [member, where] = [names.join(", "), someNames(names)];
+    const problem = `The document with the services of ${where} cannot be fetched: instances may be missing.`;
+    const evidence = refusal ? `It is refused: ${quoted(refusal)}.` : "Queries get no answer.";
+    const comment = `on ${where}, if it has ended beside HashiCorp's agent; otherwise read the log there`;
+    const fix = remedy("serf check ...", comment);
+    return names.length === 0 ? [] : { kind: "missing-document", member, problem, evidence, fix };
   });
 }

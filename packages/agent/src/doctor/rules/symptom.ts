@@ -31,7 +31,7 @@ export type Symptom = (typeof SYMPTOMS)[number];
 const SLOW_ACK_MS = 1_000;
 
 /** @returns the paths by their symptom. Those without one are left out. */
-export function symptomsOf(examination: Examination): ReadonlyMap<Symptom, readonly Path[]> {
+export function symptomsOf(examination: Examination): readonly (readonly [Symptom, Path[]])[] {
   const { joinAttempts, paths } = examination;
   const joinAddresses = new Set(joinAttempts.map(({ address }) => address));
   const delays = paths.flatMap(({ delayMs }) => delayMs ?? []);
@@ -58,7 +58,7 @@ export function symptomsOf(examination: Examination): ReadonlyMap<Symptom, reado
     return delayMs - fastestMs >= SLOW_ACK_MS ? "slow" : undefined;
   };
   const symptoms = paths.map(symptomOf);
-  return new Map(
-    SYMPTOMS.map((symptom) => [symptom, paths.filter((_, index) => symptoms[index] === symptom)]),
+  return SYMPTOMS.filter((symptom) => symptoms.includes(symptom)).map(
+    (symptom) => [symptom, paths.filter((_, index) => symptoms[index] === symptom)] as const,
   );
 }

@@ -17,7 +17,14 @@ const findingSchema = z.object({
 
 const diagnosisSchema = z.object({
   members: z.int(),
-  services: z.array(z.object({ name: z.string(), usable: z.int(), total: z.int() })),
+  services: z.array(
+    z.object({
+      name: z.string(),
+      usable: z.int(),
+      total: z.int(),
+      last_resort: z.string().optional(),
+    }),
+  ),
   findings: z.array(findingSchema),
   unchecked: z.array(z.string()).describe("The checks that could not be made"),
 });
