@@ -127,6 +127,16 @@ describe("sources", () => {
     expect(sources.filter((path) => holes.test(read(path)))).toEqual([]);
   });
 
+  it("of the libraries recognise values of another realm, as Jest makes them", () => {
+    const inLibrary = /^packages\/(?:swim|serf|shards)\/src\/|\/rpc\/client\//;
+    const byClass = /instanceof (?:Error|AggregateError|Map|Set|Date|Promise|Uint8Array)\b/;
+    // These look at the tag too, or only catch what our own code has thrown.
+    const isAllowed = /(?:thrown|swim\/src\/core\/arguments|re2-expression|rpc-session)\.ts$/;
+    const checked = sources.filter((path) => inLibrary.test(path) && !isAllowed.test(path));
+
+    expect(checked.filter((path) => byClass.test(read(path)))).toEqual([]);
+  });
+
   it("import downwards only", () => {
     const allowed: Readonly<Record<string, readonly string[]>> = {
       vivaldi: [],

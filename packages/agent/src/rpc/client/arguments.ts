@@ -4,6 +4,7 @@
  *
  * This does not use the checks of `@x/swim`, since the client does not load the protocol.
  */
+import { types } from "node:util";
 import { warnOfMisspelling } from "@x/swim/options";
 import { encodeName } from "@x/swim/wire";
 
@@ -28,7 +29,7 @@ export function textsOf(name: string, value: unknown): readonly string[] {
 export function payloadOf(name: string, value: unknown): Uint8Array | null {
   if (value === undefined || value === null) return null;
   if (typeof value === "string") return encodeName(value);
-  if (value instanceof Uint8Array) return value;
+  if (types.isUint8Array(value)) return value;
   throw fault(name, value, "text or a Uint8Array");
 }
 
@@ -36,7 +37,7 @@ export function tagsOf(name: string, value: unknown): Readonly<Record<string, st
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
   if (!isObject) throw fault(name, value, "an object or a Map");
   const entries: readonly (readonly [unknown, unknown])[] =
-    value instanceof Map ? [...value] : Object.entries(value);
+    types.isMap(value) ? [...value] : Object.entries(value);
   return Object.fromEntries(
     entries.map(([tag, text]) => [String(tag), textOf(`${name}[${JSON.stringify(tag)}]`, text)]),
   );

@@ -118,9 +118,8 @@ export function toDialError(error: Error, target: DialTarget): RpcError {
 
 /** If a name has several addresses, the error of the first one is reported. */
 function firstFault(error: Error): SystemError {
-  if (!(error instanceof AggregateError)) return error;
-  const [first] = error.errors;
-  return first instanceof Error ? first : error;
+  // Not by `instanceof`, which fails for Node's own errors under Jest.
+  return (error as Partial<AggregateError>).errors?.[0] ?? error;
 }
 
 function lookupFault(fault: SystemError): string {
