@@ -11,8 +11,8 @@ import { DOCUMENT_QUERY, documentAnswer, type HashedDocument } from "../services
 import { instanceFields } from "../services/instance-fields.ts";
 import { readServiceTag, startDrain } from "../services/service-tags.ts";
 import { DOCUMENT_TAG } from "../services/state-tags.ts";
+import { hashedDocument } from "./hashed-document.ts";
 import type { StartedSerf } from "./running-serf.ts";
-import { hashedDocument } from "./services/hashed-document.ts";
 
 /** A service, with the keys of an agent's configuration, and how it stops. */
 export interface AnnounceServiceOptions {

@@ -7,7 +7,7 @@ import {
 } from "../../services/document-query.ts";
 import { checkDocumentSize } from "../../services/service-document.ts";
 import type { QueryAnswer } from "../running-serf.ts";
-import { documentHash } from "./hashed-document.ts";
+import { documentHash } from "../hashed-document.ts";
 
 /** How long a member has to answer, in milliseconds. */
 const ANSWER_MS = 2_000;

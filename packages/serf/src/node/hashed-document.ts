@@ -1,7 +1,7 @@
 /** The hash by which a member names its document, and by which readers verify it. */
 import { createHash } from "node:crypto";
-import type { HashedDocument } from "../../services/document-query.ts";
-import { encodeDocument, type ServiceDocument } from "../../services/service-document.ts";
+import type { HashedDocument } from "../services/document-query.ts";
+import { encodeDocument, type ServiceDocument } from "../services/service-document.ts";
 
 /** 96 bits: too many to find other bytes for a given hash, and few enough for a tag. */
 const HASH_LENGTH = 16;
