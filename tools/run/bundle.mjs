@@ -27,8 +27,8 @@ const PARTS = [
   },
   {
     name: "checks.cjs",
-    entry: "./packages/agent/src/services/checks/index.ts",
-    loadedBy: /^(\.\.\/services\/checks\/index\.ts|@x\/agent\/checks)$/,
+    entry: "./packages/agent/src/services-internal.ts",
+    loadedBy: /^(\.\.\/services-internal\.ts|@x\/agent\/services\/internal)$/,
   },
   {
     name: "doctor.cjs",

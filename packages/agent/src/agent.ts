@@ -25,11 +25,16 @@ import { reportedEvent, type AgentEvent } from "./agent-event.ts";
 import { EventFanout } from "./event-fanout.ts";
 import { HandlerRunner } from "./handler/handler-runner.ts";
 import { parseHandlerSpec } from "./handler/handler-spec.ts";
+import { rpcEnvironment } from "./handler/rpc-environment.ts";
 import { parseUnixAddress } from "./rpc/unix-address.ts";
 import { limitLines } from "./log/line-limit.ts";
+import { ServiceLog } from "./log/service-log.ts";
 import { listenFault } from "./rpc/server/session/rpc-listener.ts";
 import { type RpcServer, startRpcServer } from "./rpc/server/session/rpc-server.ts";
-import { OwnTags } from "./state/own-tags.ts";
+import type { ServiceCalls } from "./service-calls.ts";
+import { AgentCalls } from "./state/agent-calls.ts";
+import { futureAddress } from "./state/future-address.ts";
+import { OwnServices } from "./state/own-services.ts";
 import { JoinRetries } from "./join-retries.ts";
 import { memberOptions } from "./member-options.ts";
 import type { Readiness } from "./readiness.ts";
@@ -45,11 +50,13 @@ const LOST_EVENTS = quantityMetrics["events-lost"].parts;
 /** A running agent. */
 export class Agent {
   readonly backend: AgentBackend;
+  /** Registers, drains and reports to the instances of this member. */
+  readonly services: ServiceCalls;
   readonly #parts: CompleteAgentParts;
   readonly #serf: RunningSerf;
   readonly #handlers: HandlerRunner;
   readonly #events: EventFanout;
-  readonly #tags: OwnTags;
+  readonly #own: OwnServices;
   readonly #readiness: ReadinessWatch;
   #config: CompleteAgentConfig;
   #rpc: RpcServer | undefined;
@@ -62,18 +69,22 @@ export class Agent {
     parts: CompleteAgentParts,
     serf: RunningSerf,
     events: EventFanout,
-    tags: OwnTags,
+    own: OwnServices,
   ) {
     this.#parts = parts;
     this.#config = parts.config;
     this.#serf = serf;
     this.#events = events;
-    this.#tags = tags;
-    tags.attach(serf);
+    this.#own = own;
+    this.services = new AgentCalls(own, {
+      serf,
+      updateTags: (change) => this.backend.updateTags(change),
+    });
     const { config, log, metrics } = parts;
     this.#handlers = new HandlerRunner(config.eventHandlers.flatMap(parseHandlerSpec), {
       self: () => serf.localMember,
       log: limitLines("scripts", (level, text) => log.log(level, "agent", text)),
+      environment: () => own.environment,
       timeoutMs: config.handlerTimeoutMs,
       onRun: (script, durationMs) => metrics.sample(["agent", "invoke", script], durationMs),
       onDrop: () => metrics.count(LOST_EVENTS),
@@ -91,9 +102,12 @@ export class Agent {
       metrics,
       events,
       handlers: () => this.#handlers.handlers,
-      persistTags: (next) => tags.save(next),
-      completeTags: (next) => tags.withChecks(next),
-      agentStats: () => tags.drainStats(),
+      baseTags: () => own.baseTags,
+      persistTags: (next) => own.save(next),
+      completeTags: (next) => own.complete(next),
+      onTagsChanged: () => own.tagsChanged(),
+      agentStats: () => own.drainStats(),
+      services: this.services,
       onJoined: () => this.#retries?.noteJoined(),
       onJoinOutcomes: (outcomes) => this.#readiness.noteAnswers(outcomes),
       readiness: () => this.readiness,
@@ -101,6 +115,7 @@ export class Agent {
       leave: () => this.leave(),
       shutdown: parts.onShutdownRequest,
     });
+    own.attach({ serf, backend: this.backend, services: this.services });
   }
 
   /**
@@ -113,8 +128,15 @@ export class Agent {
     const parts = await completeParts(given, () => void agent.close());
     const { config, network, log } = parts;
     const setup = await setUpAgent(config, (level, text) => log.log(level, "agent", text));
-    const ownTags = new OwnTags(config, (level, text) => log.log(level, "agent", text));
-    const tags = await ownTags.start(setup.tags, network);
+    const own = new OwnServices(
+      config,
+      () => futureAddress(network),
+      (level, text) => log.log(level, "agent", text),
+    );
+    const tags = await own.start(config, setup.tags);
+    const serviceLog = new ServiceLog(config.nodeName, (level, text) =>
+      log.log(level, "agent", text),
+    );
     log.log("INFO", "agent", "Serf agent starting");
     const events = new EventFanout((level, text) => log.log(level, "agent", text));
     // Events may come before the agent's constructor has run. They wait for its listeners.
@@ -129,13 +151,14 @@ export class Agent {
         onEvent: (event) => deliver(event),
         onReport(report) {
           options.onReport?.(report);
+          serviceLog.handleReport(report);
           readiness?.handleReport(report);
           const event = reportedEvent(report);
           if (event !== undefined) deliver(event);
         },
       });
     } catch (error) {
-      ownTags.close();
+      await own.close();
       const context = { bind: network.bind, snapshotPath: config.snapshotPath };
       const { text, field } = startFault(error, context);
       throw new AgentError("start-failed", text, { cause: error, field });
@@ -150,11 +173,11 @@ export class Agent {
         "Messages that are not encrypted are accepted (encrypt_verify_incoming)",
       );
     }
-    const agent: Agent = new Agent(parts, serf, events, ownTags);
+    const agent: Agent = new Agent(parts, serf, events, own);
     readiness = agent.#readiness;
     deliver = (event) => {
       if (answersVersionQuery(event, parts)) return;
-      if (event.kind !== "query" || !ownTags.answers(event)) events.handle(event);
+      if (event.kind !== "query" || !own.answers(event)) events.handle(event);
     };
     for (const event of early.splice(0)) deliver(event);
     return agent;
@@ -263,6 +286,7 @@ export class Agent {
       const text = `Error starting RPC listener: ${listenFault(config.rpcAddress, error)}`;
       throw new AgentError("listener-failed", text, { cause: error, field: "rpcAddress" });
     }
+    await this.#own.rpcStarted(rpcEnvironment(this.rpcAddress ?? "", authKey));
   }
 
   /** Loads the encryption code in advance, so that the first join need not wait for it. */
@@ -333,8 +357,7 @@ export class Agent {
     this.#config = config;
     this.#handlers.setHandlers(eventHandlers.flatMap(parseHandlerSpec));
     this.#retries?.reload(config);
-    const change = await this.#tags.reload(config, this.#serf, onWarning);
-    if (change !== undefined) await this.backend.updateTags(change);
+    await this.#own.reload(config, onWarning);
   }
 
   /**
@@ -349,13 +372,14 @@ export class Agent {
     const { log } = this.#parts;
     this.#retries?.stop();
     this.#readiness.close();
-    this.#tags.close();
+    const saving = this.#own.close();
     this.#mdns?.close();
     await this.#rpc?.close();
     log.log("INFO", "agent", "requesting serf shutdown");
     this.#handlers.close();
     this.#events.close();
     await this.#serf.close();
+    await saving;
     log.log("INFO", "agent", "shutdown complete");
   }
 }

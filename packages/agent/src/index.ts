@@ -45,8 +45,8 @@ export type {
   RpcServerOptions,
 } from "./rpc/server/session/rpc-server.ts";
 export type { RpcBackend } from "./rpc/server/backend/rpc-backend.ts";
-export type { CheckEntry, ServiceEntry } from "./service-entry.ts";
-export { checkServices } from "./state/own-tags.ts";
+export type { CheckEntry, InstanceEntry, ServiceEntry, ServiceInput } from "./service-entry.ts";
+export { checkServices, serviceWarnings } from "./state/check-services.ts";
 export { Metrics } from "./telemetry/metrics.ts";
 export type {
   MetricGauge,

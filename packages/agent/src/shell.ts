@@ -6,6 +6,7 @@
  * @packageDocumentation
  */
 import { type ChildProcess, execFile, spawn, type SpawnOptions } from "node:child_process";
+import { findDescendants } from "./descendants.ts";
 
 const TASKKILL_LIMIT_MS = 10_000;
 
@@ -50,7 +51,10 @@ export function startShell(
   return spawn("/bin/sh", ["-c", ...words], { ...options, detached: hasOwnGroup });
 }
 
-/** Ends a command and what it has started. Windows has no signals, and always ends them at once. */
+/**
+ * Ends a command and what it has started, as far as that can be found: on Linux also processes in
+ * other groups. Windows has no signals, and always ends them at once.
+ */
 export function killShell(
   child: ChildProcess,
   signal: NodeJS.Signals = "SIGKILL",
@@ -70,11 +74,20 @@ export function killShell(
     });
     return;
   }
+  // First, since the children of a process that has ended get another parent.
+  const hasEnded = child.exitCode !== null || child.signalCode !== null;
+  const others = system.platform === "linux" ? findDescendants(child.pid, { hasEnded }) : [];
+  // The group has ended already, or the command has none of its own.
+  if (!sendSignal(-child.pid, signal)) child.kill(signal);
+  for (const target of others) sendSignal(target, signal);
+}
+
+/** @returns whether there was such a process or group, and this account may end it. */
+function sendSignal(target: number, signal: NodeJS.Signals): boolean {
   try {
-    process.kill(-child.pid, signal);
+    return process.kill(target, signal);
   } catch {
-    // The group has ended already, or the command has none of its own.
-    child.kill(signal);
+    return false;
   }
 }
 

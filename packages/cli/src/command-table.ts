@@ -18,6 +18,11 @@ export const commandTable: readonly CommandEntry[] = [
     load: async () => (await import("./commands/config.ts")).configCommand,
   },
   {
+    name: "deregister",
+    synopsis: "Removes a registered instance of a service",
+    load: async () => (await import("./commands/deregister.ts")).deregisterCommand,
+  },
+  {
     name: "dns",
     synopsis: "Answers DNS queries about the members of a cluster",
     load: async () => (await import("./commands/dns.ts")).dnsCommand,
@@ -41,6 +46,11 @@ export const commandTable: readonly CommandEntry[] = [
     name: "force-leave",
     synopsis: 'Forces a member of the cluster to enter the "left" state',
     load: async () => (await import("./commands/force-leave.ts")).forceLeaveCommand,
+  },
+  {
+    name: "heartbeat",
+    synopsis: "Reports to the ttl check of an instance",
+    load: async () => (await import("./commands/heartbeat.ts")).heartbeatCommand,
   },
   {
     name: "info",
@@ -86,6 +96,11 @@ export const commandTable: readonly CommandEntry[] = [
     name: "reachability",
     synopsis: "Test network reachability",
     load: async () => (await import("./commands/reachability.ts")).reachabilityCommand,
+  },
+  {
+    name: "register",
+    synopsis: "Adds instances of services to the running agent",
+    load: async () => (await import("./commands/register.ts")).registerCommand,
   },
   {
     name: "reload",

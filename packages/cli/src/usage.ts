@@ -41,9 +41,7 @@ export function overview(commands: readonly CommandEntry[]): string {
   return (
     "Usage: serf [--version] [--help] <command> [<args>]\n\n" +
     `Available commands are:\n${theirs.map((each) => `    ${line(each)}`).join("")}\n` +
-    (ours.length === 0
-      ? ""
-      : `More commands, for any agent:\n${ours.map((each) => `  ${line(each)}`).join("")}\n`)
+    (ours.length === 0 ? "" : `More commands:\n${ours.map((each) => `  ${line(each)}`).join("")}\n`)
   );
 }
 

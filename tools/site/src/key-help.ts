@@ -17,7 +17,7 @@ export const keyHelp: Readonly<Record<string, string>> = {
   profile: "Timing for the network: `lan`, `wan`, or `local` for one machine.",
   snapshot_path: "File that remembers the cluster, so that a restarted agent finds it again.",
   services:
-    "The [services](services.md) of this member: objects with `name`, `port` and `check`, or texts as for the flag.",
+    "The [services](services.md) of this member: one object for each instance, or a text as for the flag. Consul's key `service` adds one more.",
   tags_file: "File that keeps the tags that were set while running.",
   discover: "Finds members by mDNS on the local network that use the same word here.",
   "mdns.interface": "Interface for mDNS.",

@@ -59,6 +59,7 @@ export function decodeConfig(value: JsonValue): PartialAgentConfig {
 }
 
 function isConfigKey(name: string): boolean {
+  if (name.toLowerCase() === "service") return true;
   return configKeys.some(({ key }) => key.split(".")[0]?.toLowerCase() === name.toLowerCase());
 }
 
@@ -97,6 +98,9 @@ function decodeGroup(
     if (decoded !== undefined && entry.kind !== "ignored-claim") config[entry.field] = decoded;
   }
   if (prefix === "") {
+    // Consul's key for one service. Its item keeps the key, since its checks have Consul's defaults.
+    const single = [take("service") ?? []].flat().map((service) => ({ service }));
+    if (single.length > 0) config["services"] = [config["services"] ?? [], single].flat();
     const mdns = take("mdns");
     if (isObject(mdns)) decodeGroup(mdns, "mdns.", config, faults);
     else if (mdns !== null) faults.decoding.push(`'mdns' expected a map, got '${goKind(mdns)}'`);

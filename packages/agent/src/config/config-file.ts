@@ -16,7 +16,7 @@ export interface ConfigFiles {
   readonly configs: readonly { readonly file: string; readonly config: PartialAgentConfig }[];
   /** Each names its file and, if possible, the key. */
   readonly faults: readonly string[];
-  /** Files that contain bytes that are not text, or a key twice. */
+  /** Files that contain bytes that are not text, or a key twice; files of Consul that are not JSON. */
   readonly notices: readonly string[];
 }
 
@@ -30,7 +30,7 @@ export function readConfigFiles(paths: readonly string[]): ConfigFiles {
   const faults: string[] = [];
   const notices: string[] = [];
   for (const path of paths) {
-    for (const file of filesAt(path, faults)) {
+    for (const file of filesAt(path, faults, notices)) {
       let decoded: DecodedText;
       try {
         decoded = readTextFile(file);
@@ -82,10 +82,16 @@ function foreignFileAdvice(error: unknown, directory: string): string {
   );
 }
 
-function filesAt(path: string, faults: string[]): readonly string[] {
+function filesAt(path: string, faults: string[], notices: string[]): readonly string[] {
   try {
     if (!statSync(path).isDirectory()) return [path];
-    return readdirSync(path)
+    const names = readdirSync(path);
+    for (const name of names.filter((each) => /\.hcl$/i.test(each))) {
+      notices.push(
+        `Warning: '${join(path, name)}' is not read: write it as JSON, in a *.json file`,
+      );
+    }
+    return names
       .filter((name) => name.endsWith(".json"))
       .sort((left, right) => Buffer.compare(Buffer.from(left), Buffer.from(right)))
       .map((name) => join(path, name))

@@ -14,6 +14,7 @@ import { shownName } from "../log/log-line.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { AnswerOrder, type AnswerTurn } from "./answer-order.ts";
 import type { HandlerSpec } from "./handler-spec.ts";
+import type { Environment } from "./rpc-environment.ts";
 import { scriptEnvironment } from "./script-environment.ts";
 import { scriptInput } from "./script-input.ts";
 import { runScript, type ScriptOutcome, SCRIPT_OUTPUT_LIMIT } from "./script-runner.ts";
@@ -27,6 +28,8 @@ export const HANDLER_QUEUE_BYTES_LIMIT: number = 8 * 1_048_576;
 export interface HandlerRunnerOptions {
   readonly self: () => Member;
   readonly log: (level: LogLevel, text: string) => void;
+  /** Further variables for every script. */
+  readonly environment?: () => Environment;
   /** Kill a script after this time; 0 = never. */
   readonly timeoutMs: number;
   /** Receives the duration of each run in milliseconds, for the metrics. */
@@ -139,7 +142,10 @@ export class HandlerRunner {
     const startedMs = nowMs();
     const outcome = await runScript({
       script,
-      environment: scriptEnvironment(event, this.#options.self()),
+      environment: {
+        ...this.#options.environment?.(),
+        ...scriptEnvironment(event, this.#options.self()),
+      },
       input: scriptInput(event),
       timeoutMs: this.#options.timeoutMs,
       onSlow: () => log("WARN", `Script '${script}' slow, execution exceeding 1s`),

@@ -7,6 +7,7 @@ import type { ChildProcess } from "node:child_process";
 import type { Socket } from "node:net";
 import { startLongTimer } from "@x/swim/node";
 import { killShell, startShell } from "../shell.ts";
+import type { Environment } from "./rpc-environment.ts";
 
 /** Only the last bytes of a script's output are kept, up to this number. */
 export const SCRIPT_OUTPUT_LIMIT = 8192;
@@ -25,7 +26,7 @@ const LAST_OUTPUT_ROUNDS = 10;
 export interface ScriptRun {
   readonly script: string;
   /** Variables in addition to the agent's own environment. */
-  readonly environment: Readonly<Record<string, string>>;
+  readonly environment: Environment;
   readonly input: Uint8Array;
   /** Kill the script and everything it started after this time; 0 = never. */
   readonly timeoutMs: number;

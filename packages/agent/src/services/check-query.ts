@@ -1,5 +1,6 @@
 /**
- * The query that fetches the last output of a check from the member that runs it.
+ * The query that fetches the last output of a check from all members that have a service's plain tag.
+ * Every release answers it. `instance-query.ts` asks one member for more.
  *
  * Its payload is the name of a service, and an answer is `STATE: OUTPUT`. Its name does not start
  * with `_serf_`, since HashiCorp's agent would then hide it from `serf check`. It selects members by
@@ -15,8 +16,10 @@ export const CHECK_QUERY = "serf.check";
 const ANSWER_TIMEOUT_MS = 2_000;
 /** Each service takes one query, and other members decide how many services there are. */
 const ASKED_SERVICE_LIMIT = 32;
+/** How long the own member has to answer. */
+const OWN_TIMEOUT_MS = 1_000;
 /** How the answer of a check begins. */
-export const ANSWER: RegExp = /^(?:passing|warning|critical): /;
+const ANSWER = /^(?:passing|warning|critical): /;
 
 /** A query to send. */
 export interface CheckQuery {
@@ -24,6 +27,8 @@ export interface CheckQuery {
   readonly payload: Uint8Array;
   /** Tag → RE2 expression. */
   readonly filterTags: Readonly<Record<string, string>>;
+  /** Names of members; absent = all. */
+  readonly filterNodes?: readonly string[];
   readonly timeoutMs: number;
 }
 
@@ -36,15 +41,43 @@ export interface CheckAnswers extends AsyncIterable<RpcAnswer> {
 export type AskCluster = (query: CheckQuery) => CheckAnswers | Promise<CheckAnswers>;
 
 /**
- * Fetches the outputs of those instances whose member is alive and whose check does not pass, for at
- * most 32 services. It ends as soon as all have answered, and after two seconds otherwise.
+ * Sends a query to one member.
  *
- * An output is text from another member: escape it before you show it.
+ * @returns `undefined` if it does not answer in time.
+ */
+export async function askMember(
+  member: string,
+  query: Pick<CheckQuery, "name" | "payload" | "timeoutMs">,
+  ask: AskCluster,
+): Promise<Buffer | undefined> {
+  const answers = await ask({ ...query, filterNodes: [member], filterTags: {} });
+  try {
+    for await (const answer of answers) {
+      if (answer.kind === "response" && answer.from === member) return Buffer.from(answer.payload);
+    }
+    return undefined;
+  } finally {
+    await answers.close();
+  }
+}
+
+/** Whether a program on the asking agent's own member checks this service. */
+export async function isChecked(
+  member: string,
+  service: string,
+  ask: AskCluster,
+): Promise<boolean> {
+  const query = { name: CHECK_QUERY, payload: Buffer.from(service), timeoutMs: OWN_TIMEOUT_MS };
+  return ANSWER.test(String(await askMember(member, query, ask)));
+}
+
+/**
+ * Fetches the outputs of those instances whose member is alive and whose check does not pass, with
+ * one query for each of at most 32 services.
  *
- * @returns no entry for an instance that was not asked or did not answer.
  * @throws what `ask` throws.
  */
-export async function fetchCheckOutputs<Instance extends ServiceInstance>(
+export async function fetchPlainOutputs<Instance extends ServiceInstance>(
   instances: readonly Instance[],
   ask: AskCluster,
 ): Promise<ReadonlyMap<Instance, string>> {

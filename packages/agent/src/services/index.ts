@@ -7,5 +7,20 @@ export * from "@x/serf/services";
 export type { FollowedServices, FollowServicesOptions } from "@x/serf/services/node";
 export { AgentCatalogue, type AgentView } from "../catalogue/agent-catalogue.ts";
 export { asksDirectly, followServices } from "../catalogue/follow-services.ts";
-export { CHECK_QUERY, fetchCheckOutputs } from "./check-query.ts";
+export { forwardedCalls, ServiceError } from "../service-calls.ts";
+export type {
+  Drain,
+  DrainRequest,
+  DrainTarget,
+  Heartbeat,
+  OwnCheck,
+  OwnInstance,
+  ServiceCalls,
+  ServiceErrorCode,
+  Warned,
+} from "../service-calls.ts";
+export { tagDrains } from "../tag-drains.ts";
+export { CHECK_QUERY } from "./check-query.ts";
+export { fetchCheckOutputs, fetchInstanceDetails, fetchMemberDrain } from "./instance-query.ts";
+export type { InstanceDetails } from "./instance-query.ts";
 export type { AskCluster, CheckAnswers, CheckQuery } from "./check-query.ts";

@@ -61,13 +61,13 @@ describe("services of an agent", () => {
   it("stop the start unless there is room for their longest state and a drain", async () => {
     const start = (length: number): ReturnType<RunningAgents["start"]> =>
       agents.start("a", { tags: { a: "x".repeat(length) }, services: [web()] });
-    await expect(start(435)).rejects.toThrow(/limit of 512 bytes: .* drain they need 513/);
+    await expect(start(435)).rejects.toThrow(/limit of 512 bytes: .* no room for a drain/);
     const { agent } = await start(434);
 
     await agent.backend.updateTags(startDrain({ service: "web", reason: "r".repeat(31) }));
     await expect(
       agent.backend.updateTags({ set: { a: "x".repeat(435) }, deleted: [] }),
-    ).rejects.toThrow("in their longest state they need 513");
+    ).rejects.toThrow("they need 513");
     breakService();
 
     await until("web is critical", () => tagsOf(agent)["service.web"] === "80:critical");

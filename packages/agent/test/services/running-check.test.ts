@@ -1,11 +1,12 @@
 import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
-import type { AddressInfo } from "node:net";
+import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, afterEach, describe, expect, it } from "vitest";
-import { readServices } from "../../src/services/checks/declared-service.ts";
+import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { addressesInHosts } from "../../src/services/checks/host-connection.ts";
 import { RunningCheck } from "../../src/services/checks/running-check.ts";
+import { readDefinitions } from "../../src/services/definitions/instance-definition.ts";
 import { freePort } from "../support/running-agents.ts";
 import { until } from "../support/until.ts";
 
@@ -19,16 +20,17 @@ afterEach(() => {
 afterAll(() => rmSync(folder, { recursive: true, force: true }));
 
 function start(entry: object): RunningCheck {
-  const [service] = readServices([{ name: "web", port: 1, check: { timeout: "30s", ...entry } }]);
-  if (service?.check === undefined) throw new Error("no check");
-  const check = new RunningCheck(service.check, () => {});
+  const [definition] = readDefinitions([{ name: "web", check: { timeout: "30s", ...entry } }]);
+  const [given] = definition?.checks ?? [];
+  if (given === undefined || given.kind === "ttl") throw new Error("no check that runs");
+  const check = new RunningCheck(given, { onResult: () => {}, environment: () => ({}) });
   checks.push(check);
   return check;
 }
 
 async function firstResult(entry: object): Promise<string> {
   const check = start(entry);
-  await check.firstRun;
+  await check.firstResult;
   check.close();
   return `${check.state}: ${check.output}`;
 }
@@ -39,6 +41,16 @@ async function serve(listener: RequestListener): Promise<string> {
   servers.push(server);
   await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
   return `127.0.0.1:${(server.address() as AddressInfo).port}`;
+}
+
+/** A server that sends these bytes for every request. @returns its URL. */
+async function serveBytes(bytes: string, { staysOpen = false } = {}): Promise<string> {
+  const server = createTcpServer((socket) => {
+    socket.on("error", () => {}).once("data", () => socket[staysOpen ? "write" : "end"](bytes));
+  });
+  onTestFinished(() => void server.close());
+  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
+  return `http://127.0.0.1:${(server.address() as AddressInfo).port}/`;
 }
 
 /** A process that has ended counts as gone before its parent has collected it. */
@@ -65,19 +77,90 @@ describe("an HTTP check", () => {
     );
   });
 
-  it.each<[string, RequestListener]>([
-    ["before", () => {}],
-    ["after", (_, response) => response.write("a start")],
-  ])("is critical if the server hangs %s its headers", async (_, listener) => {
-    const http = `http://${await serve(listener)}/`;
+  it("is critical if the server hangs before its status", async () => {
+    const http = `http://${await serve(() => {})}/`;
 
     expect(await firstResult({ http, timeout: "50ms" })).toMatch(/^critical: .* after 50 ms$/);
   });
 
-  it("keeps only the start of a response without an end", async () => {
-    const address = await serve((_, response) => response.writeHead(503).write("x".repeat(1e6)));
+  it.each([
+    ["bare line feeds", "HTTP/1.1 200 OK\nContent-Length: 3\n\nup\n"],
+    ["a folded header", "HTTP/1.1 200 OK\r\nX-Policy: first;\n    second\r\n\r\n"],
+    ["a line that is no header", "HTTP/1.1 200 OK\r\nX-Policy: first;\nsecond line\r\n\r\n"],
+    ["two lengths", "HTTP/1.1 200 OK\r\nContent-Length: 2\r\nContent-Length: 2\r\n\r\nup"],
+    ["256 KiB of headers", `HTTP/1.1 200 OK\r\nX: ${"x".repeat(262_139)}\r\n\r\n`],
+    ["a short body", "HTTP/1.1 200 OK\r\nContent-Length: 100\r\n\r\nup"],
+    ["nothing but its status", "HTTP/1.0 200 OK\n"],
+    ["early hints", "HTTP/1.1 103 Early Hints\r\nLink: </a>\r\n\r\nHTTP/1.1 200 OK\r\n\r\n"],
+  ])("passes a 200 with %s", async (_, bytes) => {
+    expect(await firstResult({ http: await serveBytes(bytes) })).toMatch(/^passing: .*: 200 OK$/);
+  });
 
-    expect(await firstResult({ http: `http://${address}/` })).toMatch(/Unavailable: x{512}$/);
+  it.each([
+    ["HTTP/1.1 200 OK\r\n\r\na start", /^passing/],
+    [
+      "HTTP/1.1 101 Switching Protocols\r\nUpgrade: x\r\nConnection: upgrade\r\n\r\n",
+      /^critical.*101/,
+    ],
+    ["SSH-2.0-OpenSSH_9.2\r\n", /^critical: .*: the answer is not HTTP$/],
+    [`HTTP/1.1 200 OK\r\nX: ${"x".repeat(300_000)}`, /^critical: .*more than 256 KiB$/],
+  ])("ends although the server keeps the connection open (%#)", async (bytes, result) => {
+    expect(await firstResult({ http: await serveBytes(bytes, { staysOpen: true }) })).toMatch(
+      result,
+    );
+  });
+
+  it("keeps only the start of a response without an end", async () => {
+    const address = await serve((_, response) => response.writeHead(503).write("é".repeat(1e6)));
+
+    const output = (await firstResult({ http: `http://${address}/` })).replace("critical: ", "");
+
+    expect(output).toMatch(/Unavailable: é+$/);
+    expect(Buffer.byteLength(output)).toBeOneOf([511, 512]);
+  });
+
+  it("sends its method, headers, body and password", async () => {
+    const address = await serve((request, response) => {
+      const { host, authorization, "x-a": twice } = request.headers;
+      response.writeHead(500).write(`${request.method} ${host} ${authorization} ${twice} `);
+      request.pipe(response);
+    });
+    const header = { host: ["shop.example.com"], "X-A": ["1", "2"] };
+
+    expect(
+      await firstResult({
+        http: `http://me:p%40ss@${address}/`,
+        method: "post",
+        header,
+        body: "grün",
+      }),
+    ).toMatch(/: POST shop.example.com Basic bWU6cEBzcw== 1, 2 grün$/);
+  });
+
+  it("shows the target of a redirect, or follows it without giving headers to another host", async () => {
+    const address: string = await serve(({ url, headers }, response) => {
+      const other = `http://${address.replace("127.0.0.1", "localhost")}/end`;
+      const location = { "/": "/next?token=secret", "/loop": "/loop" }[url ?? ""] ?? other;
+      const status = url === "/end" ? 200 : 302;
+      response.writeHead(status, `key ${headers["x-key"]}`, { location }).end();
+    });
+    const check = { http: `http://${address}/`, header: { "X-Key": "k" } };
+    const following = { ...check, follow_redirects: true };
+
+    expect(await firstResult(check)).toMatch(/^critical.*302 key k: redirects to http:\S+\/next$/);
+    expect(await firstResult(following)).toMatch(/^passing.*200 key undefined from http:\S+\/end$/);
+    expect(await firstResult({ ...following, http: `http://${address}/loop` })).toMatch(
+      /^critical.*more than 10 redirects/,
+    );
+  });
+});
+
+describe("a hosts file", () => {
+  it("gives the addresses of a name in any letter case, IPv4 first", () => {
+    const text =
+      "# 10.0.0.9 db\r\nfd00::5 db\r\n10.0.0.5\tdb.internal  DB # primary\r\n10.0.0.6 db2\r\n";
+
+    expect(addressesInHosts(text, "Db.")).toEqual(["10.0.0.5", "fd00::5"]);
   });
 });
 
@@ -102,13 +185,33 @@ describe.runIf(process.platform === "linux")("a script check", () => {
     expect(await firstResult({ script })).toBe(result);
   });
 
+  it("runs `args` without reading them as a command", async () => {
+    expect(await firstResult({ args: ["printf", "%s", "$HOME; 'a b'"] })).toBe(
+      "passing: $HOME; 'a b'",
+    );
+  });
+
   it.each([
-    ["exceeds its time", "wait", "300ms", /^critical: script: timed out/],
-    ["has ended", "true", "30s", /^passing/],
-  ])("is ended with its children when it %s", async (title, last, timeout, result) => {
+    ["head -c 5000 /dev/zero | tr '\\0' '\\377'; exit 2", /\(exit status 2\)$/],
+    ["echo standby; seq 1000; exit 2", /^standby\n1\n/],
+  ])("keeps 512 bytes of `%s`, with what matters", async (script, kept) => {
+    const output = (await firstResult({ script })).replace("critical: ", "");
+
+    expect(output).toMatch(kept);
+    expect(Buffer.byteLength(output)).toBeLessThanOrEqual(512);
+  });
+
+  it.each([
+    ["exceeds its time", "", "wait", "300ms", /^critical: script: timed out/],
+    ["has ended", "", "true", "30s", /^passing/],
+    ["hangs in timeout", "timeout 600", "wait", "300ms", /^critical: script: timed out/],
+    ["hangs in setsid", "setsid -w", "wait", "300ms", /^critical: script: timed out/],
+    ["leaves timeout behind", "timeout 600", "true", "30s", /^passing/],
+  ])("is ended with its descendants when it %s", async (title, wrapper, last, timeout, result) => {
     const file = join(folder, title.replaceAll(" ", "-"));
 
-    const script = `sleep 600 & echo $! > ${file}; ${last}`;
+    const child = `${wrapper} sh -c 'echo $$ > ${file}; exec sleep 600' >/dev/null 2>&1`;
+    const script = `${child} & until [ -s ${file} ]; do sleep 0.01; done; ${last}`;
     expect(await firstResult({ script, timeout })).toMatch(result);
 
     await until("the child is gone", () => !isRunning(readFileSync(file, "utf8").trim()));

@@ -42,19 +42,20 @@ export const checkCommand: Command = {
 
 async function runChecks(invocation: Invocation): Promise<number> {
   const { terminal, flags } = invocation;
-  const { readServiceFiles, readServices, RemoteChecks } = await import("@x/agent/checks");
-  const read = (): ReturnType<typeof readServices> =>
-    readServices([
-      ...readServiceFiles(flags.lists.get(CONFIG_LIST) ?? []),
-      ...(flags.lists.get("service") ?? []),
-    ]);
+  const { readDefinitionFiles, RemoteInstances } = await import("@x/agent/services/internal");
   const log = (level: string, text: string): void =>
     terminal.writeErr(`[${level}] ${harmless(text)}\n`);
+  const read = (): ReturnType<typeof readDefinitionFiles>["definitions"] => {
+    const [paths = [], texts = []] = [flags.lists.get(CONFIG_LIST), flags.lists.get("service")];
+    const { definitions, notices } = readDefinitionFiles(paths, texts);
+    for (const notice of notices) log("WARN", notice);
+    return definitions;
+  };
   const services = read();
   if (services.length === 0) {
     return fail(terminal, `At least one service must be specified.\n\n${usage(checkCommand)}`);
   }
-  const checks = new RemoteChecks(services, { ...(await agentAddress(invocation)), log });
+  const checks = new RemoteInstances(services, { ...(await agentAddress(invocation)), log });
   terminal.onHangUp?.(() => {
     try {
       checks.reload(read());

@@ -1,22 +1,19 @@
-/** Takes the agent's member, or one of its services, out of use and back. */
+/** Takes the agent's member, one of its services or one instance out of use and back. */
+import { userInfo } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
-import { didYouMean, valueFlag } from "@x/agent/flags";
+import { harmless, valueFlag } from "@x/agent/flags";
 import type { RpcClient } from "@x/agent/rpc-client";
-import {
-  DEFAULT_DRAIN_REASON,
-  drainTagName,
-  endDrain,
-  instancesOf,
-  isDrainTag,
-  startDrain,
-} from "@x/agent/services";
+import { DEFAULT_DRAIN_REASON, type DrainTarget, followServices } from "@x/agent/services";
+import { covers, targetText, wordOf } from "@x/agent/services/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, numberFlag, textFlag } from "../command.ts";
-import { lineText } from "../format/service-line.ts";
+import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
 
 const DEFAULT_WAIT_MS = 10_000;
 const LONGEST_WAIT_MS = 24 * 3_600_000;
+/** How long the documents of other members may delay the warning about a last instance. */
+const DOCUMENT_WAIT_MS = 2_000;
 
 /** `serf drain`. */
 export const drainCommand: Command = {
@@ -24,12 +21,14 @@ export const drainCommand: Command = {
   usageWords: "[-off] [options]",
   description:
     "Stops new traffic to the services of the agent's member, and waits for requests that are under " +
-    "way. The drain lasts until `serf drain -off`.",
+    "way. The drain lasts until `serf drain -off`, or for the time of -for.",
   flags: [
-    valueFlag("text", "service", "name", "Only this service."),
+    valueFlag("text", "service", "name", "Only the instances of this service."),
+    valueFlag("text", "id", "id", "Only this instance."),
     valueFlag("text", "reason", "text", "Shown to whoever looks.", {
       shownDefault: DEFAULT_DRAIN_REASON,
     }),
+    valueFlag("duration", "for", "duration", "End the drain after this time."),
     valueFlag("duration", "wait", "duration", "How long to wait after the cluster has been told.", {
       shownDefault: "10s",
     }),
@@ -42,21 +41,19 @@ export const drainCommand: Command = {
       const advice = "Name a service with -service=NAME, and end a drain with -off.";
       return fail(terminal, `This command takes no arguments. ${advice}\n\n${usage(drainCommand)}`);
     }
-    // An empty variable in a script must not drain the whole member.
-    if (flags.values.get("service") === "") return fail(terminal, "Error: -service is empty");
-    const service = textFlag(flags, "service") || undefined;
+    const fault = flagFault(flags);
+    if (fault !== undefined) return fail(terminal, `Error: ${fault}`);
+    const target = {
+      service: textFlag(flags, "service") || undefined,
+      id: textFlag(flags, "id") || undefined,
+    };
     if (booleanFlag(flags, "off")) {
-      return withAgent(invocation, "Error ending the drain", (client) =>
-        end(client, service, invocation),
-      );
+      return withAgent(invocation, "Error", (client) => end(client, target, terminal));
     }
-    const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
-    if (waitMs < 0 || waitMs > LONGEST_WAIT_MS) {
-      return fail(terminal, "Error: -wait must be from 0s to 24h");
-    }
-    const exitCode = await withAgent(invocation, "Error draining", (client) =>
-      start(client, service, invocation),
+    const exitCode = await withAgent(invocation, "Error", (client) =>
+      start(client, target, invocation),
     );
+    const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
     if (exitCode !== 0 || waitMs === 0) return exitCode;
     terminal.writeOut(`Waiting ${waitMs / 1_000}s for requests that are under way\n`);
     await delay(waitMs);
@@ -64,55 +61,67 @@ export const drainCommand: Command = {
   },
 };
 
+function flagFault(flags: Invocation["flags"]): string | undefined {
+  const { values } = flags;
+  // An empty variable in a script must not drain the whole member.
+  const empty = ["service", "id"].find((name) => values.get(name) === "");
+  if (empty !== undefined) return `-${empty} is empty`;
+  if (values.has("service") && values.has("id")) return "give -service or -id, not both";
+  if (booleanFlag(flags, "off")) return values.has("for") ? "-off takes no -for" : undefined;
+  if (numberFlag(flags, "for", 1) < 1) return "-for must be at least 1ms";
+  const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
+  return waitMs < 0 || waitMs > LONGEST_WAIT_MS ? "-wait must be from 0s to 24h" : undefined;
+}
+
 async function start(
   client: RpcClient,
-  service: string | undefined,
+  target: DrainTarget,
   { terminal, flags }: Invocation,
 ): Promise<number> {
-  const { tags = {} } = await client.stats();
-  const offered = instancesOf({ name: "", status: "alive", tags }).map((each) => each.service);
-  // After a typing error the operator would stop a service that still gets traffic.
-  if (service !== undefined && !offered.includes(service)) {
-    const advice = didYouMean(service, offered) || ` It has: ${offered.join(", ") || "none"}.`;
-    return fail(terminal, `Error: this member has no service "${service}".${advice}`);
-  }
-  await client.updateTags(startDrain({ service, reason: textFlag(flags, "reason") }));
-  terminal.writeOut(`Draining ${subjectText(service)}\n`);
-  const survives = (await client.stats())["agent"]?.["drain_survives_restart"];
-  if (survives === "false") {
-    terminal.writeErr(
-      "Warning: the drain will not last if the agent restarts. For that it needs a -snapshot or " +
-        "-tags-file that it can write.\n",
-    );
-  } else if (survives !== "true") {
-    terminal.writeErr(
-      "Warning: the drain will not last if this agent is reloaded, or restarts without a -tags-file.\n",
-    );
-  }
+  const forMs = numberFlag(flags, "for", 0) || undefined;
+  const reason = textFlag(flags, "reason");
+  const account = accountName(terminal);
+  const { warnings } = await client.services.drain({ ...target, reason, forMs, account });
+  const until = forMs && new Date(Date.now() + forMs).toISOString().replace(/\.\d+/, "");
+  terminal.writeOut(`Draining ${harmless(targetText(target))}${until ? ` until ${until}` : ""}\n`);
+  warn(terminal, [...warnings, ...(await lastInstanceWarnings(client, target))]);
   return 0;
 }
 
-async function end(
-  client: RpcClient,
-  service: string | undefined,
-  { terminal }: Invocation,
-): Promise<number> {
-  const { tags = {} } = await client.stats();
-  const own = drainTagName(service);
-  if (own in tags) {
-    await client.updateTags(endDrain(service));
-    terminal.writeOut(`Ended the drain of ${subjectText(service)}\n`);
-  } else terminal.writeOut(`There is no drain of ${subjectText(service)}\n`);
-  const isRelevant = (tag: string): boolean =>
-    service === undefined ? isDrainTag(tag) : tag === drainTagName();
-  for (const tag of Object.keys(tags).filter((each) => each !== own && isRelevant(each))) {
-    const other = tag.slice(drainTagName("").length) || undefined;
-    const how = other === undefined ? "without -service" : "with its name in -service";
-    terminal.writeErr(`Warning: ${subjectText(other)} is still drained: use -off ${how}.\n`);
-  }
+async function end(client: RpcClient, target: DrainTarget, terminal: Terminal): Promise<number> {
+  const { hasEnded, warnings } = await client.services.endDrain(target);
+  const text = hasEnded ? "Ended the drain of" : "There is no drain of";
+  terminal.writeOut(`${text} ${harmless(targetText(target))}\n`);
+  warn(terminal, warnings);
   return 0;
 }
 
-function subjectText(service: string | undefined): string {
-  return service === undefined ? "this member" : `the service ${lineText(service)}`;
+/** The drain comes first, since finding this out may take some time. */
+async function lastInstanceWarnings(client: RpcClient, target: DrainTarget): Promise<string[]> {
+  await using services = await followServices(client, {
+    waitMs: DOCUMENT_WAIT_MS,
+    makesTries: false,
+  });
+  const names = services
+    .instancesOn(services.self ?? "")
+    .filter((instance) => covers(target, instance))
+    .flatMap(({ service }) => services.service(service) ?? [])
+    .flatMap(({ name, usableCount }) => (usableCount === 0 ? name : []));
+  return [...new Set(names)].map(
+    (name) => `the service ${wordOf(name)} has no usable instance left.`,
+  );
+}
+
+/** The person behind `sudo`, or else the account that runs the command. */
+function accountName({ environment }: Terminal): string | undefined {
+  try {
+    return environment["SUDO_USER"] || userInfo().username;
+  } catch {
+    // A container may run with a number that has no name.
+    return process.getuid?.().toString();
+  }
+}
+
+function warn(terminal: Terminal, warnings: readonly string[]): void {
+  for (const text of warnings) terminal.writeErr(`Warning: ${harmless(text)}\n`);
 }

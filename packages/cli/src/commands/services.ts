@@ -1,5 +1,5 @@
 /** Lists the services of a cluster, or the instances of one. */
-import { didYouMean, FlagError, jsonText, parseFlags } from "@x/agent/flags";
+import { didYouMean, jsonText } from "@x/agent/flags";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
 import {
   type CatalogueView,
@@ -13,6 +13,7 @@ import { type Command, formatFlag, type Invocation, textFlag } from "../command.
 import { formatColumns } from "../format/columns.ts";
 import { instanceCells, lastResortNote, lineText, usableText } from "../format/service-line.ts";
 import { shownJson } from "../format/shown-text.ts";
+import { withLateFlags } from "../late-flags.ts";
 import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
 
@@ -27,14 +28,7 @@ export const servicesCommand: Command = {
     "Lists the services with their usable and all instances. With a name, lists each instance of " +
     "that service with its state, and the last output of checks that do not pass.",
   flags: [formatFlag, ...connectionFlags],
-  async run(given) {
-    let invocation: Invocation;
-    try {
-      invocation = withLateFlags(given);
-    } catch (error) {
-      if (!(error instanceof FlagError)) throw error;
-      return fail(given.terminal, `${error.message}\n\n${usage(servicesCommand)}`);
-    }
+  run: withLateFlags(async (invocation) => {
     const { terminal, flags, positional } = invocation;
     const format = textFlag(flags, "format") || "text";
     if (format !== "text" && format !== "json") {
@@ -48,17 +42,8 @@ export const servicesCommand: Command = {
         ? listServices(catalogue, invocation)
         : listInstances({ client, catalogue, name }, invocation);
     });
-  },
+  }),
 };
-
-/** The parser stops at the name, but people also write `serf services web -format=json`. */
-function withLateFlags(invocation: Invocation): Invocation {
-  const { words, positional, command } = invocation;
-  const [name, ...late] = positional;
-  if (name === undefined || late.length === 0) return invocation;
-  const flags = parseFlags([...words.slice(0, -positional.length), ...late], command.flags);
-  return { ...invocation, flags, positional: [name, ...flags.positional] };
-}
 
 /** The catalogue as it is now. Members whose documents do not arrive are named. */
 async function readCatalogue(

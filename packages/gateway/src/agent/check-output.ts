@@ -15,8 +15,8 @@ export async function checkOutputs<Instance extends ServiceInstance>(
   instances: readonly Instance[],
 ): Promise<ReadonlyMap<Instance, string>> {
   try {
-    return await fetchCheckOutputs(instances, ({ filterTags, ...query }) =>
-      agent.query({ ...query, nodes: [], tags: filterTags, ack: false, relayFactor: 0 }),
+    return await fetchCheckOutputs(instances, ({ filterTags, filterNodes = [], ...query }) =>
+      agent.query({ ...query, nodes: filterNodes, tags: filterTags, ack: false, relayFactor: 0 }),
     );
   } catch (error) {
     if (error instanceof RpcError) return new Map();

@@ -8,6 +8,7 @@ import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
 import { type RpcAnswer, RpcError, type RpcKeyOutcome, type RpcMember } from "@x/agent/rpc-client";
 import type { CatalogueView } from "@x/serf/services";
+import type { ServiceCalls } from "@x/agent/services";
 import type { Coordinate } from "@x/vivaldi";
 import type { RecordFeed } from "../records/record-feed.ts";
 
@@ -94,6 +95,8 @@ export interface MissingMember {
  */
 export interface GatewayAgent {
   readonly link: AgentLink;
+  /** For the agent's own instances. These calls may also reject with `ServiceError`. */
+  readonly services?: ServiceCalls | undefined;
   /** Events as they happen. @see RecordFeed */
   readonly events: RecordFeed;
   /**

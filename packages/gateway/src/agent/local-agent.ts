@@ -92,6 +92,10 @@ export class LocalAgent implements GatewayAgent {
     });
   }
 
+  get services(): GatewayAgent["services"] {
+    return this.#parts.agent.backend.services;
+  }
+
   get link(): AgentLink {
     const { state } = this.#parts.agent.serf;
     if (state !== "alive") {

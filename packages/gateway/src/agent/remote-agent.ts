@@ -14,7 +14,7 @@ import {
   type RpcEvent,
   type Subscription,
 } from "@x/agent/rpc-client";
-import { AgentCatalogue, asksDirectly } from "@x/agent/services";
+import { AgentCatalogue, asksDirectly, forwardedCalls, type ServiceCalls } from "@x/agent/services";
 import { tryTcp } from "@x/serf/services/node";
 import { systemClock } from "@x/swim/internal";
 import type { Coordinate } from "@x/vivaldi";
@@ -95,6 +95,9 @@ export class RemoteAgent implements GatewayAgent {
     this.#command((client) => client.forceLeave(name, options));
   readonly updateTags: GatewayAgent["updateTags"] = (change) =>
     this.#command((client) => client.updateTags(change));
+  readonly services: ServiceCalls = forwardedCalls((call) =>
+    this.#command(({ services }) => call(services)),
+  );
   readonly listKeys: GatewayAgent["listKeys"] = () => this.#command((client) => client.listKeys());
   readonly changeKey: GatewayAgent["changeKey"] = (action, key) =>
     this.#command((client) => client[`${action}Key`](key));

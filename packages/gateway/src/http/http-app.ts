@@ -36,6 +36,7 @@ import { keyRoutes } from "./routes/keys.ts";
 import { memberRoutes } from "./routes/members.ts";
 import { metricsRoutes } from "./routes/metrics.ts";
 import { queryRoutes } from "./routes/queries.ts";
+import { drainRoutes } from "./routes/drain.ts";
 import { serviceRoutes } from "./routes/services.ts";
 import { opensPage } from "./site-rules.ts";
 import { bundledUiFiles } from "./ui-files.ts";
@@ -44,6 +45,7 @@ import { bundledUiFiles } from "./ui-files.ts";
 export const apiRoutes: readonly Route[] = [
   ...memberRoutes,
   ...serviceRoutes,
+  ...drainRoutes,
   ...agentRoutes,
   ...eventRoutes,
   ...queryRoutes,

@@ -97,11 +97,26 @@ describe("services", () => {
   });
 });
 
-describe("a drain", () => {
+describe("a drain through an agent that knows only tags", () => {
+  beforeEach(() => {
+    const tags = { "service.web": "80:passing", "serf.drain": "a", "serf.drain.web": "b" };
+    agent.stats = () => Promise.resolve({ tags });
+  });
+
+  it.each(["PUT", "DELETE"])(
+    "is not found by %s for a service that the member lacks",
+    async (method) => {
+      const { status, text } = await api.ask(method, "/v1/drain?service=wbe");
+
+      expect([status, text]).toEqual([404, expect.stringContaining("has no service")]);
+      expect(agent.calls).toEqual([]);
+    },
+  );
+
   it.each([
     ["PUT", "", undefined, { set: { "serf.drain": "maintenance" }, deleted: [] }],
     ["PUT", "", { service: "web", reason: "x" }, { set: { "serf.drain.web": "x" }, deleted: [] }],
-    ["PUT", "?service=web", { reason: "x" }, { set: { "serf.drain.web": "x" }, deleted: [] }],
+    ["PUT", "?service=WEB", { reason: "x" }, { set: { "serf.drain.web": "x" }, deleted: [] }],
     ["DELETE", "", undefined, { set: {}, deleted: ["serf.drain"] }],
     ["DELETE", "?service=web", undefined, { set: {}, deleted: ["serf.drain.web"] }],
     ["DELETE", "", { service: "web" }, { set: {}, deleted: ["serf.drain.web"] }],
@@ -114,6 +129,9 @@ describe("a drain", () => {
     ["", { service: "" }],
     ["", { service: "web/2" }],
     ["?service=web", { service: "db" }],
+    ["?id=web", {}],
+    ["?for=2h", {}],
+    ["?for=soon", {}],
   ])("is refused for /v1/drain%s %j", async (query, body) => {
     expect((await api.ask("PUT", `/v1/drain${query}`, body)).status).toBe(400);
     expect(agent.calls).toEqual([]);

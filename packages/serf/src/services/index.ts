@@ -53,7 +53,13 @@ export {
   startDrain,
 } from "./service-tags.ts";
 export type { AnnouncedService, CheckState, TagChange } from "./service-tags.ts";
-export { DOCUMENT_TAG, isStateTag, readDocumentTag } from "./state-tags.ts";
+export {
+  DOCUMENT_TAG,
+  isStateTag,
+  readDocumentTag,
+  reasonTagName,
+  WITHHELD_TAG,
+} from "./state-tags.ts";
 export type { DocumentTag } from "./state-tags.ts";
 export { LAST_RESORTS, lastResortText, wouldBeUsable } from "./traffic-rule.ts";
 export type { CatalogueService, LastResort } from "./traffic-rule.ts";

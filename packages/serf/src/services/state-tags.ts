@@ -12,8 +12,9 @@ import { ANNOUNCED_STATES, type AnnouncedState } from "./instance.ts";
 
 /** The name of the tag with the hash and the letters. */
 export const DOCUMENT_TAG = "serf.services";
+/** The name of the tag that says why plain tags are `critical`. */
+export const WITHHELD_TAG = "serf.withheld";
 
-const WITHHELD_TAG = "serf.withheld";
 const REASON_PREFIX = "serf.drained.";
 const DOCUMENT_VALUE = /^([\w-]{1,64}):([^:]*)/;
 /** The letter of a state is its first. This one is for a position whose instance was removed. */

@@ -31,6 +31,9 @@ const mdns = "packages/agent/test/discovery/mdns.test.ts";
 const services = "tools/interop/test/services.long.test.ts";
 const announces = [services, "announces the services of flags, files and directories"] as const;
 const drains = [services, "drains one service or all, waits, and ends the drain"] as const;
+const instances = "tools/interop/test/instances.long.test.ts";
+const switches = [instances, "switches from blue to green, also for an earlier release"] as const;
+const beats = [instances, "takes heartbeats, and has everything again after a crash"] as const;
 
 export const testedElsewhere: Readonly<Record<string, readonly [file: string, title: string]>> = {
   "key log_format": [agentStart, "writes JSON log lines on request"],
@@ -75,6 +78,22 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "command drain -reason": drains,
   "command drain -wait": drains,
   "command drain -off": drains,
+  "command drain -id": switches,
+  "command drain -for": beats,
+  "command register": switches,
+  "command register -service": switches,
+  "command register -id": switches,
+  "command deregister": switches,
+  "command heartbeat": beats,
+  "command heartbeat -state": beats,
+  "command heartbeat -output": beats,
+  "command heartbeat -check": beats,
+  "rpc register": switches,
+  "rpc deregister": switches,
+  "rpc drain": switches,
+  "rpc end-drain": beats,
+  "rpc heartbeat": beats,
+  "rpc instances": beats,
   "key retry_join_once": [
     "packages/agent/test/node/join-retries.test.ts",
     "finds a seed that was added later, unless retry_join_once is set",

@@ -3,7 +3,7 @@ import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { serviceJson } from "@x/serf/services";
 import { splitHostPort } from "../../go-text/host-port.ts";
-import { fetchCheckOutputs } from "../../services/check-query.ts";
+import { fetchCheckOutputs } from "../../services/instance-query.ts";
 import { contact, contactAll, type ContactTarget } from "./contact.ts";
 import {
   type Examination,

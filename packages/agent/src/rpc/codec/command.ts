@@ -51,6 +51,7 @@ interface Types {
   readonly members: readonly WireMember[];
   readonly coordinate: ValueOf<typeof coordinateFields>;
   readonly keys: KeysResponse;
+  readonly serviceResult: ValueOf<typeof serviceResultFields>;
   readonly joinAddresses: readonly ValueOf<typeof joinAddressFields>[];
   readonly missingMembers: readonly ValueOf<typeof missingMemberFields>[];
 }
@@ -97,6 +98,9 @@ const keysFields = {
   NumResp: "int53",
 } as const;
 export type KeysResponse = ValueOf<typeof keysFields>;
+
+/** `Json` is the result, unless `Code` names a refusal and `Message` explains it. */
+const serviceResultFields = { Json: "text", Code: "text", Message: "text" } as const;
 
 const joinAddressFields = { Text: "text", Addr: "text", Outcome: "text", Message: "text" } as const;
 const missingMemberFields = { Name: "text", Addr: "text" } as const;
@@ -185,6 +189,20 @@ export const commandBodies = {
   reload: { request: null, response: { Json: "text" } },
   config: { request: null, response: { Json: "text" } },
   doctor: { request: { RpcAddr: "text" }, response: { Json: "text" } },
+  /** For the agent's own instances, and not in the reference. An empty text or a 0 means absent. */
+  register: { request: { Json: "text" }, response: "serviceResult" },
+  deregister: { request: { ID: "text" }, response: "serviceResult" },
+  heartbeat: {
+    request: { ID: "text", Check: "text", State: "text", Output: "text" },
+    response: "serviceResult",
+  },
+  drain: {
+    /** `For` is in nanoseconds. */
+    request: { Service: "text", ID: "text", Reason: "text", For: "int64", Account: "text" },
+    response: "serviceResult",
+  },
+  "end-drain": { request: { Service: "text", ID: "text" }, response: "serviceResult" },
+  instances: { request: null, response: "serviceResult" },
 } as const;
 
 const plainCodecs = {
@@ -212,6 +230,7 @@ const codecs: { readonly [Type in keyof Types]: Format<Types[Type]> } = {
   members: listOf(recordOf(memberFields, plainCodecs)),
   coordinate: recordOf(coordinateFields, plainCodecs),
   keys: recordOf(keysFields, plainCodecs),
+  serviceResult: recordOf(serviceResultFields, plainCodecs),
   joinAddresses: listOf(recordOf(joinAddressFields, plainCodecs)),
   missingMembers: listOf(recordOf(missingMemberFields, plainCodecs)),
 };
@@ -255,6 +274,10 @@ type Bodies = typeof commandBodies;
 export type CommandName = keyof Bodies;
 export type RequestBody<C extends CommandName> = ValueOf<Bodies[C]["request"]>;
 export type ResponseBody<C extends CommandName> = ValueOf<Bodies[C]["response"]>;
+/** The commands for the agent's own instances. */
+export type ServiceCommand = {
+  [C in CommandName]: Bodies[C]["response"] extends "serviceResult" ? C : never;
+}[CommandName];
 export type QueryRequest = RequestBody<"query">;
 export type MembersResponse = ResponseBody<"members">;
 

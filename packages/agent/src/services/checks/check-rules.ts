@@ -1,25 +1,15 @@
 /**
- * Decides from the results of a check which state its service announces. It has no clock and no
- * timer; `running-check.ts` runs the check.
- *
- * 1. The first result counts at once.
- * 2. After that, `fall` worse results in a row worsen the state, and `rise` better ones improve it.
- * 3. The sixth change within a minute makes the service `critical` until its state has been the same
- *    for 20 s. Every change is gossiped to all members and may reload their servers.
+ * Decides from the results of a check which state it has. The first result counts at once. After
+ * that, `fall` worse results in a row worsen the state, and `rise` better ones improve it.
  */
 import type { CheckState } from "@x/serf/services";
 
-/** A service is held at this many changes … */
-const FLAP_CHANGE_COUNT = 6;
-/** … within this time. */
-const FLAP_WINDOW_MS = 60_000;
-/**
- * How long a held service must stay in one state. It is a third of the window, so that a service
- * that fails again after each release still changes at most six times a minute.
- */
-export const STABLE_MS = 20_000;
-
 const SEVERITY = { passing: 0, warning: 1, critical: 2 } as const;
+
+/** The worst of these states; `passing` if there is none. */
+export function worstState(states: readonly CheckState[]): CheckState {
+  return states.reduce((a, b) => (SEVERITY[b] > SEVERITY[a] ? b : a), "passing");
+}
 
 /** How many results in a row change the state. Both are at least 1. */
 export interface CheckCounts {
@@ -32,23 +22,15 @@ export class CheckRules {
   readonly #counts: CheckCounts;
   /** The last results, as many as the rules can need. */
   #results: readonly CheckState[] = [];
-  /** The state by rules 1 and 2; `undefined` before the first result. */
-  #confirmed: CheckState | undefined;
-  #changeTimesMs: readonly number[] = [];
-  #isHeld = false;
+  #state: CheckState | undefined;
 
   constructor(counts: CheckCounts) {
     this.#counts = counts;
   }
 
-  /** The state to announce. */
-  get state(): CheckState {
-    return this.#isHeld ? "critical" : (this.#confirmed ?? "critical");
-  }
-
-  /** Whether it is `critical` because it has changed too often. */
-  get isHeld(): boolean {
-    return this.#isHeld;
+  /** `undefined` before the first result. */
+  get state(): CheckState | undefined {
+    return this.#state;
   }
 
   /** Whether the last result is worse than the state, and the one before it was not. */
@@ -57,25 +39,11 @@ export class CheckRules {
     return last === true && before === false;
   }
 
-  /** @param nowMs - monotonic milliseconds. */
-  observe(result: CheckState, nowMs: number): void {
+  observe(result: CheckState): void {
     const { rise, fall } = this.#counts;
     this.#results = [...this.#results, result].slice(-Math.max(rise, fall));
-    this.#confirmed ??= result;
-    const next = this.#agreed(fall, 1) ?? this.#agreed(rise, -1);
-    if (next !== undefined) {
-      this.#confirmed = next;
-      this.#countChange(nowMs);
-      this.#isHeld ||= this.#changeTimesMs.length === FLAP_CHANGE_COUNT;
-    } else if (this.#isHeld && nowMs - (this.#changeTimesMs.at(-1) ?? 0) >= STABLE_MS) {
-      this.#countChange(nowMs);
-      this.#isHeld = false;
-    }
-  }
-
-  #countChange(nowMs: number): void {
-    const recent = this.#changeTimesMs.filter((timeMs) => nowMs - timeMs <= FLAP_WINDOW_MS);
-    this.#changeTimesMs = [...recent, nowMs].slice(-FLAP_CHANGE_COUNT);
+    this.#state ??= result;
+    this.#state = this.#agreed(fall, 1) ?? this.#agreed(rise, -1) ?? this.#state;
   }
 
   /**
@@ -91,6 +59,6 @@ export class CheckRules {
 
   /** Positive if the result is worse than the state, negative if it is better. */
   #compare(result: CheckState): number {
-    return SEVERITY[result] - SEVERITY[this.#confirmed ?? "critical"];
+    return SEVERITY[result] - SEVERITY[this.#state ?? "critical"];
   }
 }

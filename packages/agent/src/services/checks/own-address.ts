@@ -1,8 +1,8 @@
-/** Where a check finds a service whose entry names no host. */
+/** Where a check finds an instance whose entry names no host. */
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { joinHostPort } from "../../go-text/host-port.ts";
-import type { DeclaredService } from "./declared-service.ts";
+import type { CheckDefinition } from "../definitions/check-definition.ts";
 
 /**
  * The address that others use, so that a service that listens only at loopback fails its check. If
@@ -32,14 +32,16 @@ function urlHost(address: string): string {
   return new URL(`http://[${address}]`).hostname;
 }
 
-/** The service, with `host` in its check if that names none. */
-export function atAddress(service: DeclaredService, host: string): DeclaredService {
-  const { port, check } = service;
-  if (check === undefined) return service;
-  let { probe } = check;
-  if (probe.kind === "tcp" && probe.host === "") probe = { ...probe, host };
-  if (probe.kind === "http" && probe.url.startsWith("/")) {
-    probe = { ...probe, url: `http://${joinHostPort(host, port)}${probe.url}` };
+/** The check, with the instance's host and port where it names none. */
+export function atAddress(check: CheckDefinition, host: string, port = 0): CheckDefinition {
+  switch (check.kind) {
+    case "tcp":
+      return check.host === "" ? { ...check, host } : check;
+    case "http":
+      if (!check.url.startsWith("/")) return check;
+      return { ...check, url: `http://${joinHostPort(host, port)}${check.url}` };
+    case "script":
+    case "ttl":
+      return check;
   }
-  return { ...service, check: { ...check, probe } };
 }

@@ -6,6 +6,7 @@ it("exports exactly this from @x/agent/rpc-client", () => {
     "DEFAULT_RPC_ADDRESS",
     "RpcClient",
     "RpcError",
+    "ServiceError",
     "Subscription",
     "addressText",
     "connectRpc",

@@ -1,13 +1,10 @@
-/** Routes for services, and for draining the agent's own member. */
+/** Routes for services. */
 import {
-  endDrain,
   INSTANCE_STATES,
   type InstanceJson,
   type ServiceJson,
-  isServiceName,
   LAST_RESORTS,
   serviceJson,
-  startDrain,
 } from "@x/serf/services";
 import * as z from "zod";
 import { asServed } from "../../agent/served-instances.ts";
@@ -99,53 +96,4 @@ const serviceRoute = route({
   },
 });
 
-const whichService = z.strictObject({
-  service: z
-    .string()
-    .refine(isServiceName, "A service has a name of 1 to 63 letters, digits and inner hyphens")
-    .optional()
-    .describe("Default: the whole member"),
-});
-const drainSchema = whichService.extend({
-  reason: z.string().optional().describe("Shown beside the state"),
-});
-
-/** A drain may be described in the query or in the body. @throws {HttpProblem} 400 for both. */
-function oneOf<Fields extends object>(query: Fields, body: Fields): Fields {
-  const twice = Object.keys(query).find((field) => field in body);
-  if (twice === undefined) return { ...query, ...body };
-  throw new HttpProblem(400, `Give ${twice} in the query or in the body, not in both`);
-}
-
-const drainRoute = route({
-  method: "put",
-  path: "/v1/drain",
-  summary: "Send no new traffic to the agent's own member, or to one of its services",
-  query: drainSchema,
-  body: drainSchema,
-  replies: { 204: { description: "The change was sent to the cluster" } },
-  async answer({ agent, query, body }) {
-    await agent.updateTags(startDrain(oneOf(query, body)));
-    return { status: 204 };
-  },
-});
-
-const endDrainRoute = route({
-  method: "delete",
-  path: "/v1/drain",
-  summary: "End a drain",
-  query: whichService,
-  body: whichService,
-  replies: { 204: { description: "The change was sent to the cluster" } },
-  async answer({ agent, query, body }) {
-    await agent.updateTags(endDrain(oneOf(query, body).service));
-    return { status: 204 };
-  },
-});
-
-export const serviceRoutes: readonly Route[] = [
-  servicesRoute,
-  serviceRoute,
-  drainRoute,
-  endDrainRoute,
-];
+export const serviceRoutes: readonly Route[] = [servicesRoute, serviceRoute];

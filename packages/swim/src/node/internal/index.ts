@@ -24,6 +24,8 @@ export {
 } from "../join-search.ts";
 export { checkRetryJoin, hasRetryJoin, retryJoinKinds, runRetryJoin } from "../retry-join.ts";
 export { swimOptionNames } from "../../option-defaults.ts";
+export { ipv4First, lookupHost } from "../host-lookup.ts";
+export { readResolverFile, searchedNames } from "../resolver-file.ts";
 export { lookupSrv } from "../srv-lookup.ts";
 
 // Running another kind of member in a thread.

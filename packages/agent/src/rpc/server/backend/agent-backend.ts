@@ -25,6 +25,7 @@ import type {
 } from "./rpc-backend.ts";
 import type { EventFanout } from "../../../event-fanout.ts";
 import type { Readiness } from "../../../readiness.ts";
+import type { ServiceCalls } from "../../../service-calls.ts";
 import type { Metrics } from "../../../telemetry/metrics.ts";
 
 /**
@@ -47,8 +48,12 @@ export interface AgentBackendParts {
   readonly handlers: () => readonly HandlerSpec[];
   /** Saves the tags, so that they survive a restart. Throws an error with the reference's text. */
   readonly persistTags: (tags: Tags) => void | Promise<void>;
+  /** The tags that clients can change. Default: all of the member's. */
+  readonly baseTags?: () => Tags;
   /** Adds the tags that no client can change, at the moment when a change is announced. */
   readonly completeTags?: (tags: Tags) => Tags;
+  /** Called as soon as the member has new tags. */
+  readonly onTagsChanged?: () => void;
   /** Further keys for the group `agent` of the statistics. */
   readonly agentStats?: () => Tags | undefined;
   /** Called when a join has reached at least one member. */
@@ -57,6 +62,7 @@ export interface AgentBackendParts {
   readonly onJoinOutcomes?: JoinOptions["onOutcomes"];
   readonly readiness?: () => Readiness;
   readonly operator?: OperatorCommands;
+  readonly services?: ServiceCalls;
   readonly leave: () => Promise<void>;
   readonly shutdown: () => void;
 }
@@ -98,6 +104,10 @@ export class AgentBackend implements RpcBackend {
 
   get operator(): OperatorCommands | undefined {
     return this.#parts.operator;
+  }
+
+  get services(): ServiceCalls | undefined {
+    return this.#parts.services;
   }
 
   get memberRevision(): number {
@@ -243,11 +253,13 @@ export class AgentBackend implements RpcBackend {
   async #changeTags(next: (previous: Tags) => Tags): Promise<void> {
     const { serf } = this.#parts;
     const { told } = await this.#inOrder(async () => {
-      const tags = next(serf.localMember.tags);
+      const tags = next(this.#baseTags);
       await this.#persistTags(tags);
       const complete = this.#parts.completeTags?.(tags) ?? tags;
       // Not awaited here, so that the next change need not wait until the cluster knows this one.
-      return { told: serf.setTags(complete, { mayEndDrain: true }) };
+      const telling = serf.setTags(complete, { mayEndDrain: true });
+      this.#parts.onTagsChanged?.();
+      return { told: telling };
     });
     try {
       await told;
@@ -256,9 +268,13 @@ export class AgentBackend implements RpcBackend {
         throw new AgentError("refused", "timeout waiting for update broadcast", { cause: error });
       }
       // Deviation: the reference leaves refused tags in the file, and then cannot start with it.
-      await this.#inOrder(() => this.#persistTags(serf.localMember.tags));
+      await this.#inOrder(() => this.#persistTags(this.#baseTags));
       throw new AgentError("refused", (error as Error).message, { cause: error });
     }
+  }
+
+  get #baseTags(): Tags {
+    return this.#parts.baseTags?.() ?? this.#parts.serf.localMember.tags;
   }
 
   /** Runs changes one after the other, so that each starts from the result of the one before. */

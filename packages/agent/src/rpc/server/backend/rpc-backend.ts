@@ -11,6 +11,7 @@ import type { Coordinate } from "@x/vivaldi";
 import type { AgentEventHandler } from "../../../agent-event.ts";
 import type { LogLevel } from "../../../log/log-level.ts";
 import type { Readiness } from "../../../readiness.ts";
+import type { ServiceCalls } from "../../../service-calls.ts";
 import type { OperatorCommands } from "./operator-commands.ts";
 
 /** A query to the cluster. */
@@ -47,6 +48,8 @@ export interface RpcBackend {
   readonly keys: BackendKeys;
   /** Absent: clients are told that these commands are not supported. */
   readonly operator?: OperatorCommands | undefined;
+  /** Absent: as for `operator`. */
+  readonly services?: ServiceCalls | undefined;
   /** All members, including those that failed or left. */
   members(): readonly Member[];
   /** Changes whenever the result of `members` may have changed. */

@@ -14,6 +14,7 @@ import type { MembersBody } from "./members-body.ts";
 import type { StatsBody } from "./stats-body.ts";
 import { runOperatorCommand } from "../backend/operator-commands.ts";
 import type { RpcBackend } from "../backend/rpc-backend.ts";
+import { runServiceCommand } from "../backend/service-commands.ts";
 import { toWireCoordinate, toWireKeys, toWireMember } from "./wire-records.ts";
 
 /** Commands that the session handles itself. */
@@ -115,6 +116,13 @@ function carryOut(ports: RequestPorts, request: AgentRequest): Answer | Promise<
     case "doctor":
     case "reload":
       return runOperatorCommand(backend.operator, request).then((body) => ({ body }));
+    case "deregister":
+    case "drain":
+    case "end-drain":
+    case "heartbeat":
+    case "instances":
+    case "register":
+      return runServiceCommand(backend.services, request).then((body) => ({ body }));
     case "readiness": {
       const readiness = backend.readiness?.();
       if (readiness === undefined) throw new Error(UNSUPPORTED_COMMAND);

@@ -1,0 +1,133 @@
+/** What a drain is about, how its tag reads, and how it is named to people. */
+import type { Tags } from "@x/serf";
+import { drainTagName, type InstanceFields, isDrainTag, isSameService } from "@x/serf/services";
+import { didYouMean } from "./config/did-you-mean.ts";
+import { type Drain, type DrainTarget, ServiceError } from "./service-calls.ts";
+
+/** How many names an error lists. */
+const LISTED_COUNT = 10;
+
+/** An instance, as far as a drain can name it. */
+export type Drainable = Pick<InstanceFields, "service" | "id">;
+
+/** The drains of a member and of its services. That of one instance is no tag of this kind. */
+export function drainsInTags(tags: Tags): readonly Drain[] {
+  return Object.entries(tags).flatMap(([tag, reason]) => {
+    if (!isDrainTag(tag)) return [];
+    return tag === drainTagName()
+      ? { reason }
+      : { service: tag.slice(drainTagName("").length), reason };
+  });
+}
+
+/** Equal for equal targets. */
+export function targetKey({ service, id }: DrainTarget): string {
+  if (id !== undefined) return `id ${id}`;
+  return service === undefined ? "member" : `service ${service.toLowerCase()}`;
+}
+
+/** Whether a drain of this target stops the traffic of an instance. */
+export function covers({ service, id }: DrainTarget, instance: Drainable): boolean {
+  if (id !== undefined) return id === instance.id;
+  return service === undefined || isSameService(service, instance.service);
+}
+
+/** The drain that is shown for an instance: its own, else its service's, else its member's. */
+export function drainOf(instance: Drainable, drains: readonly Drain[]): Drain | undefined {
+  const covering = drains.filter((drain) => covers(drain, instance));
+  return (
+    covering.find(({ id }) => id !== undefined) ??
+    covering.find(({ service }) => service !== undefined) ??
+    covering[0]
+  );
+}
+
+/** `this member`, `the service web`, `the instance web-blue`. */
+export function targetText({ service, id }: DrainTarget): string {
+  if (id !== undefined) return `the instance ${wordOf(id)}`;
+  return service === undefined ? "this member" : `the service ${wordOf(service)}`;
+}
+
+/** A name as it is if it is one plain word, and in quotes otherwise. */
+export function wordOf(name: string): string {
+  return /^[\w.:-]+$/.test(name) ? name : JSON.stringify(name);
+}
+
+/** An id that only repeats the name of its service is a name too, so capitals make no difference. */
+export function findById<Found extends Drainable>(
+  instances: readonly Found[],
+  id: string,
+): Found | undefined {
+  return (
+    instances.find((each) => each.id === id) ??
+    instances.find((each) => isSameService(each.id, each.service) && isSameService(each.id, id))
+  );
+}
+
+/**
+ * The target as the member spells it, which is the only spelling that earlier releases follow.
+ *
+ * @throws {ServiceError} `not-found`, since after a typing error the operator would stop a service
+ *   that still gets traffic.
+ */
+export function findTarget(target: DrainTarget, instances: readonly Drainable[]): DrainTarget {
+  const { service, id } = target;
+  if (id !== undefined && service !== undefined) {
+    throw new ServiceError("refused", "name a service or an id, not both");
+  }
+  if (id !== undefined) {
+    const found = findById(instances, id);
+    if (found !== undefined) return { id: found.id };
+    throw notFound("instance", id, instances);
+  }
+  if (service === undefined) return {};
+  const found = instances.find((each) => covers(target, each));
+  if (found !== undefined) return { service: found.service };
+  throw notFound("service", service, instances);
+}
+
+/** The error for a name or an id that none of these instances has. */
+export function notFound(
+  what: "service" | "instance",
+  name: string,
+  instances: readonly Drainable[],
+): ServiceError {
+  const known = [
+    ...new Set(instances.map((each) => (what === "service" ? each.service : each.id))),
+  ];
+  const listed = known.slice(0, LISTED_COUNT).map(wordOf).join(", ") || "none";
+  const advice =
+    didYouMean(name, known) || ` It has: ${listed}${known.length > LISTED_COUNT ? ", …" : "."}`;
+  const quoted = JSON.stringify(name.slice(0, 200));
+  return new ServiceError("not-found", `this member has no ${what} ${quoted}.${advice}`);
+}
+
+/**
+ * What ending the drain of a target does.
+ *
+ * @returns the drains that end, and a warning for each other one that still stops some of its traffic.
+ * @throws as `findTarget`, unless there is such a drain: its service may be gone.
+ */
+export function planEnd(
+  given: DrainTarget,
+  drains: readonly Drain[],
+  instances: readonly Drainable[],
+): { readonly ended: readonly Drain[]; readonly warnings: readonly string[] } {
+  const of = (target: DrainTarget): readonly Drain[] =>
+    drains.filter((drain) => targetKey(drain) === targetKey(target));
+  const isLeftOver = given.id === undefined && of(given).length > 0;
+  const target = isLeftOver ? given : findTarget(given, instances);
+  const ended = of(target);
+  const overlaps = (drain: Drain): boolean =>
+    [drain, target].some((each) => targetKey(each) === targetKey({})) ||
+    instances.some((each) => covers(drain, each) && covers(target, each));
+  const warnings = drains
+    .filter((drain) => !ended.includes(drain) && overlaps(drain))
+    .map((drain) => `${targetText(drain)} is still drained: use -off ${flagAdvice(drain)}.`);
+  return { ended, warnings };
+}
+
+function flagAdvice({ service, id }: DrainTarget): string {
+  if (id !== undefined) return "with its id in -id";
+  return service === undefined ? "without -service or -id" : "with its name in -service";
+}

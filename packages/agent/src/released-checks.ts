@@ -1,0 +1,182 @@
+/**
+ * `@x/agent/checks`: checks as they were released, for programs that were written against that. It
+ * knows one instance of a name, with a port and one check. New programs use `agent.services`.
+ *
+ * Nothing of ours imports this. It only translates to `services/definitions` and `services/own`.
+ *
+ * @packageDocumentation
+ */
+import type { Tags } from "@x/serf";
+import { type Announcement, DOCUMENT_TAG, isStateTag } from "@x/serf/services";
+import { readConfigFiles } from "./config/config-file.ts";
+import { joinHostPort } from "./go-text/host-port.ts";
+import type { LogLevel } from "./log/log-level.ts";
+import type { CheckEntry, ServiceEntry } from "./service-entry.ts";
+import { CHECK_QUERY } from "./services/check-query.ts";
+import type { CheckDefinition } from "./services/definitions/check-definition.ts";
+import {
+  type InstanceDefinition,
+  readDefinitions,
+} from "./services/definitions/instance-definition.ts";
+import { Announcer, requireDrainRoom } from "./services/own/announcer.ts";
+import { answerBytes } from "./services/own/answer-room.ts";
+import { OwnInstances } from "./services/own/own-instances.ts";
+import { type RemoteChecksOptions, RemoteInstances } from "./services/own/remote-instances.ts";
+
+export type { RemoteChecksOptions };
+
+/** What one run of a check does. */
+export type Probe =
+  /** A `url` that starts with `/` is a path at the service's own address. */
+  | { readonly kind: "http"; readonly url: string; readonly skipsVerify: boolean }
+  /** An empty `host` is the service's own address. */
+  | { readonly kind: "tcp"; readonly host: string; readonly port: number }
+  | { readonly kind: "script"; readonly script: string };
+
+/** A check with all its values. */
+export interface DeclaredCheck {
+  readonly probe: Probe;
+  readonly intervalMs: number;
+  readonly timeoutMs: number;
+  readonly rise: number;
+  readonly fall: number;
+}
+
+/** A valid entry. */
+export interface DeclaredService {
+  readonly name: string;
+  readonly port: number;
+  readonly check: DeclaredCheck | undefined;
+}
+
+/** Who hears of the checks. */
+export interface ChecksListener {
+  /** `tags` may have changed. It is not called for what `apply` changes. */
+  readonly onChange: () => void;
+  readonly log: (level: LogLevel, text: string) => void;
+}
+
+/** @throws {AggregateError} for each fault, also for an entry that `DeclaredService` cannot hold. */
+export function readServices(entries: readonly unknown[]): readonly DeclaredService[] {
+  return readDefinitions(entries).map((definition) => {
+    const { service: name, port = 0 } = definition.fields;
+    const service = { name, port, check: definition.checks.map(declaredCheck)[0] };
+    const [same] = definitionsOf([service]);
+    const said = ({ fields, checks } = definition): string => JSON.stringify([fields, checks]);
+    if (said(same) === said(definition) && port !== 0) return service;
+    const error = new RangeError(
+      `Invalid service "${name}": give only name, port and a plain check`,
+    );
+    throw new AggregateError([error], error.message);
+  });
+}
+
+/**
+ * @param paths - files and directories, in the format of an agent. Other keys have no effect.
+ * @throws {Error} with a line for each fault of a file.
+ */
+export function readServiceFiles(paths: readonly string[]): readonly ServiceEntry[] {
+  const { configs, faults } = readConfigFiles(paths);
+  if (faults.length > 0) throw new Error(faults.join("\n"));
+  return configs.flatMap(({ config }) => config.services ?? []);
+}
+
+/** @throws {RangeError} if the tags leave no room for the services. */
+export function checkRoom(services: readonly DeclaredService[], tags: Tags): void {
+  announceCritical(services, tags);
+}
+
+/** @throws {RangeError} if the tags leave no room for the services and a drain. */
+export function checkRoomWithDrain(services: readonly DeclaredService[], tags: Tags): void {
+  requireDrainRoom(announceCritical(services, tags));
+}
+
+/** The services of one member with their running checks. Has none until `apply` is called. */
+export class ServiceChecks {
+  readonly #instances: OwnInstances;
+  #services: readonly DeclaredService[] = [];
+
+  constructor(listener: ChecksListener) {
+    const unused = { onExpired: () => {}, drains: () => [], environment: () => ({}) };
+    this.#instances = new OwnInstances({
+      ...unused,
+      log: (level, text) => listener.log(level, text),
+      onChange: () => listener.onChange(),
+    });
+  }
+
+  get services(): readonly DeclaredService[] {
+    return this.#services;
+  }
+
+  /** The tags `service.NAME`, with the present states. */
+  get tags(): Tags {
+    const tags = Object.entries(this.#instances.announce({}).tags);
+    return Object.fromEntries(tags.filter(([tag]) => !isStateTag(tag)));
+  }
+
+  /** Replaces the services. A check that has not changed keeps its state. Calls must not overlap. */
+  async apply(services: readonly DeclaredService[], advertised: string): Promise<void> {
+    await this.#instances.apply(definitionsOf(services), { advertised });
+    this.#services = services;
+  }
+
+  /** The answer to the query `serf.check`; `undefined` if it names none of these services. */
+  answer(payload: Uint8Array, memberName: string): Uint8Array | undefined {
+    return this.#instances.answer({ name: CHECK_QUERY, payload }, answerBytes(memberName));
+  }
+
+  /** Stops all checks, and kills scripts that are running. */
+  close(): void {
+    this.#instances.close();
+  }
+}
+
+/** Checks for the agent at an RPC address, as `serf check` runs them. */
+export class RemoteChecks {
+  readonly #instances: RemoteInstances;
+
+  constructor(services: readonly DeclaredService[], options: RemoteChecksOptions) {
+    this.#instances = new RemoteInstances(definitionsOf(services), options);
+  }
+
+  /** Replaces the services, unless they do not fit. */
+  reload(services: readonly DeclaredService[]): void {
+    this.#instances.reload(definitionsOf(services));
+  }
+
+  /** Runs until `stop` is aborted, and then sets every service `critical`. */
+  run(stop: AbortSignal): Promise<void> {
+    return this.#instances.run(stop);
+  }
+}
+
+/** `ServiceChecks` has no document, so for its callers only plain tags count. */
+function announceCritical(services: readonly DeclaredService[], tags: Tags): Announcement {
+  const announcer = new Announcer(definitionsOf(services).map(({ fields }) => fields));
+  const announced = announcer.announce(tags, () => ({ state: "critical" }));
+  if (!(DOCUMENT_TAG in announced.tags)) return announced;
+  throw new RangeError("Tags and services do not fit into the limit of 512 bytes");
+}
+
+function declaredCheck(check: CheckDefinition): DeclaredCheck | undefined {
+  const { intervalMs, timeoutMs, rise, fall } = check;
+  const declared = (probe: Probe): DeclaredCheck => ({ probe, intervalMs, timeoutMs, rise, fall });
+  if (check.kind === "script") return declared({ kind: "script", script: check.script });
+  if (check.kind === "tcp") return declared({ kind: "tcp", host: check.host, port: check.port });
+  if (check.kind !== "http") return undefined;
+  return declared({ kind: "http", url: check.url, skipsVerify: check.skipsVerify });
+}
+
+function definitionsOf(services: readonly DeclaredService[]): readonly InstanceDefinition[] {
+  return readDefinitions(
+    services.map(({ name, port, check }) => ({ name, port, check: check && checkEntry(check) })),
+  );
+}
+
+function checkEntry({ probe, intervalMs, timeoutMs, rise, fall }: DeclaredCheck): CheckEntry {
+  const settings = { interval: `${intervalMs}ms`, timeout: `${timeoutMs}ms`, rise, fall };
+  if (probe.kind === "script") return { ...settings, script: probe.script };
+  if (probe.kind === "tcp") return { ...settings, tcp: joinHostPort(probe.host, probe.port) };
+  return { ...settings, http: probe.url, tls_skip_verify: probe.skipsVerify };
+}

@@ -1,0 +1,77 @@
+/** The calls for an agent's own instances, over RPC. */
+import {
+  type DrainTarget,
+  type ServiceCalls,
+  ServiceError,
+  type ServiceErrorCode,
+} from "../../service-calls.ts";
+import type * as TagDrains from "../../tag-drains.ts";
+import type { RequestBody, ResponseBody, ServiceCommand } from "../codec/command.ts";
+import { checkNames, nanosecondsOf, textOf } from "./arguments.ts";
+
+/** Sends a command. @returns `undefined` if the agent does not have it. */
+export type ServiceSender = <C extends ServiceCommand>(
+  command: C,
+  request: RequestBody<C>,
+) => Promise<ResponseBody<ServiceCommand> | undefined>;
+
+type Result<Call extends keyof ServiceCalls> = Awaited<ReturnType<ServiceCalls[Call]>>;
+
+/** @param agent - for drains through an agent that does not have these commands. */
+export function rpcServices(send: ServiceSender, agent: TagDrains.TagAgent): ServiceCalls {
+  // Most commands never need this code.
+  const fallback = (): Promise<typeof TagDrains> => import("../../tag-drains.ts");
+  const need = async <Value>(what: string, sent: ReturnType<ServiceSender>): Promise<Value> => {
+    const response = await sent;
+    if (response === undefined) throw (await fallback()).unsupported(what);
+    return resultOf(response);
+  };
+  return {
+    register: async (entries) =>
+      need("Registering", send("register", { Json: JSON.stringify(entries) })),
+    async deregister(id) {
+      await need("Deregistering", send("deregister", { ID: textOf("id", id) }));
+    },
+    async heartbeat(heartbeat) {
+      checkNames("heartbeat", heartbeat, ["id", "check", "state", "output"]);
+      const body = {
+        ID: textOf("id", heartbeat.id ?? ""),
+        Check: textOf("check", heartbeat.check ?? ""),
+        State: textOf("state", heartbeat.state ?? ""),
+        Output: textOf("output", heartbeat.output ?? ""),
+      };
+      await need("A heartbeat", send("heartbeat", body));
+    },
+    async drain(request = {}) {
+      checkNames("request", request, ["service", "id", "reason", "forMs", "account"]);
+      const response = await send("drain", {
+        ...targetBody(request),
+        Reason: textOf("reason", request.reason ?? ""),
+        For: nanosecondsOf("forMs", request.forMs),
+        Account: textOf("account", request.account ?? ""),
+      });
+      if (response !== undefined) return resultOf<Result<"drain">>(response);
+      return (await fallback()).tagDrains(agent).drain(request);
+    },
+    async endDrain(target = {}) {
+      checkNames("target", target, ["service", "id"]);
+      const response = await send("end-drain", targetBody(target));
+      if (response !== undefined) return resultOf<Result<"endDrain">>(response);
+      return (await fallback()).tagDrains(agent).endDrain(target);
+    },
+    list: () => need("The list of an agent's checks", send("instances", null)),
+  };
+}
+
+/** On the wire an empty text means absent, so an empty variable would name the whole member. */
+function targetBody({ service, id }: DrainTarget): RequestBody<"end-drain"> {
+  if (service === "" || id === "") {
+    throw new ServiceError("refused", `the ${id === "" ? "id" : "service"} is empty`);
+  }
+  return { Service: textOf("service", service ?? ""), ID: textOf("id", id ?? "") };
+}
+
+function resultOf<Value>({ Json, Code, Message }: ResponseBody<ServiceCommand>): Value {
+  if (Code !== "") throw new ServiceError(Code as ServiceErrorCode, Message);
+  return JSON.parse(Json) as Value;
+}

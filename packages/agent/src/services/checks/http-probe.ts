@@ -1,0 +1,105 @@
+/** One run of an HTTP check. The status decides: 2xx passes, 429 warns, and the rest is critical. */
+import { once } from "node:events";
+import { isIP } from "node:net";
+import { unescape } from "node:querystring";
+import type { Duplex } from "node:stream";
+import type { CheckState } from "@x/serf/services";
+import type { HttpProbe } from "../definitions/check-definition.ts";
+import { connectHost } from "./host-connection.ts";
+import { type HttpResponse, readResponse } from "./http-response.ts";
+
+const TOO_MANY_REQUESTS = 429;
+const REDIRECT_LIMIT = 10;
+/** After these the request becomes a GET, and after the next two it stays. Source: RFC 9110 §15.4. */
+const GET_REDIRECTS = [301, 302, 303];
+const REDIRECTS = [...GET_REDIRECTS, 307, 308];
+/** They follow from the request itself. */
+const OWN_HEADERS = ["connection", "content-length", "transfer-encoding"];
+
+/** A URL for people. Its password and its query are left out. */
+export function urlText(url: string | URL): string {
+  const { protocol, host, pathname } = new URL(url);
+  return `${protocol}//${host}${pathname}`;
+}
+
+/**
+ * @param probe - its URL is complete.
+ * @throws if there is no answer.
+ */
+export async function probeHttp(
+  probe: HttpProbe,
+  signal: AbortSignal,
+): Promise<{ readonly state: CheckState; readonly output: string }> {
+  let request = probe;
+  for (let count = 0; count <= REDIRECT_LIMIT; count += 1) {
+    const { status, reason, location, body } = await send(request, signal);
+    const isRedirect = location !== undefined && REDIRECTS.includes(status);
+    const target = isRedirect && URL.canParse(location, request.url) ? location : undefined;
+    const url = target === undefined ? undefined : new URL(target, request.url);
+    if (url !== undefined && probe.followsRedirects && /^https?:$/.test(url.protocol)) {
+      request = redirected(request, status, url);
+      continue;
+    }
+    const from = count === 0 ? "" : ` from ${urlText(request.url)}`;
+    const line = `${status} ${reason}`.trim() + from;
+    if (status >= 200 && status < 300) return { state: "passing", output: line };
+    const detail = url === undefined ? body : `redirects to ${urlText(url)}`;
+    return {
+      state: status === TOO_MANY_REQUESTS ? "warning" : "critical",
+      output: detail === "" ? line : `${line}: ${detail}`,
+    };
+  }
+  throw new Error(`more than ${REDIRECT_LIMIT} redirects, the last to ${urlText(request.url)}`);
+}
+
+/** Headers may hold secrets, so another host does not get them. */
+function redirected(request: HttpProbe, status: number, url: URL): HttpProbe {
+  const becomesGet = GET_REDIRECTS.includes(status) && request.method !== "HEAD";
+  return {
+    ...request,
+    url: url.href,
+    ...(becomesGet && { method: "GET", body: "" }),
+    ...(url.hostname !== new URL(request.url).hostname && { headers: [], serverName: undefined }),
+  };
+}
+
+/** A new connection each time: an old one may still work after the server has stopped listening. */
+async function send(request: HttpProbe, signal: AbortSignal): Promise<HttpResponse> {
+  const url = new URL(request.url);
+  const isSecure = url.protocol === "https:";
+  const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
+  // Loaded only here, since it takes megabytes.
+  const tls = isSecure ? await import("node:tls") : undefined;
+  const port = Number(url.port) || (isSecure ? 443 : 80);
+  const plain = await connectHost({ host, port }, signal);
+  let socket: Duplex = plain;
+  if (tls !== undefined) {
+    const name = request.serverName ?? host;
+    const secure = tls.connect({
+      socket: plain,
+      host: name,
+      ...(isIP(name) === 0 && { servername: name }),
+      rejectUnauthorized: !request.skipsVerify,
+    });
+    await once(secure, "secureConnect", { signal });
+    socket = secure;
+  }
+  socket.write(requestText(request, url));
+  return readResponse(socket);
+}
+
+function requestText({ method, headers, body }: HttpProbe, url: URL): string {
+  const given = headers.filter(([name]) => !OWN_HEADERS.includes(name.toLowerCase()));
+  const account = unescape(`${url.username}:${url.password}`);
+  const hasLength = body !== "" || (method !== "GET" && method !== "HEAD");
+  const usual = Object.entries({
+    Host: url.host,
+    "User-Agent": "Serf Health Check",
+    Accept: "text/plain, */*",
+    Connection: "close",
+    ...(account !== ":" && { Authorization: `Basic ${Buffer.from(account).toString("base64")}` }),
+    ...(hasLength && { "Content-Length": Buffer.byteLength(body) }),
+  }).filter(([name]) => !given.some(([other]) => other.toLowerCase() === name.toLowerCase()));
+  const lines = [...usual, ...given].map(([name, value]) => `${name}: ${value}\r\n`);
+  return `${method} ${url.pathname}${url.search} HTTP/1.1\r\n${lines.join("")}\r\n${body}`;
+}

@@ -1,0 +1,113 @@
+/**
+ * Reads the little that a check needs of an HTTP response: status, target of a redirect, and the
+ * start of the body.
+ *
+ * Node's parser, even the lenient one, refuses responses that curl and browsers take, such as one
+ * with a header over two lines or with two lengths. A healthy service must not be critical for that.
+ */
+import type { Duplex } from "node:stream";
+
+/** What a check knows of a response. */
+export interface HttpResponse {
+  readonly status: number;
+  readonly reason: string;
+  readonly location: string | undefined;
+  /** As far as it has arrived. */
+  readonly body: string;
+}
+
+/** The longest headers, with room for the status line. */
+const HEAD_BYTES = 257 * 1_024;
+/** A longer body is not read to its end. */
+const BODY_BYTES = 65_536;
+/** The body gets this time, since servers complain of a client that hangs up before its end. */
+const BODY_WAIT_MS = 100;
+/** Source: RFC 9112 §4. */
+const STATUS_LINE = /^\s*HTTP\/\d(?:\.\d)? +(\d{3})\b([^\n]*)\n/i;
+const SWITCHING_PROTOCOLS = 101;
+
+/**
+ * Reads until the server closes the connection, or shortly after the status has come. Closes it then.
+ *
+ * @throws if the connection ends without a status, or the headers are too long.
+ */
+export async function readResponse(socket: Duplex): Promise<HttpResponse> {
+  // One character for each byte, since a chunk may end within a character.
+  let text = "";
+  let failure: unknown;
+  let timer: NodeJS.Timeout | undefined;
+  try {
+    for await (const chunk of socket as AsyncIterable<Buffer>) {
+      text += chunk.toString("latin1");
+      const { status, head, body } = finalResponse(text);
+      if (text.length - (body?.length ?? 0) > HEAD_BYTES) {
+        throw new RangeError("the headers have more than 256 KiB");
+      }
+      if (status === undefined && /\S.*\n/s.test(head)) break;
+      if (body === undefined) continue;
+      if (body.length > BODY_BYTES || body.length >= Number(header(head, "content-length"))) break;
+      timer ??= setTimeout(() => socket.destroy(), BODY_WAIT_MS);
+    }
+  } catch (error) {
+    if (error instanceof RangeError) throw error;
+    failure = error;
+  } finally {
+    clearTimeout(timer);
+  }
+  const { status, reason, head, body = "" } = finalResponse(text);
+  if (status === undefined) {
+    throw failure ?? new Error(text === "" ? "closed without an answer" : "the answer is not HTTP");
+  }
+  const isChunked = /chunked/i.test(header(head, "transfer-encoding") ?? "");
+  const location = header(head, "location");
+  return {
+    status,
+    reason: decoded(reason),
+    location: location && decoded(location),
+    body: decoded(isChunked ? joinChunks(body) : body),
+  };
+}
+
+interface ResponseParts {
+  readonly status: number | undefined;
+  readonly reason: string;
+  readonly head: string;
+  /** `undefined` until the headers have ended. */
+  readonly body: string | undefined;
+}
+
+/** Skips interim responses, such as `103 Early Hints`. */
+function finalResponse(text: string): ResponseParts {
+  for (let rest = text; ;) {
+    const [line = "", digits, reason = ""] = STATUS_LINE.exec(rest) ?? [];
+    const status = digits === undefined ? undefined : Number(digits);
+    const emptyLine = /\n\r?\n/g;
+    emptyLine.lastIndex = Math.max(0, line.length - 1);
+    if (status === undefined || !emptyLine.test(rest)) {
+      return { status, reason, head: rest, body: undefined };
+    }
+    const [head, body] = [rest.slice(0, emptyLine.lastIndex), rest.slice(emptyLine.lastIndex)];
+    if (status >= 200 || status === SWITCHING_PROTOCOLS) return { status, reason, head, body };
+    rest = body;
+  }
+}
+
+function header(head: string, name: string): string | undefined {
+  return new RegExp(`\\n${name}:([^\\n]*)`, "i").exec(head)?.[1]?.trim();
+}
+
+/** Source: RFC 9112 §7.1. */
+function joinChunks(body: string): string {
+  const sizeLine = /\s{0,2}([\da-f]+)[^\n]*\n/iy;
+  let joined = "";
+  for (let found = sizeLine.exec(body); found !== null; found = sizeLine.exec(body)) {
+    const start = sizeLine.lastIndex;
+    sizeLine.lastIndex += Number.parseInt(found[1] ?? "", 16);
+    joined += body.slice(start, sizeLine.lastIndex);
+  }
+  return joined;
+}
+
+function decoded(bytes: string): string {
+  return Buffer.from(bytes, "latin1").toString().trim();
+}

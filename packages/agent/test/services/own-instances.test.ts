@@ -1,0 +1,408 @@
+/** Instances in a real agent, through its RPC port: register, heartbeat, drain, hold and restart. */
+import { existsSync, mkdtempSync, readFileSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
+import {
+  decodeDocument,
+  DOCUMENT_QUERY,
+  fetchInstanceDetails,
+  fetchMemberDrain,
+  instanceFields,
+  instanceOn,
+  type ServiceCalls,
+} from "@x/agent/services";
+import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import type { AgentConfig } from "../../src/config/agent-config.ts";
+import { rpcEnvironment } from "../../src/handler/rpc-environment.ts";
+import { askMember } from "../../src/services/check-query.ts";
+import { checkServices } from "../../src/state/check-services.ts";
+import { type RunningAgent, RunningAgents } from "../support/running-agents.ts";
+import { until } from "../support/until.ts";
+
+const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
+const agents = new RunningAgents();
+let folder = "";
+beforeEach(() => {
+  folder = mkdtempSync(join(tmpdir(), "own-instances-"));
+});
+afterEach(async () => {
+  await agents.close();
+  rmSync(folder, { recursive: true, force: true });
+});
+
+interface Started extends RunningAgent {
+  readonly client: RpcClient;
+  readonly services: ServiceCalls;
+  readonly tags: () => Record<string, string>;
+  readonly letters: () => string | undefined;
+}
+
+async function start(config: Partial<AgentConfig> = {}, name = NODE): Promise<Started> {
+  const running = await agents.start(name, config);
+  await running.agent.startRpc("token");
+  const client = await connectRpc({ address: running.agent.rpcAddress ?? "", authKey: "token" });
+  const tags = (): Record<string, string> => ({ ...running.agent.serf.localMember.tags });
+  const letters = (): string | undefined => tags()["serf.services"]?.split(":")[1];
+  return { ...running, client, services: client.services, tags, letters };
+}
+
+const [blue, green] = [
+  { name: "web", id: "blue", port: 8080 },
+  { name: "web", id: "green", port: 8081 },
+];
+const job = { name: "job", port: 9, check: { ttl: "1h" } };
+
+describe("registered instances", () => {
+  it("keep their positions, and older readers see the first usable one", async () => {
+    const { services, tags, letters } = await start();
+
+    expect((await services.register([blue, green])).ids).toEqual(["blue", "green"]);
+    expect([letters(), tags()["service.web"]]).toEqual(["pp", "8080:passing"]);
+    await services.drain({ id: "blue" });
+    expect([letters(), tags()["service.web"]]).toEqual(["dp", "8081:passing"]);
+    await services.deregister("blue");
+    await services.register([blue, { ...green, port: 8082 }]);
+
+    expect([letters(), tags()["service.web"]]).toEqual(["gpp", "8082:passing"]);
+    expect((await services.list()).drains).toEqual([]);
+  });
+
+  it("are in a document of 64 KiB that another member fetches at once, without their checks", async () => {
+    const check = { http: "/", header: { Authorization: ["secret"] }, interval: "1h" };
+    const many = Array.from({ length: 255 }, (_, n) => ({
+      name: `s${n}`,
+      tags: ["x".repeat(248)],
+    }));
+    const owner = await start();
+    await owner.services.register([{ name: "web", port: 1, check }, ...many]);
+    const { client } = await start({ startJoin: [owner.address] }, "reader");
+
+    const payload = Buffer.from(`${owner.tags()["serf.services"]?.split(":")[0]} 0`);
+    const query = { name: DOCUMENT_QUERY, payload, timeoutMs: 9_000 };
+    const answer = (await askMember(NODE, query, (each) => client.query(each))) ?? Buffer.of();
+
+    expect(decodeDocument(answer.subarray(answer.indexOf("\n") + 1))).toHaveLength(256);
+    expect(answer.includes("secret")).toBe(false);
+    await expect(owner.services.register([job])).rejects.toThrow("a member may have 256");
+  });
+
+  it.each([
+    [[{ name: "a", check: { script: "true" } }], "scripts come only from"],
+    [[{ service: { name: "a", check: { args: ["true"] } } }], "scripts come only from"],
+    [[blue, { name: "a", tags: ["x".repeat(70_000)] }], "(64 KiB)"],
+    [[{ name: "a", check: { id: "service:job", ttl: "1s" } }], "another instance has a check"],
+    [[], "no service to register"],
+  ])("are refused as a whole (%#)", async (entries, text) => {
+    const { services, tags } = await start({ services: [job] });
+
+    await expect(services.register(entries)).rejects.toMatchObject({
+      code: "refused",
+      message: expect.stringContaining(text) as string,
+    });
+    expect(tags()).toEqual({ "service.job": "9:critical" });
+  });
+
+  it("hide a configured one across a reload, which cannot be deregistered itself", async () => {
+    const { agent, services, tags } = await start({ services: [{ name: "web", port: 80 }] });
+
+    const { warnings } = await services.register([{ name: "WEB", port: 81 }]);
+    await agent.reload(agent.config);
+    expect(tags()).toEqual({ "service.WEB": "81:passing" });
+    await services.deregister("web");
+
+    expect(warnings).toEqual([
+      expect.stringContaining("takes the place"),
+      expect.stringContaining("restart"),
+    ]);
+    expect(tags()).toEqual({ "service.web": "80:passing" });
+    await expect(services.deregister("web")).rejects.toMatchObject({ code: "refused" });
+    await expect(services.deregister("wbe")).rejects.toMatchObject({ code: "not-found" });
+  });
+
+  it("go when they have been critical for their time", async () => {
+    const { services, tags } = await start();
+    const check = {
+      ttl: "50ms",
+      status: "passing",
+      deregister_critical_service_after: "50ms",
+    } as const;
+
+    await services.register([{ ...job, check }]);
+
+    await until("it is gone", () => Object.keys(tags()).length === 0);
+    expect((await services.list()).instances).toEqual([]);
+  });
+});
+
+describe("a restart", () => {
+  it.each(["snapshotPath", "tagsFile"])(
+    "keeps instances, drains and reports with a %s",
+    async (key) => {
+      const [config, file] = [{ [key]: join(folder, "file") }, join(folder, "file.instances")];
+      const first = await start(config);
+      const short = { name: "short", check: { ttl: "10ms" } };
+      expect((await first.services.register([blue, job, short])).warnings).toEqual([]);
+      await first.services.heartbeat({ id: "short" });
+      await first.services.heartbeat({ id: "job", state: "warning", output: "slow" });
+      await first.services.drain({ id: "blue", reason: "disk", account: "ops" });
+      await first.services.drain({ service: "JOB", forMs: 3_600_000 });
+      const { drains } = await first.services.list();
+      await agents.close();
+
+      const { services, letters, tags } = await start(config);
+
+      await until("the short report is over", () => letters() === "dwc");
+      expect((await services.list()).drains).toEqual(expect.arrayContaining([...drains]));
+      expect([tags()["serf.drain.job"], statSync(file).mode & 0o777]).toEqual([
+        "maintenance",
+        0o600,
+      ]);
+      for (const id of ["blue", "job", "short"]) await services.deregister(id);
+      await services.endDrain({ service: "job" });
+      expect(existsSync(file)).toBe(false);
+    },
+  );
+
+  it("ends a drain whose time has passed meanwhile", async () => {
+    const [config, file] = [{ snapshotPath: join(folder, "s") }, join(folder, "s.instances")];
+    await (await start(config)).services.drain({ forMs: 3_600_000 });
+    await agents.close();
+    writeFileSync(file, readFileSync(file, "utf8").replace(/"untilMs": \d+/, '"untilMs": 1'));
+
+    const { tags } = await start(config);
+
+    await until("it has ended", () => !("serf.drain" in tags()) && !existsSync(file));
+    expect(existsSync(join(folder, "s.drain"))).toBe(false);
+  });
+
+  it.each([
+    ["", "Failed to read"],
+    ['{"version": 2}', "no file of version 1"],
+    ['{"version": 1, "registered": [], "drains": [null], "reports": []}', "'drains' is damaged"],
+    [
+      '{"version":1,"registered":[{"name":"a","check":{"script":"true"}}],"drains":[],"reports":[]}',
+      "script",
+    ],
+  ])("and a validation name the fault of the file %j", async (text, fault) => {
+    const config = {
+      snapshotPath: join(folder, "s"),
+      tagsFile: "",
+      tags: {},
+      services: [],
+      protocol: 5,
+    };
+    writeFileSync(join(folder, "s.instances"), text);
+
+    await expect(start(config)).rejects.toThrow(fault);
+    await expect(checkServices(config)).rejects.toThrow(fault);
+  });
+
+  it.runIf(process.platform !== "win32")("finds no file beside the null device", async () => {
+    const { services } = await start({ snapshotPath: "/dev/null" });
+
+    expect((await services.drain()).warnings).toEqual([expect.stringContaining("will not last")]);
+    expect(["drain", "instances"].some((end) => existsSync(`/dev/null.${end}`))).toBe(false);
+  });
+});
+
+describe("a ttl check", () => {
+  it("is critical until a report, and again when none comes", async () => {
+    const { services, tags, log } = await start({ services: [{ ...job, check: { ttl: "50ms" } }] });
+    expect(tags()).toEqual({ "service.job": "9:critical" });
+
+    await services.heartbeat({ check: "service:job", output: "done" });
+
+    await until("it has expired", () => /passing: "done"[^]*no report within 50ms/.test(log()));
+    expect(tags()).toEqual({ "service.job": "9:critical" });
+  });
+
+  it("counts with the worst other check, and keeps its state when it is registered again", async () => {
+    const { services, tags } = await start();
+    const entry = { name: "job", port: 9, checks: [{ ttl: "1h" }, { id: "b", ttl: "1h" }] };
+    await services.register([entry, { name: "ntp", port: 123 }]);
+
+    await services.heartbeat({ id: "job", check: "b", state: "warning" });
+    expect(tags()["service.job"]).toBe("9:critical");
+    await services.heartbeat({ check: "service:job:1" });
+    await services.register([entry]);
+
+    expect(tags()["service.job"]).toBe("9:warning");
+    await expect(services.heartbeat({ id: "job" })).rejects.toThrow("several ttl checks");
+    await expect(services.heartbeat({ id: "ntp" })).rejects.toMatchObject({ code: "refused" });
+    await expect(services.heartbeat({ check: "c" })).rejects.toMatchObject({ code: "not-found" });
+  });
+
+  it("can say that its instance is on standby", async () => {
+    const { services, tags } = await start({ services: [job] });
+
+    await services.heartbeat({ id: "job", state: "critical", output: "standby: b is active" });
+
+    expect(tags()).toEqual({ "service.job": "9:critical", "serf.withheld": "job:standby" });
+  });
+});
+
+describe("the hold for flapping", () => {
+  async function flap(services: ServiceCalls, other: "warning" | "critical"): Promise<void> {
+    for (let round = 0; round < 4; round += 1) {
+      await services.heartbeat({ id: "job", state: other });
+      await services.heartbeat({ id: "job" });
+    }
+  }
+
+  it("is announced while the last check passed, and the log says until when", async () => {
+    const { services, tags, log } = await start({ services: [job] });
+
+    await flap(services, "critical");
+
+    expect(tags()).toEqual({ "service.job": "9:critical", "serf.withheld": "job:held" });
+    expect(log()).toMatch(/Service job is held: "held until \d{4}-[\d-]+T[\d:]+Z/);
+    await services.heartbeat({ id: "job", state: "critical" });
+    expect(tags()).toEqual({ "service.job": "9:critical" });
+  });
+
+  it.each([{}, { service: "job" }, { id: "job" }])(
+    "counts neither warnings nor changes during the drain %j",
+    async (target) => {
+      const { services, tags } = await start({ services: [job] });
+
+      await flap(services, "warning");
+      await services.drain(target);
+      await flap(services, "critical");
+      await services.endDrain(target);
+
+      expect(tags()).toEqual({ "service.job": "9:passing" });
+    },
+  );
+});
+
+describe("a drain", () => {
+  it("of something that the member does not have is an error", async () => {
+    const { services, tags } = await start({
+      services: [{ name: "web", port: 80 }],
+      tags: { role: "db" },
+    });
+
+    for (const target of [{ service: "wbe" }, { id: "blue" }]) {
+      await expect(services.drain(target)).rejects.toMatchObject({ code: "not-found" });
+      await expect(services.endDrain(target)).rejects.toMatchObject({ code: "not-found" });
+    }
+    await expect(services.drain({ service: "" })).rejects.toThrow("the service is empty");
+    await services.drain({ service: "WEB" });
+    await services.drain({ id: "db" });
+
+    expect(Object.keys(tags()).filter((tag) => tag.includes("drain"))).toEqual([
+      "serf.drain.web",
+      "serf.drain.db",
+    ]);
+  });
+
+  it.each([{}, { id: "blue" }])("of %j ends by itself, and both agents log it", async (target) => {
+    const owner = await start({ services: [blue] });
+    const other = await start({ startJoin: [owner.address] }, "lb-01");
+    await owner.services.drain({ ...target, reason: "ticket-4711", account: "ops" });
+    await until("the other knows it", () => /Drain started: .*"ticket-4711"/.test(other.log()));
+
+    await owner.services.drain({ ...target, reason: "ticket-4711", forMs: 20 });
+
+    await until("it has ended", () => /Drain ended: .*ip-10-.*"ticket-4711"/.test(other.log()));
+    expect(owner.log()).toMatch(/Drain started: .*"ticket-4711", by "ops"[^]*Drain ended: .*4711/);
+    expect([owner.letters(), owner.tags()["serf.drain"]]).toEqual(["p", undefined]);
+  });
+
+  it("tells others since when it lasts and for whom, beside a check's output", async () => {
+    const owner = await start({ services: [blue, { ...job, id: "nightly" }] });
+    const { client } = await start({ startJoin: [owner.address] }, "reader");
+    const startMs = Date.now();
+    await owner.services.drain({ id: "blue", reason: "disk", account: "ops" });
+    await owner.services.drain({ reason: "all", forMs: 60_000 });
+    const member = { name: NODE, status: "alive", tags: owner.tags() };
+    const instances = [
+      instanceOn(member, {
+        fields: instanceFields({ service: "web", id: "blue" }),
+        state: "drained",
+      }),
+      instanceOn(member, {
+        fields: instanceFields({ service: "job", id: "nightly" }),
+        state: "critical",
+      }),
+    ];
+
+    const details = [
+      ...(await fetchInstanceDetails(instances, (each) => client.query(each))).values(),
+    ];
+
+    expect(details).toMatchObject([
+      { drain: { id: "blue", reason: "disk", account: "ops" } },
+      { drain: { reason: "all" }, output: "no report yet", sinceMs: expect.any(Number) as number },
+    ]);
+    expect(details[0]?.drain?.sinceMs).toBeGreaterThanOrEqual(startMs);
+    expect(
+      (await fetchMemberDrain(NODE, (each) => client.query(each)))?.untilMs,
+    ).toBeGreaterThanOrEqual(startMs + 60_000);
+  });
+
+  it("of the configuration stays ended across a reload, until it changes there", async () => {
+    const { agent, services, tags } = await start({ tags: { "serf.drain": "new machine" } });
+    await services.endDrain();
+
+    await agent.reload(agent.config);
+    await agent.reload(agent.config);
+    expect(tags()).toEqual({});
+
+    await agent.reload({ ...agent.config, tags: { "serf.drain": "again" } });
+    expect(tags()).toEqual({ "serf.drain": "again" });
+  });
+
+  it("that ends warns of those that remain", async () => {
+    const { services } = await start({ services: [blue, green, job] });
+    for (const target of [{ id: "blue" }, { service: "web" }, { service: "job" }]) {
+      await services.drain(target);
+    }
+
+    expect(await services.endDrain({ service: "Web" })).toEqual({
+      hasEnded: true,
+      warnings: ["the instance blue is still drained: use -off with its id in -id."],
+    });
+  });
+});
+
+describe("the log of another agent", () => {
+  it("has each change of a state", async () => {
+    const owner = await start({ services: [job] });
+    const { log } = await start({ startJoin: [owner.address] }, "lb-01");
+
+    await owner.services.heartbeat({ id: "job" });
+
+    await until("it is logged", () => log().includes(`Service job on ${NODE} is passing`));
+  });
+});
+
+describe("a script", () => {
+  it("gets the RPC address and token, and a check that needs them passes when the port is open", async () => {
+    const script = '[ "$SERF_RPC_AUTH" = token ] && echo $SERF_RPC_ADDR || exit 2';
+    const file = join(folder, "handled");
+    const { agent, services, client } = await start({
+      services: [{ name: "web", port: 80, check: { script, interval: "1h", timeout: "30s" } }],
+      eventHandlers: [`user=(${script}) > ${file}`],
+    });
+
+    await client.userEvent("deploy", "", { coalesce: false });
+
+    const checks = async (): Promise<unknown> => (await services.list()).instances[0]?.checks;
+    expect(await checks()).toMatchObject([{ state: "passing", output: agent.rpcAddress }]);
+    await until("the handler has run", () => {
+      return readFileSync(file, { encoding: "utf8", flag: "a+" }).trim() === agent.rpcAddress;
+    });
+  });
+
+  it.each([
+    ["0.0.0.0:7373", "127.0.0.1:7373"],
+    [":7373", "127.0.0.1:7373"],
+    ["[::]:7373", "[::1]:7373"],
+    ["[fd00::1]:7373", "[fd00::1]:7373"],
+    ["unix:serf.sock,mode=0660", `unix:${join(process.cwd(), "serf.sock")}`],
+  ])("reaches an agent that listens at %s", (address, dialed) => {
+    expect(rpcEnvironment(address, "")).toEqual({ SERF_RPC_ADDR: dialed });
+  });
+});

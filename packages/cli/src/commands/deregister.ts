@@ -1,0 +1,28 @@
+/** Removes a registered instance from a running agent. */
+import { harmless } from "@x/agent/flags";
+import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
+import type { Command } from "../command.ts";
+import { withLateFlags } from "../late-flags.ts";
+import { usage } from "../usage.ts";
+
+/** `serf deregister`. */
+export const deregisterCommand: Command = {
+  name: "deregister",
+  usageWords: "id [options]",
+  description:
+    "Removes an instance that was registered. Drain it first, so that requests that are under way " +
+    "can end.",
+  flags: connectionFlags,
+  run: withLateFlags(async (invocation) => {
+    const { terminal, positional } = invocation;
+    const [id] = positional;
+    if (!id || positional.length > 1) {
+      return fail(terminal, `One id must be specified.\n\n${usage(deregisterCommand)}`);
+    }
+    return withAgent(invocation, "Error deregistering", async (client) => {
+      await client.services.deregister(id);
+      terminal.writeOut(`Deregistered ${harmless(id)}\n`);
+      return 0;
+    });
+  }),
+};

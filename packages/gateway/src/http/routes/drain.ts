@@ -1,0 +1,94 @@
+/** Routes for draining the agent's own member. */
+import { DurationError, parseDuration } from "@x/agent/flags";
+import { isInstanceName, type ServiceCalls, ServiceError, tagDrains } from "@x/agent/services";
+import * as z from "zod";
+import type { GatewayAgent } from "../../agent/gateway-agent.ts";
+import { HttpProblem } from "../problem.ts";
+import { type Route, route } from "../route.ts";
+
+const targetSchema = z.strictObject({
+  service: z
+    .string()
+    .refine(isInstanceName, "A service has a name of 1 to 63 letters, digits, - and _")
+    .optional()
+    .describe("All instances of this service. Default: the whole member"),
+  id: z.string().min(1).optional().describe("Only this instance. It needs our agent"),
+});
+const drainSchema = targetSchema.extend({
+  reason: z.string().optional().describe("Shown beside the state"),
+  for: z
+    .string()
+    .optional()
+    .describe("A duration such as 2h, after which it ends. It needs our agent"),
+});
+
+const replies = {
+  204: { description: "The change was sent to the cluster" },
+  404: { description: "The member has no such service or instance" },
+};
+
+const drainRoute = route({
+  method: "put",
+  path: "/v1/drain",
+  summary: "Send no new traffic to the agent's own member, or to one of its services",
+  query: drainSchema,
+  body: drainSchema,
+  replies,
+  async answer({ agent, query, body }) {
+    const { for: duration, ...drain } = oneOf(query, body);
+    const forMs = duration === undefined ? undefined : lastingMs(duration);
+    await call(agent, (drains) => drains.drain({ ...drain, forMs, account: "HTTP API" }));
+    return { status: 204 };
+  },
+});
+
+const endDrainRoute = route({
+  method: "delete",
+  path: "/v1/drain",
+  summary: "End a drain",
+  query: targetSchema,
+  body: targetSchema,
+  replies,
+  async answer({ agent, query, body }) {
+    const target = oneOf(query, body);
+    await call(agent, (drains) => drains.endDrain(target));
+    return { status: 204 };
+  },
+});
+
+/** A drain may be described in the query or in the body. @throws {HttpProblem} 400 for both. */
+function oneOf<Fields extends object>(query: Fields, body: Fields): Fields {
+  const twice = Object.keys(query).find((field) => field in body);
+  if (twice === undefined) return { ...query, ...body };
+  throw new HttpProblem(400, `Give ${twice} in the query or in the body, not in both`);
+}
+
+function lastingMs(text: string): number {
+  try {
+    const { ms } = parseDuration(text);
+    if (ms >= 1) return ms;
+  } catch (error) {
+    if (!(error instanceof DurationError)) throw error;
+  }
+  throw new HttpProblem(400, "for is no duration: give one such as 90s or 2h");
+}
+
+/** @throws {HttpProblem} 404 for what the member does not have, and 400 for other mistakes. */
+async function call(
+  agent: GatewayAgent,
+  change: (drains: Pick<ServiceCalls, "drain" | "endDrain">) => Promise<unknown>,
+): Promise<void> {
+  const byTags = (): ReturnType<typeof tagDrains> =>
+    tagDrains({
+      stats: () => agent.stats(),
+      updateTags: ({ set = {}, deleted = [] }) => agent.updateTags({ set, deleted }),
+    });
+  try {
+    await change(agent.services ?? byTags());
+  } catch (error) {
+    if (!(error instanceof ServiceError)) throw error;
+    throw new HttpProblem(error.code === "not-found" ? 404 : 400, error.message);
+  }
+}
+
+export const drainRoutes: readonly Route[] = [drainRoute, endDrainRoute];

@@ -1,0 +1,226 @@
+/** Instances in the running program: in our agent, beside the reference's, and with an earlier release. */
+import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connectRpc } from "@x/agent/rpc-client";
+import { followServices, instanceAddress, shownState } from "@x/agent/services";
+import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
+import { AgentGroup, type AgentProcess, freePort, until } from "../src/agent-process.ts";
+import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
+import { releasedProgram } from "../src/released-program.ts";
+import { curl, RunningProgram } from "../src/running-program.ts";
+import { WebService } from "../src/web-service.ts";
+
+const ours = ourProgram();
+const reference = referenceProgram();
+const folder = mkdtempSync(join(tmpdir(), "instances-"));
+const group = new AgentGroup();
+afterEach(() => group.close());
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
+const TOKEN = "s3cret-token";
+const RULE = "traefik.http.routers.web.rule=Host(`shop.example.com`)";
+
+function fileWith(name: string, value: object): string {
+  writeFileSync(join(folder, name), JSON.stringify(value));
+  return join(folder, name);
+}
+
+const secured = fileWith("secured.json", {
+  rpc_auth: TOKEN,
+  encrypt_key: Buffer.alloc(32, 7).toString("base64"),
+  profile: "local",
+});
+
+function start(program: Program, node: string, flags: string[], ports = {}): Promise<AgentProcess> {
+  const all = [`-config-file=${secured}`, ...flags];
+  return group.start(program, { node, token: TOKEN, flags: all, ...ports });
+}
+
+async function serf(agent: AgentProcess, ...words: string[]): Promise<string> {
+  const { exitCode, stdout, stderr } = await agent.command(ours, words);
+  return `${exitCode} ${stdout}${stderr}`;
+}
+
+async function webServer(name: string, address = "127.0.0.1"): Promise<WebService> {
+  const web = await WebService.start(name, address);
+  onTestFinished(() => web.close());
+  return web;
+}
+
+/** @returns a function that waits until this agent's catalogue has exactly these instances. */
+async function watch(agent: AgentProcess): Promise<(...lines: string[]) => Promise<void>> {
+  const client = await connectRpc({ address: agent.rpc, authKey: TOKEN });
+  const catalogue = await followServices(client, { makesTries: false });
+  onTestFinished(async () => void (await Promise.all([catalogue.close(), client.close()])));
+  const shown = (): string[] =>
+    catalogue
+      .instancesOn(NODE)
+      .map((each) => `${each.id} ${instanceAddress(each)} ${shownState(each)}`);
+  return (...lines) =>
+    until("the instances are there", () => shown().join() === lines.join()).catch(() => {
+      expect(shown()).toEqual(lines);
+    });
+}
+
+describe("our agent, with a key and a token", () => {
+  it("switches from blue to green, also for an earlier release", async () => {
+    const [blue, green] = [await webServer("blue"), await webServer("green")];
+    const released = await releasedProgram("e206de5");
+    const http = `127.0.0.1:${await freePort()}`;
+    const agent = await start(ours, NODE, [`-http-addr=${http}`]);
+    const [watcher, old] = await Promise.all([
+      start(ours, "lb-01", [`-join=${agent.bind}`]),
+      start(released, "lb-old", [`-join=${agent.bind}`]),
+    ]);
+    const sees = await watch(watcher);
+    const [atBlue, atGreen] = [`127.0.0.1:${blue.port}`, `127.0.0.1:${green.port}`];
+    const check = { http: "/health", header: { Host: ["shop.example.com"] }, timeout: "30s" };
+    const service = { name: "Web", id: "green", port: green.port, tags: [RULE], check };
+
+    expect(await serf(agent, "register", `-service=web:${blue.port}:/health`, "-id=blue")).toMatch(
+      /^0 Registered blue\nWarning: a restart of the agent will forget this/,
+    );
+    expect(await serf(agent, "register", fileWith("green.json", { service }))).toMatch(/^0 Reg/);
+    await sees(`green ${atGreen} passing`, `blue ${atBlue} passing`);
+
+    const drained = await serf(agent, "drain", "-id=blue", "-reason=release 2", "-wait=0s");
+    expect(drained).toMatch(/^0 Draining the instance blue\n(?![^]*no usable)/);
+    await sees(`green ${atGreen} passing`, `blue ${atBlue} draining`);
+    await watcher.sees(
+      /Drain started: the instance at position 0 on ip-10-\S+, reason "release 2"/,
+    );
+    await until("the earlier release sees green", async () => {
+      return (await old.command(released, ["services", "web"])).stdout.includes(
+        `${atGreen}  passing`,
+      );
+    });
+
+    expect(await serf(agent, "deregister", "blue")).toBe("0 Deregistered blue\n");
+    await sees(`green ${atGreen} passing`);
+    expect(await serf(agent, "drain", "-service=WEB", "-wait=0s")).toMatch(
+      /has no usable instance left/,
+    );
+    const put = async (query: string): Promise<number> =>
+      (await curl(`http://${http}/v1/drain?${query}`, "-XPUT", `-HAuthorization: Bearer ${TOKEN}`))
+        .status;
+    expect([await put("service=wbe"), await put("id=blue"), await put("id=green&for=1h")]).toEqual([
+      404, 404, 204,
+    ]);
+    expect(await serf(old, "heartbeat", "job")).toMatch(/^1 .*needs this program's agent/);
+    expect(await serf(old, "drain", "-wait=0s")).toMatch(/^0 Draining this member/);
+  });
+
+  it("takes heartbeats, and has everything again after a crash", async () => {
+    const watcher = await start(ours, "lb-01", []);
+    const flags = [`-join=${watcher.bind}`, `-snapshot=${folder}/snapshot`];
+    const first = await start(ours, NODE, flags);
+    const sees = await watch(watcher);
+    const checks = [
+      { ttl: "1h", status: "passing" },
+      { id: "upload", ttl: "1h" },
+    ];
+    const services = [
+      { name: "backup", address: "nas.internal", checks },
+      { name: "mail", address: "fd00::25", port: 25, check: { ttl: "1h" } },
+    ];
+    await serf(first, "register", fileWith("jobs.json", { services }));
+    await sees("backup nas.internal critical", "mail [fd00::25]:25 critical");
+
+    const report = ["-check=upload", "-state=warning", "-output=disk 91 % full"];
+    expect(await serf(first, "heartbeat", "backup", ...report)).toBe("0 ");
+    expect(await serf(first, "heartbeat", "mail")).toBe("0 ");
+    await serf(first, "drain", "-id=mail", "-for=1h", "-wait=0s");
+    await sees("backup nas.internal warning", "mail [fd00::25]:25 draining");
+    await first.kill();
+    const agent = await start(ours, NODE, flags, { bindPort: first.bindPort });
+
+    await using client = await connectRpc({ address: agent.rpc, authKey: TOKEN });
+    expect(await client.services.list()).toMatchObject({
+      instances: [{ state: "warning" }, { state: "passing" }],
+      drains: [
+        {
+          id: "mail",
+          account: expect.any(String) as string,
+          untilMs: expect.any(Number) as number,
+        },
+      ],
+    });
+    await watcher.lists({ [NODE]: "alive", "lb-01": "alive" });
+    expect(await serf(watcher, "services", "backup")).toContain("disk 91 % full");
+    await serf(agent, "drain", "-id=mail", "-for=100ms", "-wait=0s");
+    await sees("backup nas.internal warning", "mail [fd00::25]:25 passing");
+    expect(await serf(agent, "drain", "-off", "-id=mail")).toBe(
+      "0 There is no drain of the instance mail\n",
+    );
+  });
+
+  it("is reached by its checks and handlers, at a socket file", async () => {
+    const call = `cd / && ${[ours.executable, ...ours.words].join(" ")} members`;
+    const check = { script: `${call} || exit 2`, interval: "1h", timeout: "30s" };
+    mkdirSync(join(folder, "consul.d"));
+    fileWith("consul.d/self.json", { service: { name: "self", check } });
+    fileWith("consul.d/db.json", { service: { name: "db", check: { tcp: "localhost:3306" } } });
+    writeFileSync(join(folder, "consul.d/web.hcl"), "");
+    const flags = [
+      `-rpc-addr=unix:${folder}/rpc.sock,mode=0660`,
+      `-config-dir=${folder}/consul.d`,
+      `-event-handler=member-join=${call} > ${folder}/handled`,
+    ];
+
+    const agent = await start(ours, NODE, flags);
+
+    await agent.sees(`Service self is passing: "${NODE}`);
+    await until("the handler has listed the members", () => {
+      return readFileSync(join(folder, "handled"), { encoding: "utf8", flag: "a+" }).includes(
+        "alive",
+      );
+    });
+    expect(agent.output).toMatch(/web\.hcl' is not read[^]*MariaDB and MySQL block/);
+  });
+});
+
+describe.skipIf(reference === undefined)("serf check beside the reference's agent", () => {
+  it("announces a document of several pages, and cleans up after one that was killed", async () => {
+    const web = await webServer("web-1", "::1");
+    const watcher = await start(ours, "lb-01", []);
+    const agent = await start(reference ?? ours, NODE, [`-join=${watcher.bind}`]);
+    const sees = await watch(watcher);
+    const at = `[::1]:${web.port}`;
+    const check = async (...services: object[]): Promise<RunningProgram> => {
+      const file = `-config-file=${fileWith("checked.json", { services })}`;
+      const words = ["check", `-rpc-addr=${agent.rpc}`, `-rpc-auth=${TOKEN}`, file];
+      const running = RunningProgram.serf(ours, words);
+      agent.companions.push(running);
+      await running.sees("Checking for the member");
+      return running;
+    };
+    const tags = Array.from({ length: 50 }, (_, n) => `${RULE}${n}`);
+    const shop = { name: "my_shop", address: "::1", port: web.port, tags, check: { http: "/" } };
+    const db = { name: "db", port: 5432, check: { script: "echo standby; exit 2" } };
+    const first = await check(shop, db);
+    await sees("db 127.0.0.1:5432 standby", `my_shop ${at} passing`);
+
+    web.status = 500;
+    await sees("db 127.0.0.1:5432 standby", `my_shop ${at} critical`);
+    expect(await serf(watcher, "services", "my_shop")).toContain(
+      "500 Internal Server Error: web-1",
+    );
+    expect(await serf(agent, "drain", "-service=my_shop", "-wait=0s")).toMatch(/^0 Draining/);
+    await sees("db 127.0.0.1:5432 standby", `my_shop ${at} draining`);
+    await serf(agent, "drain", "-service=my_shop", "-off");
+    expect(await serf(agent, "drain", "-service=my_shpo")).toMatch(/^1 .*has no service/);
+    expect(await serf(agent, "drain", "-id=db")).toMatch(/^1 .*needs this program's agent/);
+
+    await first.kill();
+    web.status = 200;
+    const second = await check({ ...shop, id: "shop-2" });
+    await sees(`shop-2 ${at} passing`);
+    expect(await second.kill("SIGTERM")).toBe(0);
+    await using client = await connectRpc({ address: agent.rpc, authKey: TOKEN });
+    expect((await client.stats())["tags"]).toEqual({
+      "serf.services": expect.stringMatching(/:c$/) as string,
+    });
+  });
+});
