@@ -121,6 +121,7 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
         listen: gatewayAddress(config, "dnsAddress"),
         domain: config.dnsDomain,
         ttlSeconds: config.dnsTtlSeconds,
+        preferredTag: config.dnsPreferredTag,
         onFault,
         onWarning,
       });

@@ -79,5 +79,6 @@ export const keyHelp: Readonly<Record<string, string>> = {
     "Largest UDP packet in bytes, 800 to 65507. See [large packets](doctor.md#large-packets).",
   tags: "Tags of this member, as an object of texts.",
   enable_compression: "Compresses what other members get.",
+  dns_prefer: "DNS prefers the instances whose member has this agent's value of this tag.",
   dns_ttl: "How long resolvers may keep a DNS answer.",
 };

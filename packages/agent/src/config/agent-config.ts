@@ -115,6 +115,8 @@ export interface AgentConfig {
   readonly services?: readonly ServiceEntry[];
   /** How long resolvers may cache a DNS answer; whole seconds. */
   readonly dnsTtlSeconds?: number;
+  /** The key of a tag: DNS prefers instances whose member has this agent's value of it. */
+  readonly dnsPreferredTag?: string;
   /** The most bytes of a UDP packet that carries several messages, without IP and UDP headers. */
   readonly packetSizeBytes?: number;
 }

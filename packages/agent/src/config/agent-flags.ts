@@ -153,6 +153,12 @@ export const agentFlags: readonly FlagSpec[] = [
   valueFlag("text", "dns-domain", "name", "Domain of the members' DNS names.", {
     shownDefault: "serf.",
   }),
+  valueFlag(
+    "text",
+    "dns-prefer",
+    "key",
+    "DNS answers with the instances whose member has this agent's value of this tag, while one is usable.",
+  ),
   valueFlag("text", "dns-ttl", "duration", "How long resolvers may keep a DNS answer.", {
     shownDefault: "0s",
   }),

@@ -135,6 +135,7 @@ const SETTINGS: {
   encryptVerifyIncoming: setting("encrypt_verify_incoming", "switch", true),
   encryptVerifyOutgoing: setting("encrypt_verify_outgoing", "switch", true),
   dnsTtlSeconds: setting("dns_ttl", "seconds", 0, "dns-ttl"),
+  dnsPreferredTag: setting("dns_prefer", "text", "", "dns-prefer"),
   packetSizeBytes: setting("packet_size", "count", 1400, "packet-size"),
 };
 

@@ -222,7 +222,8 @@ async function readTemplate(spec: TemplateSpec): Promise<Template> {
 function refusalText({ member, place, text }: TextOrigin): string {
   return (
     `member ${goQuote(member)} is left out: its ${goQuote(place).slice(1, -1)} is ${goQuote(text)}, ` +
-    "which could be more than one word here. Quote it in the template (| json, | shell, | word)"
+    "which could be more than one word here. Quote it in the template " +
+    "(| word for nginx and HAProxy, | shell for scripts, | json for JSON and YAML)"
   );
 }
 

@@ -26,7 +26,8 @@ import { templateScope } from "./template-scope.ts";
 
 /** The search for members that make a template fail may take as long as this many renderings. */
 const SEARCH_RENDERINGS = 3;
-const DECODED_TEXT = "a decoded text could be more than one word: quote it (| json, | shell)";
+const DECODED_TEXT =
+  "a decoded text could be more than one word: quote it (| word, | shell, | json)";
 
 export interface TemplateOptions {
   /** Whether the result is HTML or XML, for which `escape` quotes a text. Default: no. */

@@ -96,6 +96,11 @@ export class Joins {
     const join = this.#waiting.shift();
     this.#current = join;
     if (join === undefined) return;
+    if (this.#context.state === "shutdown") {
+      // A shutdown ends the running join, and those behind it cannot begin.
+      join.settled({ joinedCount: 0, failures: [] });
+      return this.#next(nowMs);
+    }
     const { registry } = this.#context;
     this.#before = {
       memberCount: registry.size,

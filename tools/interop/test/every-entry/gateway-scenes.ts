@@ -115,6 +115,35 @@ const beside: Scene = {
   },
 };
 
+/** Two members offer `web` in two zones. The first one serves DNS, inside and beside it. */
+const preferring: Scene = {
+  title: "DNS that prefers the own zone",
+  referenceForms: [],
+  expected: { "key dns_prefer": ["one.node.serf"], "command dns -dns-prefer": ["one.node.serf"] },
+  async play(stage) {
+    const [insidePort, besidePort] = [await freePort(), await freePort()];
+    const web = { role: "web", port: "80" };
+    const one = await stage.start({
+      tags: { ...web, zone: "a" },
+      dns_addr: `127.0.0.1:${insidePort}`,
+      dns_prefer: "zone",
+    });
+    await stage.start({ node_name: "two", tags: { ...web, zone: "b" }, start_join: [one.bind] });
+    const flags = [`-rpc-addr=${one.rpc}`, `-dns-addr=127.0.0.1:${besidePort}`, "-dns-prefer=zone"];
+    stage.background(["dns", ...flags]);
+    const targets = async (port: number) => {
+      await until("two", async () => (await lookUp(port, "two.node.serf")).length > 0);
+      const resolver = new Resolver();
+      resolver.setServers([`127.0.0.1:${port}`]);
+      return (await resolver.resolveSrv("web.service.serf")).map(({ name }) => name);
+    };
+    return {
+      "key dns_prefer": await targets(insidePort),
+      "command dns -dns-prefer": await targets(besidePort),
+    };
+  },
+};
+
 async function render(stage: Stage, agent: AgentProcess) {
   const text = "{% for m in members %}{{ m.name }}{{ m.tags.a }}{% endfor %}";
   const template = `-template=${stage.write("in", text)}:${stage.path("out")}`;
@@ -152,4 +181,4 @@ async function top(stage: Stage, agent: AgentProcess): Promise<string> {
   return shown().includes("one") ? "shows the member" : "shows nothing";
 }
 
-export const gatewayScenes: readonly Scene[] = [beside, inside];
+export const gatewayScenes: readonly Scene[] = [beside, preferring, inside];

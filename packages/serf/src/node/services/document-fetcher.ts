@@ -5,6 +5,7 @@
  */
 import { TokenBucket } from "@x/swim";
 import type { Clock } from "@x/swim/node";
+import { encodeName } from "@x/swim/wire";
 import type { Catalogue } from "../../services/catalogue.ts";
 import type { MissingDocument } from "../../services/document-shelf.ts";
 import type { TaggedMember } from "../../services/instance.ts";
@@ -79,8 +80,7 @@ export class DocumentFetcher<Member extends TaggedMember> {
       if (attempts.dueMs > nowMs) return this.#alarm.set(attempts.dueMs);
       if (this.#runningCount === RUNNING_LIMIT) return;
       const living = this.#livingOf(missing);
-      // By chance, so that the readers of a common document do not all ask one member.
-      const member = living[Math.floor(Math.random() * living.length)];
+      const member = living[(this.#firstChoice() + attempts.failureCount) % living.length];
       if (member !== undefined) void this.#attempt(missing, member, attempts);
     }
   }
@@ -135,6 +135,11 @@ export class DocumentFetcher<Member extends TaggedMember> {
     }
     return this.#isClosed ? undefined : ask(query);
   };
+
+  /** A number of the reader's name, so that the readers of a common document ask different members. */
+  #firstChoice(): number {
+    return encodeName(this.#catalogue.self).reduce((sum, byte) => (sum * 31 + byte) % 1_000_003, 0);
+  }
 
   #attemptsOf(missing: MissingDocument): Attempts {
     const attempts = this.#attempts.get(missing) ?? { failureCount: 0, dueMs: 0, hasWarned: false };

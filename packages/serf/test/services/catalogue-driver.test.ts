@@ -1,0 +1,155 @@
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { documentAnswer, type HashedDocument, type TaggedMember } from "@x/serf/services";
+import { CatalogueDriver, tryTcp } from "@x/serf/services/node";
+import { createTestNetwork } from "@x/serf/testing";
+import { describe, expect, it } from "vitest";
+import { type Offering, offering } from "../support/offers.ts";
+
+type Answerer = (question: Uint8Array, member: string) => Uint8Array | undefined;
+
+/** A driver in virtual time. An answer takes 10 ms; a connection is accepted if `isUp` says so. */
+function start(answer: Answerer, { isDirect = true, isUp = (): boolean => true } = {}) {
+  const network = createTestNetwork();
+  const { clock } = network;
+  const [askedMs, triedMs, warnings] = [[] as number[], [] as number[], [] as string[]];
+  const driver = new CatalogueDriver<TaggedMember>({
+    clock,
+    isDirect: () => isDirect,
+    warn: (text) => void warnings.push(text),
+    async tryConnection() {
+      triedMs.push(clock.nowMs());
+      return isUp();
+    },
+    async ask({ payload, filterNodes: [from = ""], timeoutMs }) {
+      askedMs.push(clock.nowMs());
+      const response = answer(payload, from);
+      return {
+        close() {},
+        async *[Symbol.asyncIterator]() {
+          await new Promise<void>((wake) => clock.startTimer(wake, response ? 10 : timeoutMs));
+          if (response) yield { kind: "response" as const, from, payload: response };
+        },
+      };
+    },
+  });
+  const ids = (member: string) => driver.catalogue.instancesOn(member).map(({ id }) => id);
+  const enter = (offerings: readonly Pick<Offering, "tags">[], status = "alive"): void =>
+    driver.update({ members: offerings.map(({ tags }, at) => ({ name: `m${at}`, status, tags })) });
+  return { network, driver, askedMs, triedMs, warnings, ids, enter };
+}
+
+function answerer(documents: readonly HashedDocument[], byteLimit = 96_000): Answerer {
+  return (question) =>
+    documents.map((each) => documentAnswer(question, each, byteLimit)).find(Boolean);
+}
+
+const blue = offering([{ service: "web", id: "blue", port: 80 }]);
+
+describe("documents", () => {
+  it("of 5,000 members, 50 different ones, are each fetched once, within 5 s", async () => {
+    const kinds = Array.from({ length: 50 }, (_, id) =>
+      offering([{ service: "web", id: `${id}` }]),
+    );
+    const reader = start(answerer(kinds.map(({ document }) => document)), { isDirect: false });
+
+    reader.enter(Array.from({ length: 100 }, () => kinds).flat());
+    await reader.network.until(() => reader.driver.isComplete, { withinMs: 5_000 });
+
+    expect([reader.askedMs.length, reader.ids("m4999")]).toEqual([50, ["49"]]);
+  });
+
+  it("of the largest size come in pages of a gossiped query, at a limited rate, under loss", async () => {
+    const large = offering([{ service: "web", id: "large", serviceTags: ["é".repeat(32_000)] }]);
+    const answer = answerer([large.document], 900);
+    let count = 0;
+    const reader = start((...asked) => ((count += 1) % 40 === 0 ? undefined : answer(...asked)));
+
+    reader.enter([large]);
+    await reader.network.until(() => reader.driver.isComplete, { withinMs: 10_000 });
+
+    expect(reader.driver.catalogue.instancesOn("m0")[0]?.serviceTags[0]).toHaveLength(32_000);
+    expect(reader.askedMs.filter((atMs) => atMs < 1_000).length).toBeLessThanOrEqual(41);
+  });
+
+  it("are asked for again while nobody answers, with one warning", async () => {
+    const documents: HashedDocument[] = [];
+    const reader = start(answerer(documents));
+    reader.enter([blue]);
+
+    await reader.network.advance(600_000);
+    expect(reader.ids("m0")).toEqual(["web"]);
+    expect(reader.warnings).toEqual([expect.stringContaining('"m0" may be incomplete')]);
+    expect(reader.askedMs.length).toBeLessThan(70);
+
+    documents.push(blue.document);
+    await reader.network.advance(10_100);
+    expect(reader.ids("m0")).toEqual(["blue"]);
+  });
+
+  it.each([
+    ["other bytes", new Uint8Array(20), "do not have its hash"],
+    ["too many bytes", new Uint8Array(300_000), "the limit is"],
+  ])("for which a member sends %s are refused, until another sends them", async (_, bytes, why) => {
+    const [wrong, right] = [answerer([{ ...blue.document, bytes }]), answerer([blue.document])];
+    const reader = start((question, member) => (member === "m0" ? wrong : right)(question, member));
+
+    reader.enter([blue]);
+    await reader.network.advance(1_000);
+    expect([reader.ids("m0"), reader.driver.isComplete]).toEqual([["web"], true]);
+    expect(reader.warnings).toEqual([expect.stringContaining(why)]);
+
+    reader.enter([blue, blue]);
+    await reader.network.advance(20_000);
+    expect(reader.ids("m0")).toEqual(["blue"]);
+  });
+
+  it("are not asked of failed members, and nobody waits for those", () => {
+    const reader = start(answerer([]));
+
+    reader.enter([offering([{ service: "job" }])], "failed");
+
+    expect([reader.askedMs, reader.driver.isComplete]).toEqual([[], true]);
+  });
+});
+
+describe("an instance of a failed member", () => {
+  const plain = offering([{ service: "web", port: 80 }]);
+
+  it("is tried at once, every 10 s for a minute, and then every minute for an hour", async () => {
+    const reader = start(answerer([]));
+
+    reader.enter([plain], "failed");
+    await reader.network.advance(7_200_000);
+
+    const seconds = reader.triedMs.map((atMs) => atMs / 1_000);
+    expect(seconds.slice(0, 9)).toEqual([0, 10, 20, 30, 40, 50, 60, 120, 180]);
+    expect(seconds.at(-1)).toBeLessThanOrEqual(3_600);
+    expect(reader.driver.catalogue.service("web")?.serving).toEqual([]);
+    expect(reader.warnings).toEqual([
+      expect.stringContaining("As a last resort, instances on failed members"),
+      'The service "web" no longer uses a last resort',
+    ]);
+  });
+
+  it("is neither tried nor listed after a try has failed", async () => {
+    let count = 0;
+    const reader = start(answerer([]), { isUp: () => (count += 1) !== 2 });
+
+    reader.enter([plain], "failed");
+    await reader.network.advance(600_000);
+
+    expect([count, reader.driver.catalogue.service("web")?.serving]).toEqual([2, []]);
+  });
+
+  it("passes a try only while its port accepts connections", async () => {
+    const server = createServer((socket) => socket.destroy()).listen(0, "127.0.0.1");
+    await once(server, "listening");
+    const { port } = server.address() as AddressInfo;
+    const { signal } = new AbortController();
+
+    expect(await tryTcp("127.0.0.1", port, signal)).toBe(true);
+    await once(server.close(), "close");
+    expect(await tryTcp("127.0.0.1", port, signal)).toBe(false);
+  });
+});

@@ -1,0 +1,119 @@
+/**
+ * `npm run bench:catalogue`: measures what DNS and `/v1/services` cost one real agent in a large cluster
+ * whose members change, and writes the table of `docs/gateway.md`.
+ *
+ * With a commit as its argument it measures that release instead, and writes nothing.
+ */
+import { Resolver } from "node:dns/promises";
+import { setTimeout as delay } from "node:timers/promises";
+import { connectRpc } from "@x/agent/rpc-client";
+import { AgentProcess, freePort } from "../../interop/src/agent-process.ts";
+import { ourProgram } from "../../interop/src/programs.ts";
+import { releasedProgram } from "../../interop/src/released-program.ts";
+import { Crowd } from "./measure/crowd.ts";
+import { machine, shown, table, today, writeBlocks } from "./pages.ts";
+import { cpuMs } from "./process-figures.ts";
+import { summarize } from "./statistics.ts";
+
+const MEMBER_COUNTS = [500, 5_000];
+const SERVICES_PER_MEMBER = 5;
+const INSTANCES_PER_SERVICE = 50;
+const PER_SECOND = 20;
+const LIST_COUNT = 5;
+const PHASE_MS = 10_000;
+/** The agent passes the news of its members on for about this long. */
+const SETTLE_MS = 20_000;
+
+const [commit] = process.argv.slice(2);
+const program = commit === undefined ? ourProgram() : await releasedProgram(commit);
+const columns: (readonly string[])[] = [];
+for (const memberCount of MEMBER_COUNTS) columns.push(await measure(memberCount));
+const titles = [
+  `share of a core for ${PER_SECOND} DNS questions a second`,
+  `the same while ${PER_SECOND} members change each second`,
+  "median wait for such an answer",
+  "processor time of `GET /v1/services` when nothing has changed",
+  "longest wait for a DNS answer while it is first made",
+];
+const rows = titles.map((title, index) => [title, ...columns.map((cells) => cells[index] ?? "")]);
+const catalogue = `${table([["", ...MEMBER_COUNTS.map((count) => `${shown(count)} members`)], ...rows])}
+
+\`npm run bench:catalogue\` measured this on ${today()} on ${machine()}: one real agent with HTTP and DNS, and members that exist only as messages to it. Each has ${SERVICES_PER_MEMBER} services, and a service has ${INSTANCES_PER_SERVICE} instances. The share is that of the whole agent.`;
+console.log(catalogue);
+if (commit === undefined) await writeBlocks("docs/gateway.md", { catalogue });
+
+async function measure(memberCount: number): Promise<readonly string[]> {
+  const [httpPort, dnsPort] = [await freePort(), await freePort()];
+  const flags = [`-http-addr=127.0.0.1:${httpPort}`, `-dns-addr=127.0.0.1:${dnsPort}`];
+  const agent = await AgentProcess.start(program, { node: "own", flags });
+  const crowd = await Crowd.open(agent.bindPort);
+  const resolver = new Resolver({ timeout: 20_000, tries: 1 });
+  resolver.setServers([`127.0.0.1:${dnsPort}`]);
+  const ask = () => timed(() => resolver.resolve4("service-0.service.serf"));
+  const list = () =>
+    timed(async () => (await fetch(`http://127.0.0.1:${httpPort}/v1/services`)).arrayBuffer());
+  try {
+    await gather(agent, crowd, memberCount);
+    const calm = await phase(agent, ask, PHASE_MS);
+    const busy = await phase(
+      agent,
+      (step) => {
+        // A large prime, so that the changes reach all services in turn.
+        announce(crowd, { index: (step * 7_919) % memberCount, memberCount }, "warning");
+        return ask();
+      },
+      PHASE_MS,
+    );
+    const [, listing] = await Promise.all([list(), phase(agent, ask, 1_000)]);
+    const beforeMs = cpuMs(agent.pid);
+    for (let count = 0; count < LIST_COUNT; count += 1) await list();
+    const listMs = (cpuMs(agent.pid) - beforeMs) / LIST_COUNT;
+    const times = [summarize(busy.waitsMs).median, listMs, Math.max(...listing.waitsMs)];
+    return [calm.share, busy.share, ...times.map((ms) => `${ms.toFixed(ms < 10 ? 1 : 0)} ms`)];
+  } finally {
+    crowd.close();
+    await agent.kill();
+  }
+}
+
+function announce(
+  crowd: Crowd,
+  { index, memberCount }: { readonly index: number; readonly memberCount: number },
+  state: string,
+): void {
+  const first = (index % (memberCount / INSTANCES_PER_SERVICE)) * SERVICES_PER_MEMBER;
+  const tags = Array.from({ length: SERVICES_PER_MEMBER }, (_, offset) => {
+    return [`service.service-${first + offset}`, `${8_000 + offset}:${state}`] as const;
+  });
+  const name = `ip-10-0-${index >> 8}-${index & 255}.eu-west-1.compute.internal`;
+  crowd.announce(name, Object.fromEntries(tags));
+}
+
+async function gather(agent: AgentProcess, crowd: Crowd, memberCount: number): Promise<void> {
+  for (let index = 0; index < memberCount; index += 1) {
+    announce(crowd, { index, memberCount }, "passing");
+    if (index % 10 === 0) await delay(20);
+  }
+  await delay(SETTLE_MS);
+  await using client = await connectRpc({ address: agent.rpc });
+  const aliveCount = (await client.members()).filter(({ status }) => status === "alive").length;
+  if (aliveCount <= memberCount) throw new Error(`only ${aliveCount} members are alive`);
+}
+
+/** Takes steps at a steady rate, whether or not the earlier ones have ended. */
+async function phase(agent: AgentProcess, step: (count: number) => Promise<number>, forMs: number) {
+  const [startMs, startCpuMs] = [performance.now(), cpuMs(agent.pid)];
+  const steps = Array.from({ length: (forMs * PER_SECOND) / 1_000 }, async (_, count) => {
+    await delay((count * 1_000) / PER_SECOND);
+    return step(count);
+  });
+  const waitsMs = await Promise.all(steps);
+  const share = (cpuMs(agent.pid) - startCpuMs) / (performance.now() - startMs);
+  return { waitsMs, share: `${(100 * share).toFixed(0)} %` };
+}
+
+async function timed(work: () => Promise<unknown>): Promise<number> {
+  const startMs = performance.now();
+  await work();
+  return performance.now() - startMs;
+}
