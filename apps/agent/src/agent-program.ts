@@ -29,6 +29,7 @@ import { Reloader } from "./reload.ts";
 import { ServiceNotifier } from "./service-notify.ts";
 import { SignalLoop } from "./signal-loop.ts";
 import { startAdvice } from "./start-advice.ts";
+import { placedFaults } from "./start-checks.ts";
 import {
   openGateway,
   openLog,
@@ -138,7 +139,7 @@ class AgentProgram {
    * @throws {StartFailure} with the line for the operator.
    */
   static async start(
-    { config, words }: ReadConfig,
+    { config, origin, words }: ReadConfig,
     world: AgentWorld,
     output: ProgramOutput,
   ): Promise<AgentProgram> {
@@ -169,7 +170,7 @@ class AgentProgram {
       signals.close();
       metrics.close();
       if (!(error instanceof AgentError)) throw error;
-      throw new StartFailure(startText(error), error.field, startAdvice(error), log);
+      throw new StartFailure(startText(error, origin), error.field, startAdvice(error), log);
     }
     const parts = { agent, log, metrics, signals, gateway, output, authKey };
     program = new AgentProgram(world, parts, words);
@@ -335,8 +336,12 @@ function signalText(signal: NodeJS.Signals): string {
   return words[signal] ?? signal;
 }
 
-function startText(error: AgentError): string {
-  if (error.code === "setup-failed") return `Failed to setup the Serf agent: ${error.message}`;
+function startText(error: AgentError, origin: ReadConfig["origin"]): string {
+  if (error.code === "setup-failed") {
+    const { cause, message } = error;
+    const faults = cause instanceof AggregateError ? placedFaults(cause, origin) : [message];
+    return `Failed to setup the Serf agent: ${faults.join("\n")}`;
+  }
   if (error.code !== "start-failed") return error.message;
   return `Failed to start the Serf agent: Error creating Serf: ${error.message}`;
 }

@@ -38,7 +38,7 @@ export const startChecks: readonly StartCheck[] = [
   { run: ({ mdnsInterface }) => openNetwork({ ...defaultAgentConfig, mdnsInterface }) },
   { run: checkSetup },
   { run: readAuthKey },
-  { field: "services", isForReload: true, run: checkServices },
+  { isForReload: true, run: checkServices },
   { isForReload: true, run: ofGateway("httpAddress", "httpFiles") },
   { field: "httpAddress", isForReload: true, run: ofGateway("httpAddress", "httpAddress") },
   { field: "dnsAddress", run: ofGateway("dnsAddress", "dnsAddress") },
@@ -65,13 +65,28 @@ export async function runChecks(
     try {
       await check.run(config);
     } catch (error) {
-      const errors: readonly unknown[] = error instanceof AggregateError ? error.errors : [error];
-      for (const each of errors) {
-        const hasField = each instanceof StartFailure || each instanceof AgentError;
-        const field = (hasField ? each.field : undefined) ?? check.field;
-        faults.push(`${(each as Error).message}${field === undefined ? "" : origin(field)}`);
-      }
+      faults.push(...placedFaults(error, origin, check.field));
     }
   }
   return faults;
+}
+
+/**
+ * @param error - one fault, or an `AggregateError` of several.
+ * @param field - the setting that is at fault, unless the error knows better.
+ * @returns the text of each, with the flag, or the key and file, of its value.
+ */
+export function placedFaults(
+  error: unknown,
+  origin: ExaminedConfig["origin"],
+  field?: keyof AgentConfig,
+): readonly string[] {
+  const errors = (error instanceof AggregateError ? error.errors : [error]) as readonly Error[];
+  return errors.map((each) => {
+    // Each entry of `services` may come from another file.
+    if ("entry" in each) return each.message + origin("services", each.entry);
+    const hasField = each instanceof StartFailure || each instanceof AgentError;
+    const faulty = (hasField ? each.field : undefined) ?? field;
+    return each.message + (faulty === undefined ? "" : origin(faulty));
+  });
 }

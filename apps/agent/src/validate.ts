@@ -1,4 +1,5 @@
 /** Finds every fault that would keep an agent from starting or joining, and starts nothing. */
+import { serviceWarnings } from "@x/agent";
 import { foreignAddressWarnings } from "./foreign-addresses.ts";
 import { handlerWarnings, joinFaults } from "./list-checks.ts";
 import { listenerClashes } from "./listener-clashes.ts";
@@ -25,8 +26,11 @@ export async function validateConfig(words: readonly string[]): Promise<Validati
   // A check may find again what the values alone have shown.
   const faults = [...new Set([...read.faults, ...(await runChecks(startChecks, read))])];
   const foreign = await foreignAddressWarnings(read, faults);
+  const ofServices = (await serviceWarnings(read.config)).map(
+    ({ entry, text }) => `Warning: ${text}${read.origin("services", entry)}`,
+  );
   return {
     faults: [...faults, ...(await listenerClashes(read)), ...joinFaults(read)],
-    notices: [...read.notices, ...foreign, ...handlerWarnings(read)],
+    notices: [...read.notices, ...foreign, ...handlerWarnings(read), ...ofServices],
   };
 }

@@ -88,7 +88,7 @@ describe("a reload", () => {
 
     expect((await client.reload())?.faults).toEqual([
       expect.stringContaining("invalid keys: bnid"),
-      expect.stringContaining("web:none"),
+      expect.stringContaining(`Invalid service "web": 'port' is "none"`),
       "Failed to reload configs",
     ]);
     expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
@@ -267,6 +267,36 @@ describe("validateConfig", () => {
         () =>
           `Warning: the handler's script '${folder}/no.sh' does not exist on this machine (flag -event-handler)`,
       ),
+    });
+  });
+
+  it("names the file of each faulty service, as the start does", async () => {
+    const check = { tcp: ":81", interval: 10 };
+    const broken = file("10-broken.json", { services: [{ name: "billing", port: 81, check }] });
+    const ofConsul = file("20-consul.json", { service: { name: "mail", port: "25" } });
+    file("30-fine.json", { services: [{ name: "shop", port: 82 }] });
+    const flags = [...words, `-config-dir=${folder}`, "-service=cache:11211"];
+    const world = new FakeWorld();
+
+    const { faults } = await validateConfig(flags);
+    await runAgentProgram(flags, world);
+
+    const filesIn = (text: string): unknown => text.match(/(?<=\(key 'services' in ').*(?='\))/g);
+    expect(filesIn(faults.join("\n"))).toEqual([broken, ofConsul]);
+    expect(filesIn(world.stdout)).toEqual([broken, ofConsul]);
+  });
+
+  it("warns of a check whose script does not exist, and names its file", async () => {
+    const job = (name: string, script: string): string =>
+      file(`${name}.json`, { services: [{ name, port: 80, check: { script } }] });
+    const missing = job("a", `${folder}/none.sh --fast`);
+    job("b", file("there.sh", ""));
+
+    expect(await validateConfig([`-config-dir=${folder}`])).toEqual({
+      faults: [],
+      notices: [
+        expect.stringMatching(`^Warning: .*none.sh.* \\(key 'services' in '${missing}'\\)$`),
+      ],
     });
   });
 

@@ -25,6 +25,11 @@ function configFlag(name: string, settings: object): string {
 async function plantedSettings(): Promise<object> {
   const port = await freePort();
   const url = `http://ops:${secret("Password")}@127.0.0.1:${port}/up?token=${secret("Query")}`;
+  const request = {
+    method: "POST",
+    header: { Authorization: [secret("Header")] },
+    body: secret("Body"),
+  };
   return {
     encrypt_key: `${secret("Key").padEnd(43, "A")}=`,
     rpc_auth: FULL,
@@ -33,8 +38,9 @@ async function plantedSettings(): Promise<object> {
     retry_join: [`exec:echo ${secret("Error")} >&2; false --token=${secret("Join")}`],
     ready_timeout: "1h",
     services: [
-      { name: "web", port, check: { http: url } },
+      { name: "web", port, token: secret("Token"), check: { http: url, ...request } },
       { name: "job", port, check: { script: `false ${secret("Script")}` } },
+      { name: "mail", port, check: { args: ["false", secret("Argument")] } },
       `api:${port}:/up?token=${secret("Path")}`,
     ],
   };
@@ -59,7 +65,7 @@ async function urlsOf(base: string): Promise<string[]> {
   const { paths } = (await (await fetch(`${base}openapi.json`)).json()) as { paths: object };
   const described = Object.entries(paths).flatMap(([path, methods]) =>
     "get" in methods
-      ? ["own", "web", "job", "api"].map((name) => path.replace(/\{\w+\}/, name))
+      ? ["own", "web", "job", "mail", "api"].map((name) => path.replace(/\{\w+\}/, name))
       : [],
   );
   const more = ["/ui/", "/v1/services/web?usable=true", "/v1/prometheus-targets?service=web"];
@@ -117,7 +123,7 @@ describe("a secret in a setting", () => {
     const { stdout } = await runCommand(ours, ["config", ...rpcFlags]);
 
     expect(stdout.match(new RegExp(`${MARK}\\w+`, "g"))?.toSorted()).toEqual(
-      ["Error", "Filtered", "Handler", "Join", "Script"].map(secret),
+      ["Argument", "Error", "Filtered", "Handler", "Join", "Script"].map(secret),
     );
   });
 
@@ -126,11 +132,19 @@ describe("a secret in a setting", () => {
       encrypt_key: [secret("Key")],
       rpc_auth: 4_815_162_342,
       http_read_token: { token: READ },
+      services: [
+        { name: "web", port: 80, check: { http: `htp://ops:${secret("Password")}@db/up` } },
+        { name: "job", port: 80, check: { http: `ops:${secret("Password")}@db/up` } },
+        { name: "shop", port: 80, check: { http: "/up", header: secret("Header") } },
+        { name: "mail", port: 80, check: { args: secret("Argument") } },
+        { port: 80, check: { http: `/up?token=${secret("Query")}` } },
+        `api:none:/up?token=${secret("Path")}`,
+      ],
     };
 
     const { stdout } = await runCommand(ours, ["validate", configFlag("faulty.json", faulty)]);
 
     expect(stdout).not.toMatch(new RegExp(`${MARK}|4815162342`));
-    expect(stdout.match(/expected type 'string'/g)).toHaveLength(3);
+    expect(stdout.match(/expected type 'string'|Invalid service/g)).toHaveLength(9);
   });
 });
