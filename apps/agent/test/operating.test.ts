@@ -300,6 +300,16 @@ describe("validateConfig", () => {
     });
   });
 
+  it.each(["", "{"])("names a file of drains with %j, unless a tags file is used", async (text) => {
+    file("state.drain", text);
+    const flags = [`-snapshot=${folder}/state`, "-service=web:80"];
+
+    expect((await validateConfig(flags)).faults).toEqual([
+      expect.stringMatching(/state\.drain \(flag -snapshot\)$/),
+    ]);
+    expect((await validateConfig([...flags, `-tags-file=${folder}/tags`])).faults).toEqual([]);
+  });
+
   it("warns of a key that stands twice in one object", async () => {
     const path = file(
       "a.json",
