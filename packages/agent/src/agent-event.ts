@@ -1,6 +1,6 @@
 /**
- * The events that an agent passes to scripts and clients: those of its member, partitions and
- * suspicions. Only filters that name the last two receive them (`event-filter.ts`).
+ * The events that an agent passes to scripts and clients: those of its member, partitions,
+ * suspicions and losses. Only filters that name the last three receive them (`event-filter.ts`).
  */
 import type { Member, SerfEvent, SerfReport } from "@x/serf";
 import type { SwimReport } from "@x/swim";
@@ -18,8 +18,16 @@ export interface SuspicionEvent {
   readonly members: readonly Member[];
 }
 
+/** User events have not reached this member. It has the form of a member event, as every added kind has. */
+export interface LossEvent {
+  readonly kind: "user-events-lost";
+  readonly members: readonly Member[];
+  /** `null` if their number is not known. */
+  readonly lostCount: number | null;
+}
+
 /** An event as the agent delivers it: after coalescing, and without internal queries. */
-export type AgentEvent = SerfEvent | PartitionEvent | SuspicionEvent;
+export type AgentEvent = SerfEvent | PartitionEvent | SuspicionEvent | LossEvent;
 
 /**
  * Receives the events of an agent. It is declared as a method, so that a function that takes only a
@@ -30,7 +38,7 @@ export type AgentEventHandler = { handle(event: AgentEvent): void }["handle"];
 /** @returns the event for a report, if there is one. */
 export function reportedEvent(
   report: SerfReport | SwimReport,
-): PartitionEvent | SuspicionEvent | undefined {
+): PartitionEvent | SuspicionEvent | LossEvent | undefined {
   switch (report.kind) {
     case "partition-detected":
       return { kind: "member-partition", members: report.members };
@@ -39,6 +47,13 @@ export function reportedEvent(
     case "member-suspected":
     case "suspicion-refuted":
       return { kind: report.kind, members: [report.member] };
+    case "events-lost":
+      if (report.cause !== "missed") return undefined;
+      return {
+        kind: "user-events-lost",
+        members: [],
+        lostCount: report.mayBeMore ? null : report.count,
+      };
     default:
       return undefined;
   }

@@ -58,7 +58,8 @@ export class EventFanout {
     if (this.#isClosed) return;
     // On a network that loses packets every member hears of many suspicions, and most are wrong.
     const isSuspicion = event.kind === "member-suspected" || event.kind === "suspicion-refuted";
-    const level = isSuspicion ? "DEBUG" : "INFO";
+    // A loss has a line of its own.
+    const level = isSuspicion || event.kind === "user-events-lost" ? "DEBUG" : "INFO";
     if (this.#mayLog(event)) this.#log(level, () => `Received event: ${eventText(event)}`);
     for (const handler of this.#handlers) handler(event);
   }

@@ -14,6 +14,7 @@ export const namedKinds: ReadonlySet<string> = new Set([
   "member-partition-healed",
   "member-suspected",
   "suspicion-refuted",
+  "user-events-lost",
 ]);
 
 /** All kinds of events. */

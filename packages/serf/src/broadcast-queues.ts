@@ -111,6 +111,11 @@ export class BroadcastQueues {
     return this.#urgent.freshSize + event.freshSize + intent.freshSize + query.freshSize > 0;
   }
 
+  /** Whether an event waits that was in no packet yet. */
+  get hasFreshEvents(): boolean {
+    return this.#queues.event.freshSize > 0 && !this.isAlone;
+  }
+
   /** How much of the queue for events is taken by those that were in no packet yet; 0 to 1. */
   get unsentEventShare(): number {
     return this.#queues.event.freshSize / this.#options.depthLimit();

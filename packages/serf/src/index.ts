@@ -32,6 +32,7 @@ export type {
   InstanceState,
   QuerySighting,
   RecoveredState,
+  RunPosition,
   SerfDirective,
   SerfEnvironment,
   SnapshotPort,

@@ -16,9 +16,10 @@ import { BroadcastQueues } from "./broadcast-queues.ts";
 import type { DedupVerdict, DedupWindow } from "./core/dedup-window.ts";
 import { FirstMeeting } from "./core/first-meeting.ts";
 import { LAMPORT_JUMP, LamportClock } from "./core/lamport-clock.ts";
+import { Lineage } from "./core/lineage.ts";
 import type { SerfQuantity } from "./core/measure.ts";
+import { randomId } from "./core/random-id.ts";
 import { MemberRegistry } from "./members/member-registry.ts";
-import { SharedPast } from "./members/shared-past.ts";
 import type { LamportTime, SerfEvent } from "./serf-event.ts";
 import type { ResolvedSerfOptions } from "./serf-options.ts";
 import {
@@ -34,6 +35,15 @@ export interface QuerySighting {
   readonly lamportTime: LamportTime;
 }
 
+/** How far a member has got in the events of one sender's run. */
+export interface RunPosition {
+  readonly id: number;
+  /** The number of the next event to deliver. */
+  readonly next: number;
+  /** The Lamport time of the run's last event. */
+  readonly lastTime: LamportTime;
+}
+
 /** Stores what a member needs after a restart. Never waits or throws; reports its own errors. */
 export interface SnapshotPort {
   /** @param memberTime - the member clock, which is written too if it has changed. */
@@ -43,6 +53,10 @@ export interface SnapshotPort {
   recordCoordinate(coordinate: Coordinate): void;
   /** A member of an earlier run is no longer expected. */
   recordGone?(name: string): void;
+  /** Called before `record` for each event that has a run, and when events are skipped. */
+  recordRun?(position: RunPosition): void;
+  /** The id of this member's cluster. It is mostly the same as at the last call. */
+  recordCluster?(id: number): void;
   /** Records a graceful leave. `settled` is called when it is on the disk, or has failed. */
   recordLeave(settled: () => void): void;
 }
@@ -57,6 +71,9 @@ export interface RecoveredState {
   readonly eventLamportTime: LamportTime;
   readonly queryLamportTime: LamportTime;
   readonly coordinate?: Coordinate | undefined;
+  /** What `recordCluster` and `recordRun` have stored, the latest run last. Without them `eventLamportTime` holds. */
+  readonly cluster?: number | undefined;
+  readonly runs?: readonly RunPosition[] | undefined;
 }
 
 /** What a core needs from outside, besides time and bytes. */
@@ -119,7 +136,6 @@ export class SerfContext {
   readonly environment: SerfEnvironment;
   readonly swim: Swim;
   readonly registry: MemberRegistry = new MemberRegistry();
-  readonly sharedPast: SharedPast = new SharedPast(this.registry);
   readonly timers: TimerTable = new TimerTable();
   readonly firstMeeting: FirstMeeting = new FirstMeeting(this.timers);
   readonly outbox: Outbox = new Outbox();
@@ -129,6 +145,7 @@ export class SerfContext {
     query: new LamportClock(),
   };
   readonly queues: BroadcastQueues;
+  #lineage: Lineage | undefined;
   readonly #reportLimit: ReportLimit<SerfReport> = new ReportLimit(
     provokedReports,
     serfReportLevel,
@@ -160,6 +177,28 @@ export class SerfContext {
 
   get name(): string {
     return this.options.name;
+  }
+
+  get lineage(): Lineage {
+    const restored = this.environment.recovered?.cluster;
+    return (this.#lineage ??=
+      restored === undefined
+        ? new Lineage(
+            randomId(this.name, () => this.random()),
+            "new",
+          )
+        : new Lineage(restored, "restored"));
+  }
+
+  /** Whether this member gives its events serials, and repairs. If not, it handles events as the reference does. */
+  get isNumbering(): boolean {
+    return this.options.swim.eagerGossip;
+  }
+
+  /** From when on the events of its cluster are meant for this member. After a restart its snapshot decides. */
+  get entryMs(): number {
+    const isRestored = this.environment.recovered?.cluster !== undefined;
+    return isRestored ? -Infinity : (this.firstMeeting.atMs ?? this.nowMs);
   }
 
   random(): number {
@@ -210,10 +249,10 @@ export class SerfContext {
   }
 
   /** Counts and reports user events that are lost, unless `count` is 0. */
-  reportLostEvents(cause: LossCause, count: number): void {
+  reportLostEvents(cause: LossCause, count: number, detail: { mayBeMore?: boolean } = {}): void {
     if (count === 0) return;
     this.measure("events-lost", count);
-    this.report({ kind: "events-lost", cause, count });
+    this.report({ kind: "events-lost", cause, count, ...detail });
   }
 
   /** Reports that other members can cause are limited per second. Suppressed ones are counted. */

@@ -24,7 +24,7 @@ export type ReceivedKind = "leave" | "join" | "user-event" | "query" | "query-re
  * Why user events are lost.
  *
  * - `missed`: events of others have not arrived, and no member that was asked has them any more.
- * - `unsent`: this member shut down while own events waited to be sent.
+ * - `unsent`: this member has left or shut down, and no other member is known to have these own events.
  */
 export type LossCause = "missed" | "unsent";
 
@@ -130,6 +130,8 @@ export type SerfReport = Readonly<
   | { kind: "name-conflict-voted"; agreeingCount: number; voteCount: number; hasWon: boolean }
   /** User events are lost. With `mayBeMore` their number is not known, and `count` is the least it can be. */
   | { kind: "events-lost"; cause: LossCause; count: number; mayBeMore?: boolean }
+  /** A push/pull had more events than are merged at a time. The oldest were not looked at. */
+  | { kind: "state-events-dropped"; droppedCount: number }
   | { kind: "queue-deep"; queue: QueueName; depth: number }
   | { kind: "queue-pruned"; queue: QueueName; droppedCount: number }
   /** A broadcast that fits into no packet of this member. */
@@ -196,6 +198,7 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
   "name-rival-silent": "info",
   "name-conflict-voted": "info",
   "events-lost": "error",
+  "state-events-dropped": "warn",
   "queue-deep": "warn",
   "queue-pruned": "warn",
   "broadcast-too-large": "error",
@@ -220,7 +223,7 @@ export const provokedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "message-rejected",
   "clock-jumped",
   "message-outdated",
-  "events-lost",
+  "state-events-dropped",
   "query-filter-unreadable",
   "remote-state-rejected",
   "clusters-merged",

@@ -24,7 +24,7 @@ import type { Coordinate } from "@x/vivaldi";
 import type { Payload, TagsInput } from "./core/arguments.ts";
 import { AnswerCourier } from "./queries/answer-courier.ts";
 import { CoordinateExchange } from "./coordinate-exchange.ts";
-import { Departure, type AnnouncementSettled } from "./members/departure.ts";
+import { Departure, type AnnouncementSettled, type UnsentListener } from "./members/departure.ts";
 import { SerfError } from "./errors.ts";
 import { EventChain } from "./events/event-chain.ts";
 import { IntentBuffer } from "./members/intent-buffer.ts";
@@ -112,7 +112,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
       internal.receive(query, nowMs),
     );
     this.#joins = new Joins(context, membership);
-    this.#departure = new Departure(context, membership);
+    this.#departure = new Departure(context, membership, this.#userEvents);
     this.#upkeep = new Upkeep(context, {
       reaper: new Reaper(context, membership, intents),
       reconnector: new Reconnector(context, membership),
@@ -141,17 +141,13 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   /** Announces this member, sets the timers, and rejoins the members of the snapshot. */
   start(nowMs: number): void {
     const context = this.#enter(nowMs);
-    const { clocks, environment } = context;
-    for (const clock of [clocks.member, clocks.event, clocks.query]) clock.increment();
-    const { recovered } = environment;
+    for (const clock of Object.values(context.clocks)) clock.increment();
+    const { recovered } = context.environment;
     if (recovered !== undefined) {
-      const { eventLamportTime, lamportTime, queryLamportTime } = recovered;
-      context.witness("member", lamportTime, "snapshot");
-      if (context.witness("event", eventLamportTime, "snapshot")) {
-        this.#userEvents.raiseMinimumTime(eventLamportTime + 1n);
-      }
-      if (context.witness("query", queryLamportTime, "snapshot")) {
-        this.#responder.raiseMinimumTime(queryLamportTime + 1n);
+      context.witness("member", recovered.lamportTime, "snapshot");
+      this.#userEvents.restore(recovered, nowMs);
+      if (context.witness("query", recovered.queryLamportTime, "snapshot")) {
+        this.#responder.raiseMinimumTime(recovered.queryLamportTime + 1n);
       }
     }
     this.#swim.start(nowMs);
@@ -172,18 +168,13 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     settled: (outcome: JoinOutcome) => void,
   ): void {
     this.expectCluster(nowMs);
-    if (!options.ignoreOldEvents) return this.#joins.join(targets, options, nowMs, settled);
-    this.#joins.join(targets, options, nowMs, (outcome) => {
-      this.#userEvents.noteSkippingJoin(-1);
-      settled(outcome);
-    });
-    this.#userEvents.noteSkippingJoin(1);
+    this.#joins.join(targets, options, nowMs, settled);
   }
 
-  /** @throws {SerfError} `leave-in-progress`, `not-alive` after shutdown. */
-  leave(nowMs: number, settled: () => void): void {
+  /** Hands over the accepted events, and leaves. @throws {SerfError} `leave-in-progress`, `not-alive` after shutdown. */
+  leave(nowMs: number, settled: () => void, onUnsent?: UnsentListener): void {
     this.#enter(nowMs);
-    this.#departure.leave(nowMs, settled);
+    this.#departure.leave(nowMs, settled, onUnsent);
   }
 
   /** Declares that a member has left; with `prune` forgets it. @throws {SerfError} `not-alive`. */

@@ -371,7 +371,7 @@ class LeaveDisk implements SnapshotPort {
 
 describe("Departure (Serf specification §5.4, §6.3)", () => {
   function leaving(parts: SerfParts): { departure: Departure; isDone: () => boolean } {
-    const departure = new Departure(parts.context, parts.membership);
+    const departure = new Departure(parts.context, parts.membership, parts.userEvents);
     let done = false;
     departure.leave(parts.nowMs, () => (done = true));
     return { departure, isDone: () => done };
@@ -427,7 +427,9 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
   it("does nothing on shutdown if no leave is running", () => {
     const parts = new SerfParts();
 
-    expect(() => new Departure(parts.context, parts.membership).abandon()).not.toThrow();
+    expect(() =>
+      new Departure(parts.context, parts.membership, parts.userEvents).abandon(),
+    ).not.toThrow();
   });
 
   it("does not wait after its intent if all members pass news on at once", () => {
@@ -560,7 +562,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
   it("changes a failed member to left, and announces that", () => {
     const parts = new SerfParts().joined("bar").joined("baz").departed("bar");
     const outcomes: boolean[] = [];
-    new Departure(parts.context, parts.membership).forceLeave(
+    new Departure(parts.context, parts.membership, parts.userEvents).forceLeave(
       "bar",
       { prune: false },
       0,
@@ -576,7 +578,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
 
   it("keeps force-leaves of different members and kinds apart", () => {
     const parts = new SerfParts().joined("bar").joined("baz");
-    const departure = new Departure(parts.context, parts.membership);
+    const departure = new Departure(parts.context, parts.membership, parts.userEvents);
     const order = (name: string, prune: boolean): void =>
       departure.forceLeave(name, { prune }, 0, () => undefined);
 
@@ -598,7 +600,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     const parts = new SerfParts().joined("bar");
     parts.context.state = "shutdown";
     const force = (): void =>
-      new Departure(parts.context, parts.membership).forceLeave(
+      new Departure(parts.context, parts.membership, parts.userEvents).forceLeave(
         "bar",
         { prune: false },
         0,
@@ -613,7 +615,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
   it("succeeds for an unknown name, and times out if the news cannot be sent", () => {
     const parts = new SerfParts().joined("bar");
     const outcomes: boolean[] = [];
-    new Departure(parts.context, parts.membership).forceLeave(
+    new Departure(parts.context, parts.membership, parts.userEvents).forceLeave(
       "unknown",
       { prune: true },
       0,

@@ -177,10 +177,12 @@ const SERF_TEXTS: Texts<SerfReport> = {
       : `minority in name conflict resolution, quitting [${report.agreeingCount} / ${report.voteCount}]`,
   "clock-jumped": ({ clock, from, to }) =>
     `The ${clock} clock jumped from ${from} to ${to}: a member has sent a faulty Lamport time`,
-  "events-lost": ({ cause, count }) =>
+  "events-lost": ({ cause, count, mayBeMore }) =>
     cause === "missed"
-      ? `Lost user events: at least ${count} did not arrive, and other members no longer have them`
-      : `Lost user events: ${count} still waited to be sent when this member stopped`,
+      ? `Lost user events: ${mayBeMore ? "an unknown number" : count} did not arrive, and other members no longer have them`
+      : `Lost user events: ${count} had reached no other member when this member stopped`,
+  "state-events-dropped": ({ droppedCount }) =>
+    `Ignored the oldest ${droppedCount} user events of a push/pull: too many bytes of them wait to be merged`,
   "queue-deep": (report) => `${QUEUE_WORDS[report.queue]} queue depth: ${report.depth}`,
   "queue-pruned": (report) =>
     `${QUEUE_WORDS[report.queue]} queue full, dropped ${report.droppedCount} messages`,

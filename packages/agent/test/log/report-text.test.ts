@@ -242,7 +242,11 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
   ],
   "events-lost": [
     { kind: "events-lost", cause: "missed", count: 7 },
-    "Lost user events: at least 7 did not arrive, and other members no longer have them",
+    "Lost user events: 7 did not arrive, and other members no longer have them",
+  ],
+  "state-events-dropped": [
+    { kind: "state-events-dropped", droppedCount: 9 },
+    "Ignored the oldest 9 user events of a push/pull: too many bytes of them wait to be merged",
   ],
   "queue-deep": [{ kind: "queue-deep", queue: "intent", depth: 200 }, "Intent queue depth: 200"],
   "queue-pruned": [

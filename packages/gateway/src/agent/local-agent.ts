@@ -88,7 +88,8 @@ export class LocalAgent implements GatewayAgent {
       if (isFirst) parts.log.log?.("WARN", "agent", "Dropping events for a slow HTTP client");
     };
     this.#unsubscribe = parts.agent.backend.subscribeEvents((event) => {
-      this.events.push(eventRecord(toRpcEvent(event)));
+      const lost = "lostCount" in event ? event.lostCount : null;
+      this.events.push(eventRecord(toRpcEvent(event), lost));
     });
   }
 

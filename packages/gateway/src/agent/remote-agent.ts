@@ -353,12 +353,15 @@ export class RemoteAgent implements GatewayAgent {
 
 /** Subscribes to all events, including those that only our agents have. */
 async function allEvents(client: RpcClient): Promise<Subscription<RpcEvent>> {
-  const events = client.events(["*", ...namedKinds].join());
-  try {
-    await events.ready;
-    return events;
-  } catch (error) {
-    if (!(error instanceof RpcError) || error.code !== "remote") throw error;
+  const withoutLosses = [...namedKinds].filter((kind) => kind !== "user-events-lost");
+  for (const kinds of [namedKinds, withoutLosses]) {
+    const events = client.events(["*", ...kinds].join());
+    try {
+      await events.ready;
+      return events;
+    } catch (error) {
+      if (!(error instanceof RpcError) || error.code !== "remote") throw error;
+    }
   }
   const known = client.events("*");
   await known.ready;

@@ -10,6 +10,8 @@ import type { TimerTable } from "@x/swim";
 
 /** Events wait for the first meeting for this long at most. */
 export const HOLD_MS = 5_000;
+/** News of a member needs a moment to reach all others. An event of that moment counts as sent after they met. */
+export const MEETING_MS = 2_000;
 
 /** See the head of this file. */
 export class FirstMeeting {

@@ -26,7 +26,9 @@ export class EventChain {
 
   raise(event: SerfEvent, nowMs: number): void {
     const { clocks, environment } = this.#context;
-    environment.snapshot?.record(event, clocks.member.time);
+    // A time that the clock has not believed must not become the clock of the next start.
+    const isBelieved = event.kind !== "user" || event.lamportTime < clocks.event.time;
+    if (isBelieved) environment.snapshot?.record(event, clocks.member.time);
     this.handleTimeout(nowMs);
     const coalescer = this.#coalescers.find((each) => each.accepts(event));
     if (coalescer === undefined) this.#context.outbox.emit(event);

@@ -1,140 +1,177 @@
 /**
- * Delivers user events in the order of their Lamport times, as far as a short wait allows.
+ * Delivers the events of each run in the order of their numbers, and counts those that are lost.
  *
- * Events carry no sender. But the times of one sender grow, so this order is also that of each sender. An event
- * waits for two reasons:
+ * An event waits only for the one before it in its own run. A missing event is given up when a member says that it
+ * has forgotten it, and at the latest after `HISTORY_MS`, when nobody remembers it any more.
  *
- * - There is a gap before it (`event-gaps.ts`). It waits until the gap is closed, or a few rounds old.
- * - Several members send many events at once. Then one member's event may fill the time of another's that is
- *   still on its way, and no gap shows. A copy on a ping can overtake the events that wait at the collector. So
- *   each event waits a little longer than the collector gathers, which depends on the rate.
- *
- * After a wait, thousands of events may be ready together. They are delivered in slices, so that readers with a
- * limited queue get time to read.
- *
- * A single event in a quiet cluster does not wait. An event that comes too late for its place is still delivered.
- *
- * Benefit: docs/architecture.md, "Order".
- *
- * Deviation: the reference delivers events as they arrive, and a burst arrives newest first.
+ * Deviation: the reference delivers events as they arrive, a burst newest first, and notices no loss.
  */
-import type { Timer } from "@x/swim";
-import { eventBytes } from "../core/event-bytes.ts";
 import type { SerfContext } from "../serf-context.ts";
-import type { UserEvent } from "../serf-event.ts";
-import type { EventGaps } from "./event-gaps.ts";
-import { countBefore } from "./event-log.ts";
+import type { RunReport } from "../wire/run-codec.ts";
+import type { EventChain } from "./event-chain.ts";
+import { messageOf, type LoggedEvent } from "./event-log.ts";
+import { Run, type Runs } from "./runs.ts";
 
-/** How many rounds an event waits for a gap. In this time two other members are asked for it. */
-const GAP_WAIT_ROUNDS = 3;
-/** An event is *recent* for this long. */
-const RECENT_MS = 1_000;
-/** Events are *many* if this many are recent. That is a little below what starts the collector. */
-const MANY_COUNT = 12;
-/** For this long after two events shared a time, we assume that several members send. */
-const SEVERAL_SENDERS_MS = 10_000;
-/** How long each of many events waits before we know of several senders: time for the packets of one round. */
-const ONE_SENDER_WAIT_MS = 10;
-/** With several senders it waits this long, and one millisecond more for each recent event, … */
-const SEVERAL_SENDERS_WAIT_MS = 100;
-/** … but for at most this many. */
-const COUNTED_LIMIT = 200;
-/** At most this many events are delivered within this time. */
+/** After a gap, thousands of events may be ready. So that readers can follow, this many go within this time. */
 const SLICE_COUNT = 256;
 const SLICE_MS = 10;
-/** The most bytes of waiting events. Beyond it the earliest is delivered without a wait. */
-export const HELD_BYTES_LIMIT: number = 4 * 1_048_576;
-
-interface HeldEvent {
-  readonly lamportTime: UserEvent["lamportTime"];
-  readonly event: UserEvent;
-  readonly readyMs: number;
-}
-
-/** How an event has come. */
-export interface Arrival {
-  /** Whether earlier events of its sender may still be on another way: not if it is our own, or was repaired. */
-  readonly mayHaveOvertaken: boolean;
-  /** Whether another event has the same Lamport time. */
-  readonly sharesTime: boolean;
-}
+/** Losses are reported together, at most this often. */
+const REPORT_INTERVAL_MS = 1_000;
 
 /** See the head of this file. */
 export class EventOrder {
+  /** The runs that wait for an event, or to learn where they begin. */
+  readonly incomplete: Set<Run> = new Set();
   readonly #context: SerfContext;
-  readonly #gaps: EventGaps;
-  readonly #deliver: (event: UserEvent, nowMs: number) => void;
-  /** By time, and those of one time in the order of arrival. */
-  readonly #held: HeldEvent[] = [];
-  #heldBytes = 0;
-  #timer: Timer | undefined;
-  /** When the recent events arrived, oldest first. */
-  readonly #arrivalsMs: number[] = [];
-  #sharedMs = -Infinity;
-  #slice = { endMs: -Infinity, count: 0 };
+  readonly #chain: EventChain;
+  readonly #runs: Runs;
+  /** Events whose turn has come. */
+  readonly #ready = new Set<LoggedEvent>();
+  #readyBytes = 0;
+  #slice = { endMs: -Infinity, count: 0, isOverdrawn: false };
+  #loss: { count: number; mayBeMore: boolean } | undefined;
+  #reportedMs = -Infinity;
 
-  constructor(
-    context: SerfContext,
-    gaps: EventGaps,
-    deliver: (event: UserEvent, nowMs: number) => void,
-  ) {
+  constructor(context: SerfContext, chain: EventChain, runs: Runs) {
     this.#context = context;
-    this.#gaps = gaps;
-    this.#deliver = deliver;
+    this.#chain = chain;
+    this.#runs = runs;
   }
 
-  add(event: UserEvent, { mayHaveOvertaken, sharesTime }: Arrival, nowMs: number): void {
-    if (sharesTime) this.#sharedMs = nowMs;
-    this.#noteArrival(nowMs);
-    const { lamportTime } = event;
-    const readyMs = mayHaveOvertaken ? nowMs + this.#waitMs(nowMs) : nowMs;
-    this.#held.splice(countBefore(this.#held, lamportTime + 1n), 0, {
-      lamportTime,
-      event,
-      readyMs,
-    });
-    this.#heldBytes += eventBytes(event);
-    this.release(nowMs);
+  /** Takes a new event. A plain one has no order. */
+  add(event: LoggedEvent, nowMs: number): void {
+    if (event.serial === undefined) return this.#release(event, nowMs);
+    const { clocks, lineage } = this.#context;
+    const { number, run: id } = event.serial;
+    const run = this.#runs.find(id) ?? new Run(id, nowMs);
+    run.events.set(number, event);
+    if (number >= run.end) {
+      run.end = number + 1;
+      run.lastMs = event.receivedMs;
+      if (event.lamportTime < clocks.event.time) run.lastTime = event.lamportTime;
+      this.#runs.list(run, nowMs);
+    }
+    // We see it begin, so it belongs to our cluster.
+    if (number === 1) run.home ??= lineage.cluster;
+    this.#advance(run, nowMs);
   }
 
-  /** Delivers the events that need not wait any longer. Call it when a gap was closed without an event. */
-  release(nowMs: number): void {
-    const gapWaitMs = GAP_WAIT_ROUNDS * this.#context.options.swim.gossipIntervalMs;
-    for (let [first] = this.#held; first !== undefined; [first] = this.#held) {
-      const gapMs = this.#gaps.youngestBeforeMs(first.lamportTime);
-      if (nowMs >= this.#slice.endMs) this.#slice = { endMs: nowMs + SLICE_MS, count: 0 };
-      const sliceMs = this.#slice.count < SLICE_COUNT ? nowMs : this.#slice.endMs;
-      const dueMs = Math.max(first.readyMs, gapMs + gapWaitMs, sliceMs);
-      if (dueMs > nowMs && this.#heldBytes <= HELD_BYTES_LIMIT) return this.#waitUntil(dueMs);
-      this.#held.shift();
-      this.#slice.count += 1;
-      this.#heldBytes -= eventBytes(first.event);
-      this.#deliver(first.event, nowMs);
+  /** Takes what another member knows of a run. */
+  learn(report: RunReport, nowMs: number): void {
+    const run = this.#runs.find(report.id) ?? new Run(report.id, nowMs);
+    const isUnknown = run.home === undefined;
+    if (isUnknown || !this.#runs.isListed(run)) {
+      run.home = report.home;
+      run.beganMs = nowMs - report.beganAgeMs;
+    }
+    if (report.end > run.end || !this.#runs.isListed(run)) {
+      run.end = Math.max(run.end, report.end);
+      run.lastMs = nowMs - report.lastAgeMs;
+      if (report.lastTime < this.#context.clocks.event.time) run.lastTime = report.lastTime;
+      this.#runs.list(run, nowMs);
+    }
+    if (isUnknown) {
+      // Events that gossip has brought are not old, whatever the other member thinks.
+      run.first = run.next = Math.max(1, Math.min(report.begin, run.waiting[0] ?? run.end));
+      if (run.next > 1) run.unknownMs = run.lastMs;
+      run.isVague = report.isVague && run.next === 1;
+      this.#record(run, run.next);
+      if (report.isVague) this.#lose(0, true, nowMs);
+    }
+    this.giveUp(run, Math.min(report.gone, run.end), nowMs);
+  }
+
+  /** Stops waiting for the events before this number. */
+  giveUp(run: Run, number: number, nowMs: number): void {
+    if (run.home === undefined) {
+      const { lineage } = this.#context;
+      run.home = lineage.cluster;
+      run.first = run.next = run.waiting[0] ?? run.end;
+      run.beganMs = -Infinity;
+      run.unknownMs = nowMs;
+      // A new member begins with the first event that it hears.
+      if (!lineage.isNew) this.#lose(0, true, nowMs);
+    }
+    const waiting = run.next < number ? run.waiting.filter((one) => one < number) : [];
+    for (const resumed of [...waiting, number]) {
+      this.#advance(run, nowMs);
+      if (resumed <= run.next) continue;
+      this.#lose(resumed - run.next, false, nowMs);
+      run.next = run.gone = resumed;
+      run.unknownMs = Math.max(run.unknownMs, run.events.get(resumed)?.receivedMs ?? run.lastMs);
+      if (this.#ready.size === 0) this.#record(run, resumed);
+    }
+    this.#advance(run, nowMs);
+  }
+
+  /** On shutdown. Events that still wait for another one are left to the next start. */
+  flush(nowMs: number): void {
+    for (const event of this.#ready) this.#deliver(event, nowMs);
+    this.#reportLoss(nowMs);
+  }
+
+  #advance(run: Run, nowMs: number): void {
+    for (let event; run.home !== undefined && (event = run.events.get(run.next));) {
+      run.next += 1;
+      this.#release(event, nowMs);
+    }
+    if (run.next < run.end) this.incomplete.add(run);
+    else this.incomplete.delete(run);
+  }
+
+  #release(event: LoggedEvent, nowMs: number): void {
+    this.#ready.add(event);
+    this.#readyBytes += event.bytes;
+    this.#deliverSlice(nowMs);
+  }
+
+  #deliverSlice(nowMs: number): void {
+    const { options, timers } = this.#context;
+    if (nowMs >= this.#slice.endMs) {
+      this.#slice = { endMs: nowMs + SLICE_MS, count: 0, isOverdrawn: false };
+    }
+    const slice = this.#slice;
+    for (const event of this.#ready) {
+      if (slice.count >= SLICE_COUNT && this.#readyBytes <= options.eventBufferBytesLimit) {
+        if (!slice.isOverdrawn) timers.set(slice.endMs, (dueMs) => this.#deliverSlice(dueMs));
+        slice.isOverdrawn = true;
+        return;
+      }
+      slice.count += 1;
+      this.#deliver(event, nowMs);
     }
   }
 
-  /** On shutdown: delivers everything. */
-  flush(nowMs: number): void {
-    this.#heldBytes = 0;
-    for (const { event } of this.#held.splice(0)) this.#deliver(event, nowMs);
+  #deliver(event: LoggedEvent, nowMs: number): void {
+    this.#ready.delete(event);
+    this.#readyBytes -= event.bytes;
+    const { coalesce, lamportTime, name, payload = new Uint8Array(0), serial } = messageOf(event);
+    const run = serial && this.#runs.find(serial.run);
+    if (serial && run) this.#record(run, serial.number + 1);
+    if (!event.isShown) return;
+    this.#context.measure("user-event", 1, name);
+    this.#chain.raise({ kind: "user", lamportTime, name, payload, coalesce }, nowMs);
   }
 
-  #waitUntil(dueMs: number): void {
-    const { timers } = this.#context;
-    if (this.#timer === undefined) this.#timer = timers.set(dueMs, (atMs) => this.release(atMs));
-    else if (!this.#timer.isWaiting || this.#timer.dueMs > dueMs) timers.move(this.#timer, dueMs);
+  #record({ id, lastTime }: Run, next: number): void {
+    this.#context.environment.snapshot?.recordRun?.({ id, next, lastTime });
   }
 
-  #noteArrival(nowMs: number): void {
-    const arrivalsMs = this.#arrivalsMs;
-    if (arrivalsMs.push(nowMs) > COUNTED_LIMIT) arrivalsMs.shift();
-    while (nowMs - (arrivalsMs[0] ?? nowMs) > RECENT_MS) arrivalsMs.shift();
+  #lose(count: number, mayBeMore: boolean, nowMs: number): void {
+    if (this.#loss === undefined) {
+      const dueMs = Math.max(nowMs, this.#reportedMs + REPORT_INTERVAL_MS);
+      this.#context.timers.set(dueMs, (atMs) => this.#reportLoss(atMs));
+    }
+    this.#loss ??= { count: 0, mayBeMore };
+    this.#loss.count += count;
+    this.#loss.mayBeMore ||= mayBeMore;
   }
 
-  #waitMs(nowMs: number): number {
-    const recentCount = this.#arrivalsMs.length;
-    if (recentCount < MANY_COUNT) return 0;
-    const hasSeveralSenders = nowMs - this.#sharedMs <= SEVERAL_SENDERS_MS;
-    return hasSeveralSenders ? SEVERAL_SENDERS_WAIT_MS + recentCount : ONE_SENDER_WAIT_MS;
+  #reportLoss(nowMs: number): void {
+    if (this.#loss === undefined) return;
+    const { count, mayBeMore } = this.#loss;
+    this.#loss = undefined;
+    this.#reportedMs = nowMs;
+    this.#context.reportLostEvents("missed", Math.max(1, count), mayBeMore ? { mayBeMore } : {});
   }
 }

@@ -6,6 +6,7 @@
  * it knows how far the cluster is ahead of that rate, and holds its own back if that is too far. It may always use
  * its n-th part of the rate, so that a busy member does not silence a quiet one.
  *
+ * Events are also held back until the first meeting with the cluster (`core/first-meeting.ts`).
  * An event that is held back gets its Lamport time only when it leaves, and is delivered here only then.
  *
  * Deviation: the reference accepts events at any rate, and drops what it cannot send.
@@ -20,7 +21,7 @@ import type { UserEventMessage } from "../wire/message.ts";
 /** For all members together, counted by `eventBytes`. The default log then reaches back more than 20 s. */
 const BYTES_PER_SECOND = 1.5 * 1_048_576;
 /** The share of `eagerGossipPerSecond` for events. The rest is for other news, and for packets that are not full. */
-const DATAGRAM_SHARE = 0.8;
+const DATAGRAM_SHARE = 0.9;
 /** What an event needs in a packet besides its own bytes. */
 const PART_OVERHEAD_BYTES = 3;
 /** The cluster may be this far ahead of the rate. So a burst of about a thousand small events leaves at once. */
@@ -49,6 +50,8 @@ export interface EventOutlet {
 
 /** See the head of this file. */
 export class EventPace {
+  /** How many own events have left. */
+  sentCount = 0;
   readonly #context: SerfContext;
   readonly #outlet: EventOutlet;
   /** Oldest first. */
@@ -63,6 +66,10 @@ export class EventPace {
   constructor(context: SerfContext, outlet: EventOutlet) {
     this.#context = context;
     this.#outlet = outlet;
+  }
+
+  get waitingCount(): number {
+    return this.#backlog.size;
   }
 
   get hasRoom(): boolean {
@@ -93,7 +100,7 @@ export class EventPace {
     this.#clusterPaidMs = Math.min(paidMs, nowMs + LONGEST_DEBT_MS);
   }
 
-  /** On shutdown: drops what waits. @returns how many events that were. */
+  /** Drops what waits. @returns how many events that were. */
   abandon(): number {
     const { size } = this.#backlog;
     this.#backlog.clear();
@@ -103,13 +110,15 @@ export class EventPace {
   }
 
   #trySending(event: OwnEvent, nowMs: number): boolean {
-    const { queues, registry } = this.#context;
+    const { firstMeeting, queues, registry } = this.#context;
+    if (nowMs < firstMeeting.holdsUntilMs) return false;
     if (!queues.isAlone) {
       const isInTime = this.#clusterPaidMs - nowMs < BURST_MS || this.#ownPaidMs <= nowMs;
       if (!isInTime || !this.#outlet.accepts(event)) return false;
       this.note(event, nowMs);
       this.#ownPaidMs = nowMs + this.#costMs(event) * registry.presentCount;
     }
+    this.sentCount += 1;
     this.#outlet.send(event, nowMs);
     return true;
   }

@@ -1,207 +1,304 @@
 /**
- * Two of our members compare the user events of the last minute, and send each other what is missing.
+ * Our members tell each other which events exist, and send each other those that are missing.
  *
- *     a ── ping ───────────────────────────────────────────────────► b
- *     a ◄─ ack, and a summary: a sum for each range of times ─────── b
- *     a ── inventory of the ranges with another sum ───────────────► b
- *     a ◄─ the missing events; b's inventory if it lacks some too ── b
+ *     a ◄─ summary: a sum for each bucket of runs ────────────────────── b     with an ack or a push/pull
+ *     a ── question: its runs in the buckets that differ; its gaps ────► b
+ *     a ◄─ answer: the runs of which b knows more; the missing events ── b
  *
- * Every member pings another one once a second. So it finds every loss that a partner does not share, also that of
- * the last event of a burst, and of an event whose time another one has too. While nothing is missing this costs no
- * datagram. A member that sees a gap does not wait for a summary, but sends an inventory at once (`gap-watch.ts`).
+ * A member with a gap asks in every round, without a summary. No message needs state from an earlier one.
  *
- * No message needs state from an earlier one. If one is lost, the next ping begins again.
- *
- * Source: anti-entropy with checksums, Demers et al. (1987) §1.3.
+ * Source: anti-entropy with checksums, Demers et al. (1987) §1.3; Scuttlebutt, van Renesse et al. (2008).
  */
-import { TokenBucket, type Recipient } from "@x/swim";
+import { TokenBucket, type Member as SwimMember } from "@x/swim";
+import { setBounded } from "../core/bounded-map.ts";
+import { MEETING_MS } from "../core/first-meeting.ts";
+import type { Meeting } from "../core/lineage.ts";
 import type { SerfContext } from "../serf-context.ts";
-import type { LamportTime } from "../serf-event.ts";
-import type { UserEventMessage } from "../wire/message.ts";
 import {
   encodeRepairMessage,
-  FINGERPRINT_LIMIT,
-  FINGERPRINT_SPAN,
   RANGE_LIMIT,
   REPAIR_EVENT_LIMIT,
-  type InventoryMessage,
+  type AnswerMessage,
+  type NumberRange,
+  type QuestionMessage,
   type RepairMessage,
-  type SummaryMessage,
-  type TimeRange,
 } from "../wire/repair-codec.ts";
 import {
-  countBefore,
-  HISTORY_MS,
-  messageOf,
-  type EventLog,
-  type LoggedEvent,
-} from "./event-log.ts";
+  RUN_LIMIT,
+  type LineageReport,
+  type RunReport,
+  type SummaryMessage,
+} from "../wire/run-codec.ts";
+import { HISTORY_MS, messageOf } from "./event-log.ts";
+import type { EventOrder } from "./event-order.ts";
+import { BUCKET_COUNT, type Run, type Runs } from "./runs.ts";
 
-/** Newer events are in no summary, because they may still be on their way to the other member. */
-const SETTLED_MS = 300;
-/** The newest range has this many events. Each older one has half as many as all newer ones, if that is more. */
-const LEAST_RANGE_EVENTS = 16;
-/** A range that cannot be compared is listed if we have at most this many events in it. */
-const FEW_EVENTS = 64;
-/** The most bytes of events in one answer, and on average in all answers of a second. */
+/** Gossip gets this long to close a gap. Then we ask this often, and less often about a gap that stays. */
+export const ROUND_MS = 200;
+const SLOW_ROUNDS = 5;
+/** The most bytes of events in one answer. */
 const ANSWER_BYTES = 1_048_576;
-const ANSWER_BYTES_PER_SECOND = 8 * 1_048_576;
-/** The most summaries written, and the most summaries and inventories read, per second. Each may read the log. */
+/** The budgets of answers in bytes per second: for one member, and for all together. */
+export const MEMBER_BYTES_PER_SECOND: number = 2 * 1_048_576;
+const BYTES_PER_SECOND = 8 * 1_048_576;
+/** The most summaries written, and the most summaries and questions read, per second. Each reads all runs. */
 const COMPARISONS_PER_SECOND = 40;
+/** For so many members we remember that they are ours, and what their answers have cost. */
+const PARTNER_LIMIT = 64;
+
+/** This member's own run. */
+interface OwnRun {
+  readonly run: Run;
+  /** Another member has the events before this number, and a newcomer has so many of the later ones. */
+  confirmed: number;
+  laterCount: number;
+}
 
 /** See the head of this file. */
 export class EventRepair {
+  own: OwnRun | undefined;
+  /** The names of the members of ours that have spoken to us lately, the latest last. */
+  readonly partners: Map<string, true> = new Map();
   readonly #context: SerfContext;
-  readonly #log: EventLog;
+  readonly #runs: Runs;
+  readonly #order: EventOrder;
   readonly #writeTokens = new TokenBucket(COMPARISONS_PER_SECOND);
   readonly #readTokens = new TokenBucket(COMPARISONS_PER_SECOND);
-  /** When the events that we have sent so far are paid for. */
+  /** When the answers so far are paid for: all together, and those to each member. */
   #paidMs = -Infinity;
-  #beginTime: LamportTime | undefined;
+  readonly #memberPaidMs = new Map<string, number>();
+  /** For each incomplete run: its `end` a round ago, and the `end` that it has tried to reach for `rounds`. */
+  #gaps = new Map<Run, { lastEnd: number; goal: number; rounds: number }>();
+  #isWatching = false;
 
-  constructor(context: SerfContext, log: EventLog) {
+  constructor(context: SerfContext, runs: Runs, order: EventOrder) {
     this.#context = context;
-    this.#log = log;
+    this.#runs = runs;
+    this.#order = order;
   }
 
-  /**
-   * No event before this time is fetched. Until the first call nothing is: a new member does not know yet which
-   * events are older than itself.
-   */
-  beginAt(time: LamportTime): void {
-    if (this.#beginTime === undefined || time > this.#beginTime) this.#beginTime = time;
+  /** How many own events no other member is known to have. */
+  get unconfirmedCount(): number {
+    const { confirmed = 0, laterCount = 0, run } = this.own ?? {};
+    return (run?.end ?? 0) - confirmed - laterCount;
   }
 
-  /** The summary for an ack; `undefined` if there were no events lately. */
-  summary(nowMs: number): Uint8Array | undefined {
-    if (nowMs - this.#log.lastReceivedMs > HISTORY_MS || !this.#writeTokens.take(nowMs))
-      return undefined;
-    const ranges = this.#summaryRanges(nowMs);
-    if (ranges.length === 0) return undefined;
-    const sums = ranges.map((range) => sumOf(this.#log.within(range)));
-    return encodeRepairMessage({ kind: "summary", from: this.#context.name, ranges, sums });
+  summary(nowMs: number): SummaryMessage {
+    const { lineage, name: from } = this.#context;
+    const salt = Math.floor(nowMs / 1_000) & 0xff;
+    const sums = this.#runs.sums(salt, nowMs);
+    return { kind: "summary", from, cluster: lineage.cluster, salt, sums };
   }
 
-  /** Asks a random member of ours for the events of these times. */
-  ask(ranges: readonly TimeRange[], nowMs: number): void {
-    const partner = ranges.length > 0 ? this.#context.swim.choosePromptMember() : undefined;
-    if (partner !== undefined) this.#sendInventory(partner, { ranges, isReply: false }, nowMs);
+  /** The summary for an ack. A minute after the last news, that in a push/pull is enough. */
+  summaryForAck(nowMs: number): Uint8Array | undefined {
+    if (nowMs - this.#runs.changedMs > HISTORY_MS || !this.#writeTokens.take(nowMs)) return;
+    return encodeRepairMessage(this.summary(nowMs));
   }
 
-  /** Answers go only to the address that we know for a member, whoever has sent the message. */
-  handle(message: SummaryMessage | InventoryMessage, nowMs: number): void {
-    const partner = this.#context.registry.find(message.from)?.swimMember;
-    if (partner === undefined || !this.#readTokens.take(nowMs)) return;
-    if (message.kind === "summary") this.#compare(message, partner, nowMs);
-    else this.#answer(message, partner, nowMs);
+  /** Takes the lineage of another member. */
+  meet(other: LineageReport, nowMs: number): Meeting {
+    const { environment, lineage } = this.#context;
+    const meeting = lineage.meet(other, nowMs);
+    if (meeting === "adopted") for (const run of this.#runs.listed(nowMs)) run.home = other.cluster;
+    else if (meeting !== "nothing") this.#runs.changedMs = nowMs;
+    environment.snapshot?.recordCluster?.(lineage.cluster);
+    return meeting;
   }
 
-  /** The earliest time that we fetch. */
-  get #floor(): LamportTime {
-    const { floor } = this.#log;
-    return this.#beginTime !== undefined && this.#beginTime > floor ? this.#beginTime : floor;
-  }
-
-  /** Ranges without a hole between them, from the first event of the last minute to the last settled one. */
-  #summaryRanges(nowMs: number): readonly TimeRange[] {
-    const { events } = this.#log;
-    const start = events.find(({ receivedMs }) => nowMs - receivedMs <= HISTORY_MS)?.lamportTime;
-    const end = events.findLast(({ receivedMs }) => nowMs - receivedMs >= SETTLED_MS)?.lamportTime;
-    if (start === undefined || end === undefined) return [];
-    const ranges: TimeRange[] = [];
-    const settledCount = countBefore(events, end + 1n);
-    for (let last = end; last >= start;) {
-      const count = countBefore(events, last + 1n);
-      const size = Math.max(LEAST_RANGE_EVENTS, (settledCount - count) >> 1);
-      const time = events[count - size]?.lamportTime ?? start;
-      const first = time > start ? time : start;
-      ranges.push({ first, last });
-      last = first - 1n;
+  /** Only living members are answered, and only at the address that we know. */
+  handle(message: RepairMessage, nowMs: number): void {
+    const partner = this.#living(message.from);
+    const { cluster } = message.kind === "summary" ? message : message.lineage;
+    if (partner === undefined || cluster === 0) return;
+    if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
+    this.partners.delete(partner.name);
+    setBounded(this.partners, partner.name, true, PARTNER_LIMIT);
+    if (message.kind === "summary") return this.#compare(message, partner, nowMs);
+    this.meet(message.lineage, nowMs);
+    if (message.kind === "question") return this.#answer(message, partner, nowMs);
+    for (const report of message.runs) {
+      this.#order.learn(report, nowMs);
+      if (report.id === this.own?.run.id) this.#confirm(this.own, report, nowMs);
     }
-    return ranges.toReversed();
   }
 
-  #compare({ ranges, sums }: SummaryMessage, partner: Recipient, nowMs: number): void {
-    const floor = this.#floor;
-    const differing = ranges.filter((range, index) => {
-      const events = this.#log.within(range);
-      // The partner may have counted events that we do not want. If we have many, it will get our summary.
-      if (range.first < floor) return events.length <= FEW_EVENTS;
-      return sumOf(events) !== sums[index];
+  /** A newcomer cannot pass on the events from before its time, unless these are too old for everybody. */
+  #confirm(own: OwnRun, { first, next }: RunReport, nowMs: number): void {
+    const skippedMs = own.run.events.get(first - 1)?.receivedMs ?? -Infinity;
+    if (first > own.confirmed && nowMs - skippedMs < HISTORY_MS) {
+      own.laterCount = Math.max(own.laterCount, next - first);
+    } else if (next > own.confirmed) Object.assign(own, { confirmed: next, laterCount: 0 });
+  }
+
+  /** A living member of ours. Every other time it is the latest, which has probably told us what we lack. */
+  choosePartner(): SwimMember | undefined {
+    const living = [...this.partners.keys()].flatMap((name) => this.#living(name) ?? []);
+    return living[Math.floor(2 * this.#context.random() * living.length)] ?? living.at(-1);
+  }
+
+  /** Makes a member fetch what it lacks, and asks how many of our own events it has. */
+  offer(partner: SwimMember, nowMs: number): void {
+    this.#send(partner, this.summary(nowMs), nowMs);
+    this.#ask(partner, 0, [], nowMs);
+  }
+
+  /** Call it after gaps may have opened. */
+  watch(nowMs: number): void {
+    if (this.#isWatching || this.#order.incomplete.size === 0) return;
+    this.#isWatching = true;
+    const gaps = [...this.#order.incomplete].map((run) => {
+      const gap = this.#gaps.get(run);
+      const { goal, rounds } = gap && run.next < gap.goal ? gap : { goal: run.end, rounds: 0 };
+      return [run, { lastEnd: run.end, goal, rounds: rounds + 1 }] as const;
     });
-    this.#sendInventory(partner, { ranges: differing, isReply: false }, nowMs);
+    this.#gaps = new Map(gaps);
+    this.#context.timers.set(nowMs + ROUND_MS, (dueMs) => {
+      this.#isWatching = false;
+      this.#fetch(dueMs);
+      this.watch(dueMs);
+    });
   }
 
-  #sendInventory(
-    partner: Recipient,
-    { isReply, ranges: wanted }: Pick<InventoryMessage, "ranges" | "isReply">,
-    nowMs: number,
-  ): void {
-    if (this.#beginTime === undefined) return;
-    const floor = this.#floor;
-    const ranges: TimeRange[] = [];
-    const fingerprints: number[] = [];
-    for (const { first, last } of wanted) {
-      if (last < floor || ranges.length === RANGE_LIMIT) continue;
-      const range = { first: first < floor ? floor : first, last };
-      const events = this.#log.within(range);
-      if (fingerprints.length + events.length > FINGERPRINT_LIMIT) continue;
-      ranges.push(range);
-      for (const { fingerprint } of events) fingerprints.push(fingerprint);
+  #fetch(nowMs: number): void {
+    const wanted: NumberRange[] = [];
+    let buckets = 0;
+    for (const [run, { goal, lastEnd, rounds }] of this.#gaps) {
+      const isLasting = rounds > 2 * SLOW_ROUNDS;
+      if (isLasting && rounds % SLOW_ROUNDS !== 0) continue;
+      // What is missing before an old event is older still.
+      const isOld = (one: number): boolean =>
+        nowMs - (run.events.get(one)?.receivedMs ?? nowMs) > HISTORY_MS;
+      const hopeless =
+        rounds * ROUND_MS >= HISTORY_MS
+          ? goal
+          : isLasting
+            ? run.waiting.findLast(isOld)
+            : undefined;
+      if (hopeless !== undefined || (run.home === undefined && this.#context.lineage.isNew)) {
+        this.#order.giveUp(run, hopeless ?? 0, nowMs);
+      }
+      if (run.home === undefined) buckets |= 1 << (run.id % BUCKET_COUNT);
+      else if (run.next < lastEnd) wanted.push(...gapsOf(run, lastEnd));
     }
-    if (ranges.length === 0) return;
-    const from = this.#context.name;
-    this.#send(partner, { kind: "inventory", from, ranges, fingerprints, isReply }, nowMs);
+    const partner = buckets !== 0 || wanted.length > 0 ? this.choosePartner() : undefined;
+    if (partner !== undefined) this.#ask(partner, buckets, wanted, nowMs);
   }
 
-  #answer(inventory: InventoryMessage, partner: Recipient, nowMs: number): void {
-    const { isReply, ranges } = inventory;
-    const onlyTheirs = new Set(inventory.fingerprints);
-    const onlyOurs = ranges.flatMap((range) =>
-      this.#log.within(range).filter(({ fingerprint }) => !onlyTheirs.delete(fingerprint)),
+  #compare({ cluster, salt, sums }: SummaryMessage, partner: SwimMember, nowMs: number): void {
+    let buckets = 0;
+    for (const [index, byte] of this.#runs.sums(salt, nowMs).entries()) {
+      if (byte !== sums[index]) buckets |= 1 << (index >> 1);
+    }
+    const isEqual = buckets === 0 && cluster === this.#context.lineage.cluster;
+    if (!isEqual || this.unconfirmedCount > 0) this.#ask(partner, buckets, [], nowMs);
+  }
+
+  #ask(partner: SwimMember, buckets: number, gaps: readonly NumberRange[], nowMs: number): void {
+    const { entryMs, lineage, name: from } = this.#context;
+    const own = this.own === undefined ? [] : [{ run: this.own.run.id, first: 0, end: 0 }];
+    const question: QuestionMessage = {
+      kind: "question",
+      from,
+      lineage: lineage.report("request", nowMs),
+      entryAgeMs: nowMs - entryMs,
+      buckets: buckets >>> 0,
+      known: this.#runsIn(buckets, nowMs).map(({ end, id }) => ({ run: id, end })),
+      wanted: [...own, ...gaps].slice(0, RANGE_LIMIT),
+    };
+    this.#send(partner, question, nowMs);
+  }
+
+  #answer(question: QuestionMessage, partner: SwimMember, nowMs: number): void {
+    const { lineage, name: from } = this.#context;
+    const paidMs = Math.max(nowMs, this.#memberPaidMs.get(partner.name) ?? nowMs);
+    if (Math.max(paidMs, this.#paidMs) > nowMs + ROUND_MS) return;
+    const answer: AnswerMessage = {
+      kind: "answer",
+      from,
+      lineage: lineage.report("answer", nowMs),
+      runs: this.#reportsFor(question, nowMs).slice(0, RUN_LIMIT),
+      events: this.#eventsIn(question.wanted, nowMs),
+    };
+    const costMs = 1_000 * this.#send(partner, answer, nowMs);
+    this.#paidMs = Math.max(this.#paidMs, nowMs) + costMs / BYTES_PER_SECOND;
+    const memberPaidMs = paidMs + costMs / MEMBER_BYTES_PER_SECOND;
+    setBounded(this.#memberPaidMs, partner.name, memberPaidMs, PARTNER_LIMIT);
+  }
+
+  /** On the wanted runs, and on those of which the asker knows less. */
+  #reportsFor(question: QuestionMessage, nowMs: number): AnswerMessage["runs"] {
+    const { cluster, isNew, unions } = question.lineage;
+    const ends = new Map(question.known.map(({ end, run }) => [run, end]));
+    const wanted = new Set(question.wanted.map(({ run }) => this.#runs.find(run)));
+    const ahead = this.#runsIn(question.buckets, nowMs).filter(
+      ({ end, id }) => end > (ends.get(id) ?? 0),
     );
-    const afterMs = this.#context.sharedPast.beginMs(inventory.from, nowMs);
-    const shared = onlyOurs.filter(({ receivedMs }) => receivedMs > afterMs);
-    this.#sendEvents(partner, shared, nowMs);
-    // Of the times before its own beginning this member knows nothing: the partner may really have lost those.
-    const first = this.#log.minimumTime;
-    const last = onlyOurs.findLast(({ receivedMs }) => receivedMs <= afterMs)?.lamportTime;
-    if (last !== undefined && last >= first) {
-      this.#send(partner, { kind: "withheld", ranges: [{ first, last }] }, nowMs);
-    }
-    if (onlyTheirs.size > 0 && !isReply) {
-      this.#sendInventory(partner, { ranges, isReply: true }, nowMs);
-    }
+    return [...new Set([...wanted, ...ahead])].flatMap((run) => {
+      if (run?.home === undefined) return [];
+      if (wanted.has(run) || ends.has(run.id)) return [run.report(Infinity, nowMs)];
+      const home = this.#context.lineage.sinceMs(run.home) === undefined ? cluster : run.home;
+      const unionAgeMs = isNew ? Infinity : unions.find((one) => one.cluster === home)?.ageMs;
+      // This answer tells the asker of that cluster, so the next one can name its runs.
+      if (unionAgeMs === undefined) return [];
+      const sinceMs = nowMs - Math.min(unionAgeMs, question.entryAgeMs) - MEETING_MS;
+      const report = run.report(sinceMs, nowMs);
+      // Another member may still remember where the asker begins.
+      return report.isVague && report.begin > 1 && nowMs - run.unknownMs < HISTORY_MS
+        ? []
+        : [report];
+    });
   }
 
-  /** The oldest go first, since they are forgotten first. The partner asks again for the rest. */
-  #sendEvents(partner: Recipient, missing: readonly LoggedEvent[], nowMs: number): void {
-    if (missing.length === 0 || this.#paidMs > nowMs + SETTLED_MS) return;
-    const events: UserEventMessage[] = [];
+  /** The asker asks again for those that do not fit. */
+  #eventsIn(wanted: readonly NumberRange[], nowMs: number): AnswerMessage["events"] {
+    const events: AnswerMessage["events"][number][] = [];
     let bytes = 0;
-    for (const event of missing) {
-      if (bytes >= ANSWER_BYTES || events.length === REPAIR_EVENT_LIMIT) break;
-      bytes += event.bytes;
-      events.push(messageOf(event));
+    // The numbers that we lack count too, so that no range can keep us busy.
+    let triesLeft = 16 * REPAIR_EVENT_LIMIT;
+    for (const { end, first, run: id } of wanted) {
+      const run = this.#runs.find(id);
+      for (let number = Math.max(first, run?.gone ?? end); number < end; number += 1) {
+        if (bytes >= ANSWER_BYTES || events.length === REPAIR_EVENT_LIMIT) return events;
+        if ((triesLeft -= 1) < 0) return events;
+        const event = run?.events.get(number);
+        if (event === undefined) continue;
+        bytes += event.bytes;
+        events.push({ message: messageOf(event), ageMs: nowMs - event.receivedMs });
+      }
     }
-    this.#paidMs = Math.max(this.#paidMs, nowMs) + (1_000 * bytes) / ANSWER_BYTES_PER_SECOND;
-    this.#send(partner, { kind: "missing-events", events }, nowMs);
+    return events;
   }
 
-  #send(partner: Recipient, message: RepairMessage, nowMs: number): void {
+  #runsIn(buckets: number, nowMs: number): readonly Run[] {
+    if (buckets === 0) return [];
+    return this.#runs.listed(nowMs).filter(({ id }) => (buckets >>> (id % BUCKET_COUNT)) & 1);
+  }
+
+  #living(name: string): SwimMember | undefined {
+    const member = this.#context.swim.member(name);
+    const isLiving = member?.state === "alive" || member?.state === "suspect";
+    return isLiving && name !== this.#context.name ? member : undefined;
+  }
+
+  /** @returns the bytes of the message. */
+  #send(partner: SwimMember, message: RepairMessage, nowMs: number): number {
     const { queues, swim } = this.#context;
     const encoded = encodeRepairMessage(message);
     if (encoded.length <= queues.payloadBytesLimit) swim.sendBestEffort(partner, encoded, nowMs);
-    // SWIM reports a failure, and the next comparison makes up for it.
+    // SWIM reports a failure, and the next question makes up for it.
     else swim.sendReliable(partner, encoded, nowMs, () => {});
+    return encoded.length;
   }
 }
 
-function sumOf(events: readonly LoggedEvent[]): number {
-  let sum = 0;
-  for (const { fingerprint } of events) {
-    sum += fingerprint;
-    if (sum >= FINGERPRINT_SPAN) sum -= FINGERPRINT_SPAN;
+/** The numbers before `end` that are missing. */
+function gapsOf(run: Run, end: number): readonly NumberRange[] {
+  const gaps: NumberRange[] = [];
+  let first = run.next;
+  for (const number of [...run.waiting.filter((one) => one < end), end]) {
+    if (number > first && gaps.length < RANGE_LIMIT) gaps.push({ run: run.id, first, end: number });
+    first = number + 1;
   }
-  return sum;
+  return gaps;
 }

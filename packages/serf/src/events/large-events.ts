@@ -62,16 +62,25 @@ export class LargeEvents {
     return this.#events.length === 0 && (this.#round?.targets.length ?? 0) === 0;
   }
 
-  /** How many events wait for the next round. */
-  get waitingCount(): number {
-    return this.#events.length;
+  /** Whether the last round is over. */
+  get isDone(): boolean {
+    return this.#events.length === 0 && this.#round === undefined;
+  }
+
+  /** Drops the events that wait for the next round. @returns how many that were. */
+  abandon(): number {
+    this.#waitingBytes = 0;
+    return this.#events.splice(0).length;
   }
 
   /** @param bytes - length of the encoded event. */
-  queue({ lamportTime, name, payload }: UserEventMessage, bytes: number, nowMs: number): void {
+  queue(
+    { lamportTime, name, payload, serial }: UserEventMessage,
+    bytes: number,
+    nowMs: number,
+  ): void {
     if (this.#context.queues.isAlone) return;
-    // The user gets the payload too, and may change it.
-    this.#events.push({ lamportTime, events: [{ name, payload: payload?.slice() }] });
+    this.#events.push({ lamportTime, events: [{ name, payload, serial }] });
     this.#waitingBytes += bytes;
     // If a round is planned or running, this event goes into the next one.
     if (this.#events.length === 1 && this.#round === undefined) this.#planRound(nowMs);
@@ -82,7 +91,7 @@ export class LargeEvents {
     this.#context.timers.set(dueMs, (atMs) => {
       // Answers that came meanwhile count as traffic too, and may have moved the start.
       if (atMs < this.#earliestStartMs) this.#planRound(atMs);
-      else this.#startRound(atMs);
+      else if (this.#events.length > 0) this.#startRound(atMs);
     });
   }
 

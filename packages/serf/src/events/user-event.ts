@@ -1,11 +1,11 @@
 /**
- * User events: sends them, and delivers each once and in order. This file connects the parts that do it:
+ * User events: sends them, and delivers each once and in its sender's order. This file connects the parts that do it:
  *
  *     own ────► event-pace ──┬─► event-log ─► event-order ─► event-chain ─► the user
  *     gossip, push/pull ─────┤       │
  *     event-repair ──────────┘       └─► the queue for gossip, or large-events
  *
- * `event-gaps.ts` knows which times are missing, and `gap-watch.ts` fetches them.
+ * Each event of ours has a *serial*: the run that sent it, and its number there. Read next: `runs.ts`.
  *
  * Source: Serf specification §9.
  */
@@ -13,92 +13,87 @@ import type { NewsVerdict } from "@x/swim";
 import { nameByteLength } from "@x/swim/wire";
 import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import { argumentKinds, checkArgument, payloadBytes, type Payload } from "../core/arguments.ts";
+import { HOLD_MS } from "../core/first-meeting.ts";
+import { randomId } from "../core/random-id.ts";
 import { SerfError } from "../errors.ts";
-import type { SerfContext } from "../serf-context.ts";
+import type { RecoveredState, SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { USER_EVENT_BYTES_HARD_LIMIT } from "../serf-options.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
-import type { PushPullStateMessage, UserEventMessage } from "../wire/message.ts";
+import type { UserEventMessage } from "../wire/message.ts";
 import type { RepairMessage } from "../wire/repair-codec.ts";
+import { NUMBER_SPAN, type Serial } from "../wire/run-codec.ts";
 import type { EventChain } from "./event-chain.ts";
-import { EventGaps } from "./event-gaps.ts";
-import { byLamportTime, EventLog, type LoggedEvent, type LogOutcome } from "./event-log.ts";
+import { EventLog, loggedEvent, type LoggedEvent } from "./event-log.ts";
 import { EventOrder } from "./event-order.ts";
 import { EventPace, type OwnEvent } from "./event-pace.ts";
 import { EventRepair } from "./event-repair.ts";
-import { GapWatch } from "./gap-watch.ts";
 import { LargeEvents } from "./large-events.ts";
+import { LISTED_MS, Run, Runs } from "./runs.ts";
 
-const NO_PAYLOAD = new Uint8Array(0);
-/** How often old events are forgotten, while there are some. */
-const FORGET_INTERVAL_MS = 5_000;
 /** The longest time that an event needs through the collector and along the ring. */
 const RING_MS = 1_000;
-/** The most events that are taken from one state, the latest ones. More would delay our answers to pings. */
-export const STATE_EVENT_LIMIT = 16_384;
+/** A member that must forget younger events than this has a small log. Others may still have them. */
+const SHORTEST_HISTORY_MS = 10_000;
 /** Own events wait while this share of the queue for gossip has not been sent once. */
 const UNSENT_SHARE = 1 / 2;
+/** The most bytes that a serial adds to an event. */
+const SERIAL_BYTES = 17;
 
-/** How an event has come to this member. */
-type Way = "own" | "gossip" | "state" | "repair";
+/** How an event has come. `old`: it is only remembered, so that later copies are not delivered either. */
+export interface Arrival {
+  readonly way: "gossip" | "fetched" | "old";
+  readonly ageMs: number;
+}
 
 /** Sends, receives and remembers user events. */
 export class UserEvents {
+  readonly runs: Runs = new Runs();
   readonly log: EventLog;
+  readonly order: EventOrder;
   readonly pace: EventPace;
   readonly repair: EventRepair;
+  readonly large: LargeEvents;
+  /** If this member was not told where it begins in each run, numbered events before this time are old at first. */
+  beginTime: LamportTime = 0n;
   readonly #context: SerfContext;
-  readonly #gaps = new EventGaps();
-  readonly #gapWatch: GapWatch;
-  readonly #order: EventOrder;
-  readonly #large: LargeEvents;
-  /** Events that a push/pull has brought, and gossip not yet. */
-  readonly #fromState = new WeakSet<LoggedEvent>();
-  #isForgetting = false;
-  /** Whether we know from which time on this member should have all events. */
-  #hasBegun = false;
-  /** How many joins without old events are running or waiting. */
-  #skippingJoinCount = 0;
+  #ownNumber = 0;
 
   constructor(context: SerfContext, chain: EventChain) {
-    const { eventBufferBytesLimit, eventBufferSlots } = context.options;
     this.#context = context;
-    this.log = new EventLog({ slotCount: eventBufferSlots, bytesLimit: eventBufferBytesLimit });
-    this.repair = new EventRepair(context, this.log);
-    this.#gapWatch = new GapWatch(context, {
-      gaps: this.#gaps,
-      log: this.log,
-      repair: this.repair,
-    });
-    this.#order = new EventOrder(context, this.#gaps, (event, nowMs) => chain.raise(event, nowMs));
-    this.#large = new LargeEvents(context);
+    this.log = new EventLog(context, (event, nowMs) => this.#forget(event, nowMs));
+    this.order = new EventOrder(context, chain, this.runs);
+    this.repair = new EventRepair(context, this.runs, this.order);
+    this.large = new LargeEvents(context);
     this.pace = new EventPace(context, {
       accepts: (event) => this.#hasFreeWay(event),
       send: (event, nowMs) => this.#issue(event, nowMs),
     });
   }
 
-  /** Events with earlier times are no longer delivered. */
+  /** Plain events with earlier times are no longer delivered. */
   raiseMinimumTime(time: LamportTime): void {
-    this.log.raiseMinimumTime(time);
-    this.#gaps.skipTo(time);
-    // With time 1, as from an empty snapshot, we know nothing yet.
-    if (time > 1n) this.#begin();
+    if (time > this.log.minimumTime) this.log.minimumTime = time;
   }
 
-  /**
-   * A join without old events begins (1) or ends (-1). The other side may gossip to us before its answer arrives,
-   * and a new member cannot tell yet which of these events are old. It refuses them, and fetches the new ones later.
-   */
-  noteSkippingJoin(change: 1 | -1): void {
-    this.#skippingJoinCount += change;
+  /** Continues from the positions in a snapshot. */
+  restore({ eventLamportTime, runs = [] }: RecoveredState, nowMs: number): void {
+    const { cluster: home, isNew } = this.#context.lineage;
+    if (this.#context.witness("event", eventLamportTime, "snapshot")) {
+      this.raiseMinimumTime(eventLamportTime + 1n);
+      if (isNew) this.beginTime = eventLamportTime + 1n;
+    }
+    for (const { id, lastTime, next } of runs) {
+      const known = { home, next, end: next, lastTime, beganMs: -Infinity, unknownMs: nowMs };
+      this.runs.retire(Object.assign(new Run(id, nowMs), known));
+    }
   }
 
   /** @throws {SerfError} `event-too-large` with the reference's text; `event-limit`; `not-alive` after shutdown. */
   send(name: string, given: Payload | undefined, coalesce: boolean, nowMs: number): void {
     checkArgument("name of the event", name, argumentKinds.text);
     const view = payloadBytes(given);
-    const { clocks, options, state } = this.#context;
+    const { clocks, isNumbering, options, state } = this.#context;
     if (state === "shutdown") {
       throw new SerfError("not-alive", "user event after shutdown: start a new member");
     }
@@ -107,93 +102,111 @@ export class UserEvents {
       throw tooLarge(`user event exceeds configured limit of ${limit} bytes before encoding`);
     }
     // Not `slice`: of a Node `Buffer` that is a view, which the caller could change.
-    const payload = view && new Uint8Array(view);
+    const event = { name, payload: view && new Uint8Array(view), coalesce };
     const lamportTime = clocks.event.time;
-    const { length } = encodeSerfMessage({
-      kind: "user-event",
-      lamportTime,
-      name,
-      payload,
-      coalesce,
-    });
+    const { length } = encodeSerfMessage({ kind: "user-event", lamportTime, ...event });
     if (length > limit) {
       throw tooLarge(
         `encoded user event exceeds configured limit of ${limit} bytes after encoding`,
       );
     }
-    this.pace.send({ name, payload, coalesce, encodedBytes: length }, nowMs);
+    this.pace.send({ ...event, encodedBytes: length + (isNumbering ? SERIAL_BYTES : 0) }, nowMs);
   }
 
   /** An event from gossip. @param encoded - as received. It is passed on unchanged, so that unknown fields survive. */
   handle(message: UserEventMessage, encoded: Uint8Array, nowMs: number): NewsVerdict {
-    const { queues } = this.#context;
-    if (!this.#hasBegun && this.#skippingJoinCount > 0) return NOT_FORWARDED;
-    const outcome = this.#admit(message, "gossip", nowMs);
-    if (outcome === undefined || !("event" in outcome)) return NOT_FORWARDED;
-    const { event, verdict } = outcome;
-    // If a push/pull has overtaken the ring, the members behind us still depend on us.
-    const wasOvertaken = this.#fromState.delete(event) && nowMs - event.receivedMs <= RING_MS;
-    if (verdict === "duplicate" && !wasOvertaken) return queues.overhear("event", event.key);
+    const { firstMeeting, queues } = this.#context;
+    // Gossip may overtake the answer to a join, which tells what is old. The rest is fetched later.
+    if (nowMs < firstMeeting.holdsUntilMs) return NOT_FORWARDED;
+    const event = this.admit(message, { way: "gossip", ageMs: 0 }, nowMs);
+    if (event === undefined) return NOT_FORWARDED;
+    // If a repair or a push/pull has overtaken the ring, the members behind us still depend on us.
+    if (event.isForwarded || nowMs - event.receivedMs > RING_MS) {
+      return queues.overhear("event", queueKey(event));
+    }
+    event.isForwarded = true;
     const { coalesce, name, payload } = message;
     this.pace.note({ name, payload, coalesce, encodedBytes: encoded.length }, nowMs);
-    return queues.forward("event", encoded, event.key);
+    return queues.forward("event", encoded, queueKey(event));
   }
 
   /** A message of a comparison. Events that it brings are delivered if new, but not passed on. */
   handleRepair(message: RepairMessage, nowMs: number): void {
-    if (message.kind === "withheld") return this.#gapWatch.excuse(message.ranges);
-    if (message.kind !== "missing-events") return this.repair.handle(message, nowMs);
-    for (const event of message.events) this.#admit(event, "repair", nowMs);
-  }
-
-  /**
-   * The events of another member's state: delivered if new, but not passed on.
-   *
-   * @param clockTime - of the other member; `undefined` if it cannot be true.
-   */
-  merge(
-    slots: PushPullStateMessage["events"],
-    clockTime: LamportTime | undefined,
-    nowMs: number,
-  ): void {
-    if (clockTime !== undefined && !this.#hasBegun) {
-      // A new member gets the events that this state has room for, and misses none before them.
-      this.log.raiseMinimumTime(clockTime - BigInt(this.#context.options.eventBufferSlots));
-      this.#gaps.skipTo(clockTime);
-      this.#begin();
+    if (!this.#context.isNumbering) return;
+    for (const { ageMs, message: event } of message.kind === "answer" ? message.events : []) {
+      this.admit(event, { way: "fetched", ageMs }, nowMs);
     }
-    for (const message of messagesOf(slots)) this.#admit(message, "state", nowMs);
-    if (clockTime !== undefined) this.#gaps.noteClock(clockTime, nowMs);
-    this.#gapWatch.watch(nowMs);
-    this.#order.release(nowMs);
+    this.repair.handle(message, nowMs);
+    this.repair.watch(nowMs);
   }
 
-  /**
-   * The events of another cluster from before the two met: they count as seen long ago, so they are neither
-   * delivered nor passed on. Earlier ones are not fetched. Our own cluster may still use such times, so they are
-   * not refused.
-   */
-  skip(
-    slots: PushPullStateMessage["events"],
-    clockTime: LamportTime | undefined,
+  /** Every event passes here. @returns the remembered event, new or not; nothing if it is invalid or too old. */
+  admit(
+    message: UserEventMessage,
+    { ageMs, way }: Arrival,
     nowMs: number,
-  ): void {
-    for (const message of messagesOf(slots)) this.#remember(message, nowMs, -Infinity);
-    if (clockTime === undefined) return;
-    this.#gaps.skipTo(clockTime);
-    this.repair.beginAt(clockTime);
+  ): LoggedEvent | undefined {
+    const context = this.#context;
+    const { lamportTime, name, payload } = message;
+    const serial = context.isNumbering && way !== "old" ? message.serial : undefined;
+    const run = serial && this.runs.find(serial.run);
+    if (serial && (serial.number < (run?.next ?? 1) || run?.events.has(serial.number))) {
+      return run?.events.get(serial.number);
+    }
+    const bytes = nameByteLength(name) + (payload?.length ?? 0);
+    if (bytes > USER_EVENT_BYTES_HARD_LIMIT) {
+      const problem = `a user event of ${bytes} bytes exceeds the limit of ${USER_EVENT_BYTES_HARD_LIMIT}`;
+      context.report({ kind: "message-rejected", code: "too-large", message: problem });
+      return undefined;
+    }
+    if (!context.witness("event", lamportTime) && serial === undefined) return undefined;
+    const event = loggedEvent({ ...message, serial }, nowMs - ageMs);
+    const twin = this.log.twinOf(event);
+    if (serial === undefined) {
+      if (twin !== undefined || lamportTime < this.log.minimumTime) return twin;
+      if (lamportTime < this.log.forgottenBelow) return this.#refuse(message, way);
+      event.isShown = way !== "old";
+    } else {
+      const hasCome = twin !== undefined && twin.serial === undefined && twin.isShown;
+      const isBeginning = event.receivedMs < (context.firstMeeting.atMs ?? nowMs) + HOLD_MS;
+      event.isShown = !hasCome && !(isBeginning && lamportTime < this.beginTime);
+    }
+    this.log.add(event, nowMs);
+    this.order.add(event, nowMs);
+    this.repair.watch(nowMs);
+    return event;
   }
 
-  /** On shutdown: delivers the events that wait for their turn, and reports own ones that nobody has got. */
+  /** At the first meeting: what this member has sent so far counts as sent now. */
+  resendOwn(nowMs: number): void {
+    const run = this.repair.own?.run;
+    if (run === undefined) return;
+    run.beganMs = run.lastMs = nowMs;
+    for (const event of run.events.values()) event.receivedMs = nowMs;
+    this.runs.list(run, nowMs);
+  }
+
+  /** On shutdown: delivers the events whose turn has come, and reports own ones that nobody has got. */
   stop(nowMs: number): void {
-    this.#order.flush(nowMs);
-    const unsentCount = this.#large.waitingCount + this.pace.abandon();
-    this.#context.reportLostEvents("unsent", unsentCount);
+    this.order.flush(nowMs);
+    this.#context.reportLostEvents("unsent", this.large.abandon() + this.pace.abandon());
   }
 
-  #begin(): void {
-    this.#hasBegun = true;
-    this.repair.beginAt(0n);
+  /** Gossip ends after seconds, so what it brings with a forgotten time is probably new. A state has old events. */
+  #refuse({ lamportTime, name }: UserEventMessage, way: Arrival["way"]): undefined {
+    if (way !== "gossip") return;
+    const currentTime = this.#context.clocks.event.time;
+    const messageKind = "user-event";
+    this.#context.report({ kind: "message-outdated", messageKind, name, lamportTime, currentTime });
+  }
+
+  #forget({ receivedMs, serial }: LoggedEvent, nowMs: number): void {
+    const run = serial && this.runs.find(serial.run);
+    if (serial === undefined || run === undefined) return;
+    if (serial.number >= run.next) this.order.giveUp(run, serial.number, nowMs);
+    run.events.delete(serial.number);
+    run.unknownMs = Math.max(run.unknownMs, receivedMs);
+    if (nowMs - receivedMs > SHORTEST_HISTORY_MS) run.gone = Math.max(run.gone, serial.number + 1);
   }
 
   #isLarge(encodedBytes: number): boolean {
@@ -201,85 +214,50 @@ export class UserEvents {
   }
 
   #hasFreeWay({ encodedBytes }: OwnEvent): boolean {
-    if (this.#isLarge(encodedBytes)) return this.#large.hasRoom;
+    if (this.#isLarge(encodedBytes)) return this.large.hasRoom;
     // A small event must not overtake large ones that wait.
-    return this.#large.isIdle && this.#context.queues.unsentEventShare < UNSENT_SHARE;
+    return this.large.isIdle && this.#context.queues.unsentEventShare < UNSENT_SHARE;
   }
 
-  /** Gives an own event its time, delivers it here, and sends it. */
+  /** Gives an own event its time and its serial, delivers it here, and sends it. */
   #issue({ coalesce, name, payload }: OwnEvent, nowMs: number): void {
-    const { clocks, queues } = this.#context;
+    const { clocks, isNumbering, queues } = this.#context;
+    const serial = isNumbering ? this.#nextSerial(nowMs) : undefined;
     const lamportTime = clocks.event.time;
-    const message: UserEventMessage = { kind: "user-event", lamportTime, name, payload, coalesce };
+    const message = { kind: "user-event", lamportTime, name, payload, coalesce, serial } as const;
     const encoded = encodeSerfMessage(message);
-    const outcome = this.#admit(message, "own", nowMs);
-    if (outcome?.verdict !== "new") return;
-    if (this.#isLarge(encoded.length)) this.#large.queue(message, encoded.length, nowMs);
-    else queues.queueNews("event", encoded, outcome.event.key);
+    const event = this.admit(message, { way: "gossip", ageMs: 0 }, nowMs);
+    if (event === undefined) return;
+    event.isForwarded = true;
+    if (this.#isLarge(encoded.length)) this.large.queue(message, encoded.length, nowMs);
+    else queues.queueNews("event", encoded, queueKey(event));
   }
 
-  /** Every event passes here. @returns nothing if it is invalid. */
-  #remember(message: UserEventMessage, nowMs: number, receivedMs = nowMs): LogOutcome | undefined {
+  /** A new run begins long before others retire a silent one, and if a faulty member has used our numbers. */
+  #nextSerial(nowMs: number): Serial {
     const context = this.#context;
-    const { lamportTime, name, payload = NO_PAYLOAD } = message;
-    const bytes = nameByteLength(name) + payload.length;
-    if (bytes > USER_EVENT_BYTES_HARD_LIMIT) {
-      const problem = `a user event of ${bytes} bytes exceeds the limit of ${USER_EVENT_BYTES_HARD_LIMIT}`;
-      context.report({ kind: "message-rejected", code: "too-large", message: problem });
-      return undefined;
+    let run = this.repair.own?.run;
+    this.#ownNumber += 1;
+    const isSilent = run && nowMs - run.lastMs > LISTED_MS / 2 && !context.queues.isAlone;
+    if (run?.end !== this.#ownNumber || run.end === NUMBER_SPAN || isSilent) {
+      run = new Run(
+        randomId(context.name, () => context.random()),
+        nowMs,
+      );
+      this.runs.list(run, nowMs);
+      this.repair.own = { run, confirmed: 1, laterCount: 0 };
+      this.#ownNumber = 1;
     }
-    if (!context.witness("event", lamportTime)) return undefined;
-    const outcome = this.log.admit(message, receivedMs);
-    if (outcome.verdict === "too-old") {
-      const currentTime = context.clocks.event.time;
-      const messageKind = "user-event";
-      context.report({ kind: "message-outdated", messageKind, name, lamportTime, currentTime });
-    }
-    this.#forgetLater(nowMs);
-    return outcome;
-  }
-
-  /** Delivers an event in its turn, if it is new. The user gets the payload, which must be a copy. */
-  #admit(message: UserEventMessage, way: Way, nowMs: number): LogOutcome | undefined {
-    const outcome = this.#remember(message, nowMs);
-    if (outcome?.verdict !== "new") return outcome;
-    const { coalesce, lamportTime, name, payload = NO_PAYLOAD } = message;
-    this.#context.measure("user-event", 1, name);
-    if (!this.#hasBegun) this.#gaps.skipTo(lamportTime);
-    if (way === "state") this.#fromState.add(outcome.event);
-    const isFetched = way === "state" || way === "repair";
-    const isExpected = this.#gaps.noteEvent(lamportTime, isFetched ? "fetched" : "gossip", nowMs);
-    const arrival = {
-      mayHaveOvertaken: way === "gossip" || way === "state",
-      sharesTime: !isExpected,
-    };
-    this.#order.add({ kind: "user", lamportTime, name, payload, coalesce }, arrival, nowMs);
-    this.#gapWatch.watch(nowMs);
-    return outcome;
-  }
-
-  #forgetLater(nowMs: number): void {
-    if (this.#isForgetting) return;
-    const { clocks, timers } = this.#context;
-    this.#isForgetting = true;
-    timers.set(nowMs + FORGET_INTERVAL_MS, (dueMs) => {
-      this.#isForgetting = false;
-      if (this.log.forgetOld(clocks.event.time, dueMs)) this.#forgetLater(dueMs);
-    });
+    // When all others have left, nobody waits for the event.
+    const { firstMeeting, queues, registry } = context;
+    const isLast = queues.isAlone && registry.failed.size === 0 && firstMeeting.atMs !== undefined;
+    if (isLast && this.repair.own) this.repair.own.confirmed = run.end + 1;
+    return { run: run.id, number: this.#ownNumber };
   }
 }
 
-/** The events of a state, oldest first. A state does not say whether they may be coalesced. */
-function messagesOf(slots: PushPullStateMessage["events"] = []): readonly UserEventMessage[] {
-  const messages: UserEventMessage[] = [];
-  const sorted = slots.filter((slot) => slot !== undefined).sort(byLamportTime);
-  for (const { events = [], lamportTime } of sorted.reverse()) {
-    for (const { name, payload } of events.toReversed()) {
-      if (messages.length === STATE_EVENT_LIMIT) break;
-      messages.push({ kind: "user-event", lamportTime, name, payload, coalesce: false });
-    }
-  }
-  return messages.reverse();
+function queueKey({ key, serial }: LoggedEvent): string {
+  return serial === undefined ? key : `${serial.run}/${serial.number}`;
 }
 
 function tooLarge(message: string): SerfError {

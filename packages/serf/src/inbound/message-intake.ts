@@ -47,12 +47,7 @@ export class MessageIntake {
       return NOT_FORWARDED;
     }
     const { kind } = message;
-    if (
-      kind === "summary" ||
-      kind === "inventory" ||
-      kind === "missing-events" ||
-      kind === "withheld"
-    ) {
+    if (kind === "summary" || kind === "question" || kind === "answer") {
       this.#handlers.userEvents.handleRepair(message, nowMs);
       return NOT_FORWARDED;
     }

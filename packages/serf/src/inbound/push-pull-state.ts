@@ -12,6 +12,7 @@ import type { UserEvents } from "../events/user-event.ts";
 import type { PushPullStateMessage } from "../wire/message.ts";
 import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-codec.ts";
 import { pushPullStateLimits } from "../wire/push-pull-codec.ts";
+import { StateEvents } from "./state-events.ts";
 
 /** Joins from a received state that have not been merged yet. */
 interface WaitingJoins {
@@ -35,19 +36,17 @@ export class PushPullState {
   #waitingIntents = 0;
   readonly #context: SerfContext;
   readonly #membership: Membership;
-  readonly #userEvents: UserEvents;
+  readonly #events: StateEvents;
 
   constructor(context: SerfContext, membership: Membership, userEvents: UserEvents) {
     this.#context = context;
     this.#membership = membership;
-    this.#userEvents = userEvents;
+    this.#events = new StateEvents(context, userEvents);
   }
 
   /** @param partnerName - as in `SwimDelegate.localState`. */
   encode(isJoin: boolean = false, partnerName?: string): Uint8Array {
-    const { clocks, nowMs, registry, sharedPast } = this.#context;
-    const answersJoin = isJoin && partnerName === undefined;
-    const afterMs = answersJoin ? undefined : sharedPast.beginMs(partnerName, nowMs);
+    const { clocks, registry } = this.#context;
     const statusTimes = new Map<string, LamportTime>();
     const leftMembers: string[] = [];
     for (const entry of registry.entries()) {
@@ -60,13 +59,13 @@ export class PushPullState {
       statusTimes,
       leftMembers,
       eventLamportTime: clocks.event.time,
-      events: this.#userEvents.log.recentSlots(clocks.event.time, afterMs),
+      ...this.#events.write(isJoin, partnerName),
       queryLamportTime: clocks.query.time,
     });
   }
 
   /**
-   * Merges clocks, leaves and events at once, and joins in steps: ten thousand of them would delay
+   * Merges clocks and leaves at once, and events and joins in steps: ten thousand of them would delay
    * the answer to a ping. `joins` decides about the events of a state that has come with a join.
    */
   merge(bytes: Uint8Array, joins: Pick<Joins, "takeOldEvents"> | false, nowMs: number): void {
@@ -76,21 +75,19 @@ export class PushPullState {
       return;
     }
     this.#noticeMerger(state, nowMs);
-    this.#context.sharedPast.noteState(nowMs);
-    // A minimum far in the future would silence all events for ever.
-    const eventTime = this.#witnessClocks(state, joins === false ? "state" : "join")
-      ? state.eventLamportTime
-      : undefined;
+    const { firstMeeting, registry } = this.#context;
+    const isBelieved = this.#witnessClocks(state, joins === false ? "state" : "join");
     this.#mergeIntents(state, nowMs);
-    const oldEvents = joins === false ? "deliver" : joins.takeOldEvents(state.statusTimes ?? []);
-    if (oldEvents === "skip-all" && eventTime !== undefined) {
-      this.#userEvents.raiseMinimumTime(eventTime);
-    }
-    if (oldEvents === "skip-listed") this.#userEvents.skip(state.events, eventTime, nowMs);
-    else this.#userEvents.merge(oldEvents === "leave-out" ? [] : state.events, eventTime, nowMs);
-    if (this.#context.registry.size > 1 && (state.statusTimes?.size ?? 0) > 0) {
-      this.#context.firstMeeting.note(nowMs);
-    }
+    // A state with large events lists no members, and says nothing about the other clocks.
+    const isMeeting = registry.size > 1 && (state.statusTimes?.size ?? 0) > 0;
+    const circumstances = {
+      oldEvents: joins === false ? undefined : joins.takeOldEvents(state.statusTimes ?? []),
+      // A minimum far in the future would silence all plain events for ever.
+      clockTime: isBelieved ? state.eventLamportTime : undefined,
+      isFirst: isMeeting && firstMeeting.atMs === undefined,
+    };
+    this.#events.merge(state, circumstances, nowMs);
+    if (isMeeting) firstMeeting.note(nowMs);
   }
 
   /** Reports a state of another cluster: it lists several members, but not this one. */

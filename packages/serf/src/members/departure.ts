@@ -1,11 +1,13 @@
 /**
- * Leaving the cluster: record it, announce it, leave SWIM, wait until the news has spread, stop.
+ * Leaving the cluster: hand over own events, record the leave, announce it, leave SWIM, wait until the news has spread, stop.
  * Also force-leaves.
  *
  * Source: Serf specification §5.4, §6.3.
  */
 import { argumentKinds, checkArgument } from "../core/arguments.ts";
 import { SerfError } from "../errors.ts";
+import type { UserEvents } from "../events/user-event.ts";
+import { handOver } from "./hand-over.ts";
 import type { Membership } from "./membership.ts";
 import type { SerfContext } from "../serf-context.ts";
 
@@ -19,29 +21,40 @@ const INTENT_HEAD_START_INTERVALS = 2.25;
 /** Called when news was sent often enough, or not in time. */
 export type AnnouncementSettled = (outcome: { readonly timedOut: boolean }) => void;
 
+/** Receives the number of own events that no other member is known to have when this one leaves; never 0. */
+export type UnsentListener = (count: number) => void;
+
 /** The graceful leave of this member, and force-leaves of others. */
 export class Departure {
   readonly #context: SerfContext;
   readonly #membership: Membership;
+  readonly #events: UserEvents;
   #leaveSettled: (() => void) | undefined;
 
-  constructor(context: SerfContext, membership: Membership) {
+  constructor(context: SerfContext, membership: Membership, events: UserEvents) {
     this.#context = context;
     this.#membership = membership;
+    this.#events = events;
   }
 
   /**
    * Once started, a leave always succeeds: if its news could not be sent, that is reported. @throws
    * {SerfError} `leave-in-progress`, or `not-alive` after shutdown.
    */
-  leave(nowMs: number, settled: () => void): void {
+  leave(nowMs: number, settled: () => void, onUnsent?: UnsentListener): void {
     const { state } = this.#context;
     if (state === "left") return settled();
-    if (state === "leaving") throw new SerfError("leave-in-progress", "Leave already in progress");
     if (state === "shutdown") throw new SerfError("not-alive", "Leave called after Shutdown");
-    this.#context.state = "leaving";
+    if (state === "leaving" || this.#leaveSettled !== undefined) {
+      throw new SerfError("leave-in-progress", "Leave already in progress");
+    }
     this.#leaveSettled = settled;
-    this.#record(nowMs, () => this.#announceLeave(this.#context.nowMs));
+    // Until then the member is alive, so that a first join can still succeed.
+    handOver(this.#context, this.#events, nowMs, (unsentCount) => {
+      if (unsentCount > 0) onUnsent?.(unsentCount);
+      this.#context.state = "leaving";
+      this.#record(this.#context.nowMs, () => this.#announceLeave(this.#context.nowMs));
+    });
   }
 
   /** An unknown name is no error: the intent is sent as well. @throws {SerfError} `not-alive`. */

@@ -23,7 +23,7 @@ export type OldEvents =
   | "skip-listed"
   /**
    * A member joins its own cluster again. The state may have events of a cluster that has merged with ours, so
-   * none is taken from it. Those that this member has missed come as in any other case (`shared-past.ts`).
+   * none is taken from it. Those that this member has missed come as in any other case.
    */
   | "leave-out";
 

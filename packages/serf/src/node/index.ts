@@ -13,6 +13,7 @@ export type {
   Cancellable,
   CloseReason,
   JoinOptions,
+  LeaveOptions,
   KeyManager,
   KeyOutcome,
   LocalSerf,

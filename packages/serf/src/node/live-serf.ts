@@ -38,13 +38,14 @@ import type { Serf } from "../serf.ts";
 import { isDrainTag, type TagChange } from "../services/service-tags.ts";
 import { withAdvice } from "./advice.ts";
 import type { DeliveryGate } from "./delivery-gate.ts";
-import type { SerfOverflow } from "./lost-events.ts";
+import { warnOfUnsent, type SerfOverflow } from "./lost-events.ts";
 import { QueryAnswers } from "./query-answers.ts";
 import type {
   Cancellable,
   CloseReason,
   JoinOptions,
   KeyManager,
+  LeaveOptions,
   LocalSerf,
   QueryOptions,
   RunningQuery,
@@ -160,9 +161,13 @@ export class LiveSerf implements LocalSerf {
     );
   }
 
-  async leave(options: Cancellable = {}): Promise<void> {
-    checkOptions("leave", options, { signal });
-    await this.#wait<void>(options.signal, (nowMs, settled) => this.#core.leave(nowMs, settled));
+  async leave(options: LeaveOptions = {}): Promise<void> {
+    checkOptions("leave", options, { signal, onUnsent: argumentKinds.callback });
+    let unsentCount = 0;
+    await this.#wait<void>(options.signal, (nowMs, settled) =>
+      this.#core.leave(nowMs, settled, (count) => (unsentCount = count)),
+    );
+    if (unsentCount > 0) (options.onUnsent ?? warnOfUnsent)(unsentCount);
     if (this.#core.state === "shutdown") {
       throw new SerfError("not-alive", "the member was shut down before it had left");
     }

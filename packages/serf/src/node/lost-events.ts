@@ -1,4 +1,4 @@
-/** Tells the readers of `events()` that the network has lost user events. */
+/** Tells a program that the network has lost user events. */
 import type { SwimReport } from "@x/swim";
 import type { SerfReport } from "../serf-report.ts";
 
@@ -26,4 +26,12 @@ export function overflowText({ droppedCount, reason }: SerfOverflow): string {
   if (reason === undefined) return `${droppedCount} events were dropped`;
   const count = reason === "missed" ? droppedCount : "an unknown number of";
   return `${count} events have not reached this member`;
+}
+
+/** The default of `onUnsent`. */
+export function warnOfUnsent(count: number): void {
+  process.emitWarning(`this member has left, and ${count} of its events may have reached nobody`, {
+    code: "EVENTS_UNSENT",
+    detail: "Give `onUnsent` to leave() to handle this.",
+  });
 }

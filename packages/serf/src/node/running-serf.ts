@@ -28,6 +28,15 @@ export interface JoinOptions extends Cancellable {
   readonly onOutcomes?: (outcomes: readonly AddressOutcome[]) => void;
 }
 
+/** How to leave. */
+export interface LeaveOptions extends Cancellable {
+  /**
+   * Called before the leave ends, if no other member is known to have `count` of the accepted events.
+   * Default: a process warning.
+   */
+  readonly onUnsent?: (count: number) => void;
+}
+
 /** Which members to ask, for how long, and how the answers travel. */
 export interface QueryOptions extends Cancellable {
   /** Up to 8 living members are asked directly. The query and each answer may then have 64 KiB. */
@@ -118,11 +127,12 @@ export interface RunningSerf extends AsyncDisposable {
    */
   join(addresses: string | readonly string[], options?: JoinOptions): Promise<number>;
   /**
-   * Announces the leave, waits until the news has spread, and stays as `left`.
+   * Hands over the accepted events (for `broadcastTimeoutMs` at most), announces the leave, waits
+   * until the news has spread, and stays as `left`.
    *
    * @throws {SerfError} `leave-in-progress`.
    */
-  leave(options?: Cancellable): Promise<void>;
+  leave(options?: LeaveOptions): Promise<void>;
   /**
    * @throws {SerfError} `broadcast-timeout`. An unknown name is no error: the intent is sent as
    * well.

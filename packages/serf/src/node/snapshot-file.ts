@@ -19,6 +19,7 @@
  */
 import type { Coordinate } from "@x/vivaldi";
 import type { MeasureListener } from "../core/measure.ts";
+import type { RunPosition } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { SnapshotEvent, SnapshotLog, SnapshotLogOptions } from "../snapshot/snapshot-log.ts";
 import type { RecoveredSnapshot, SnapshotStateOptions } from "../snapshot/snapshot-state.ts";
@@ -138,6 +139,16 @@ export class SnapshotFile {
   /** Records that a member of an earlier run is no longer expected. */
   recordGone(name: string): void {
     this.#note((nowMs) => this.#log.recordGone(name, nowMs));
+  }
+
+  /** Records how far this member has got in the events of a run. */
+  recordRun(position: RunPosition): void {
+    this.#note((nowMs) => this.#log.recordRun(position, nowMs));
+  }
+
+  /** Records the id of this member's cluster. */
+  recordCluster(id: number): void {
+    this.#note((nowMs) => this.#log.recordCluster(id, nowMs));
   }
 
   /** Records this member's network coordinate. Once a minute is enough. */

@@ -232,6 +232,8 @@ function snapshotPort(snapshot: SnapshotFile, enter: Enter): SnapshotPort {
     recordClock: (memberTime) => snapshot.recordClock(memberTime),
     recordCoordinate: (coordinate) => snapshot.recordCoordinate(coordinate),
     recordGone: (name) => snapshot.recordGone(name),
+    recordRun: (position) => snapshot.recordRun(position),
+    recordCluster: (id) => snapshot.recordCluster(id),
     recordLeave(settled) {
       const tell = (): void => enterUnlessClosed(enter, settled);
       void snapshot.leave().then(tell, tell);

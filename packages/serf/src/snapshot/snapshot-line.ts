@@ -9,8 +9,8 @@
  *     alive: NAME IP:PORT            # failed: NAME IP:PORT
  *     not-alive: NAME                # forget: NAME
  *     clock: N                       coordinate: {"Vec":[…],"Error":…,"Adjustment":…,"Height":…}
- *     event-clock: N
- *     query-clock: N
+ *     event-clock: N                 # cluster: ID TIME
+ *     query-clock: N                 # run: ID NEXT TIME
  *     leave
  *
  * Names are raw bytes and may contain spaces. Addresses contain none, so a line is split at its
@@ -22,7 +22,9 @@
  */
 import type { Coordinate } from "@x/vivaldi";
 import { MAX_LAMPORT_TIME } from "../core/lamport-clock.ts";
+import type { RunPosition } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
+import { ID_SPAN, NUMBER_SPAN } from "../wire/run-codec.ts";
 
 /** One decoded line. */
 export type SnapshotLine =
@@ -34,6 +36,10 @@ export type SnapshotLine =
   | { readonly kind: "forget"; readonly name: string }
   | { readonly kind: keyof typeof CLOCK_TITLES; readonly lamportTime: LamportTime }
   | { readonly kind: "leave" }
+  /** Beyond the reference: how far this member has got in the events of a run. */
+  | ({ readonly kind: "run" } & RunPosition)
+  /** Beyond the reference: this member's cluster, or 0. The lines about runs are complete up to the time. */
+  | { readonly kind: "cluster"; readonly id: number; readonly lastTime: LamportTime }
   /** Beyond the reference since 2017: the network coordinate of this member. */
   | { readonly kind: "coordinate"; readonly coordinate: Coordinate };
 
@@ -47,6 +53,8 @@ export type ParsedLine =
 
 const FAILED_PREFIX = "# failed: ";
 const FORGET_PREFIX = "# forget: ";
+
+const POSITION = /^# (?:run: (\d{1,15}) (\d{1,10})|cluster: (\d{1,15})) (\d{1,19})$/;
 
 const CLOCK_TITLES = {
   clock: "clock time",
@@ -72,6 +80,10 @@ export function formatSnapshotLine(line: SnapshotLine): string | undefined {
       return formatName("not-alive: ", line.name);
     case "forget":
       return formatName(FORGET_PREFIX, line.name);
+    case "run":
+      return `# run: ${line.id} ${line.next} ${line.lastTime}\n`;
+    case "cluster":
+      return `# cluster: ${line.id} ${line.lastTime}\n`;
     case "leave":
       return "leave\n";
     case "coordinate":
@@ -134,7 +146,12 @@ function parseComment(line: string): ParsedLine {
   if (line.startsWith(FORGET_PREFIX)) {
     return { kind: "forget", name: line.slice(FORGET_PREFIX.length) };
   }
-  return { kind: "nothing" };
+  const [, run, next, cluster, time] = POSITION.exec(line) ?? [];
+  const id = Number(run ?? cluster);
+  if (time === undefined || id >= ID_SPAN || Number(next) > NUMBER_SPAN) return { kind: "nothing" };
+  const lastTime = BigInt(time);
+  if (next === undefined) return { kind: "cluster", id, lastTime };
+  return { kind: "run", id, next: Number(next), lastTime };
 }
 
 function parseMember(kind: "alive" | "failed", text: string): SnapshotLine | undefined {

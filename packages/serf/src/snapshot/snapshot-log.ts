@@ -15,6 +15,7 @@ import type { Coordinate } from "@x/vivaldi";
 import { endpointText } from "../core/endpoint-text.ts";
 import { IMPOSSIBLE_TIME } from "../core/lamport-clock.ts";
 import type { Member } from "../member.ts";
+import type { RunPosition } from "../serf-context.ts";
 import type { LamportTime, MemberEvent } from "../serf-event.ts";
 import { formatSnapshotLine, type SnapshotLine } from "./snapshot-line.ts";
 import type { SnapshotState } from "./snapshot-state.ts";
@@ -83,6 +84,7 @@ export class SnapshotLog {
     switch (event.kind) {
       case "user":
         if (replaces(event.lamportTime, this.#state.eventLamportTime)) {
+          this.#vouchFor(event.lamportTime, nowMs);
           this.#append({ kind: "event-clock", lamportTime: event.lamportTime }, nowMs);
         }
         return;
@@ -112,6 +114,20 @@ export class SnapshotLog {
   /** Records that a member of an earlier run is no longer expected. */
   recordGone(name: string, nowMs: number): void {
     if (!this.#hasLeft) this.#append({ kind: "not-alive", name }, nowMs);
+  }
+
+  /** Records how far this member has got in a run, until the leave. */
+  recordRun(position: RunPosition, nowMs: number): void {
+    if (this.#hasLeft) return;
+    this.#append({ kind: "run", ...position }, nowMs);
+    this.#vouchFor(this.#state.eventLamportTime, nowMs);
+  }
+
+  /** Records the id of this member's cluster, until the leave. */
+  recordCluster(id: number, nowMs: number): void {
+    if (this.#hasLeft || id === this.#state.cluster) return;
+    this.#append({ kind: "cluster", id, lastTime: 0n }, nowMs);
+    this.#vouchFor(this.#state.eventLamportTime, nowMs);
   }
 
   /** Records this member's network coordinate. */
@@ -186,6 +202,14 @@ export class SnapshotLog {
     const later = this.#pending;
     this.#clearPending();
     for (const text of [...covered.lines, ...later]) this.#push(text, nowMs);
+  }
+
+  /** Says that the positions are complete up to a time. An `event-clock` beyond that would make them invalid. */
+  #vouchFor(lastTime: LamportTime, nowMs: number): void {
+    const { cluster: id = 0, hasPositions, positionsTime } = this.#state;
+    if (hasPositions && lastTime > positionsTime && lastTime < IMPOSSIBLE_TIME) {
+      this.#append({ kind: "cluster", id, lastTime }, nowMs);
+    }
   }
 
   #recordMember(kind: MemberEvent["kind"], member: Member, nowMs: number): void {

@@ -8,8 +8,9 @@
  */
 import type { Coordinate } from "@x/vivaldi";
 import { setBounded } from "../core/bounded-map.ts";
-import type { RecoveredState } from "../serf-context.ts";
+import type { RecoveredState, RunPosition } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
+import { RUN_LIMIT } from "../wire/run-codec.ts";
 import { LineText } from "./line-text.ts";
 import {
   formatSnapshotLine,
@@ -54,11 +55,21 @@ export class SnapshotState implements RecoveredSnapshot {
   eventLamportTime: LamportTime = 0n;
   queryLamportTime: LamportTime = 0n;
   coordinate: Coordinate | undefined;
+  cluster: number | undefined;
+  /** By id, the latest last. */
+  readonly positions: Map<number, RunPosition> = new Map();
+  /** The positions are complete up to this time of the event clock. */
+  positionsTime: LamportTime = 0n;
   hasIgnoredLeave = false;
   readonly #options: SnapshotStateOptions;
 
   constructor(options: SnapshotStateOptions) {
     this.#options = options;
+  }
+
+  /** Whether there are lines about runs or the cluster. */
+  get hasPositions(): boolean {
+    return this.cluster !== undefined || this.positions.size > 0;
   }
 
   /** Applies one line. */
@@ -92,8 +103,13 @@ export class SnapshotState implements RecoveredSnapshot {
         this.lamportTime = line.lamportTime;
         return;
       case "event-clock":
+        // Another program has delivered events from this file, and has not moved the positions.
+        if (line.lamportTime > this.positionsTime) this.#clearPositions();
         this.eventLamportTime = line.lamportTime;
         return;
+      case "run":
+      case "cluster":
+        return this.#applyPosition(line);
       case "query-clock":
         this.queryLamportTime = line.lamportTime;
         return;
@@ -114,6 +130,8 @@ export class SnapshotState implements RecoveredSnapshot {
       eventLamportTime: this.eventLamportTime,
       queryLamportTime: this.queryLamportTime,
       coordinate: this.coordinate,
+      ...(this.cluster !== undefined && { cluster: this.cluster }),
+      ...(this.positions.size > 0 && { runs: [...this.positions.values()] }),
       hasIgnoredLeave: this.hasIgnoredLeave,
       problems: [...this.problems],
     };
@@ -124,6 +142,10 @@ export class SnapshotState implements RecoveredSnapshot {
     const lines: SnapshotLine[] = [];
     for (const [name, address] of this.alive) lines.push({ kind: "alive", name, address });
     for (const [name, address] of this.failed) lines.push({ kind: "failed", name, address });
+    for (const position of this.positions.values()) lines.push({ kind: "run", ...position });
+    if (this.hasPositions) {
+      lines.push({ kind: "cluster", id: this.cluster ?? 0, lastTime: this.positionsTime });
+    }
     if (this.coordinate) lines.push({ kind: "coordinate", coordinate: this.coordinate });
     lines.push(
       { kind: "clock", lamportTime: this.lamportTime },
@@ -133,6 +155,23 @@ export class SnapshotState implements RecoveredSnapshot {
     return lines.map((line) => formatSnapshotLine(line) ?? "").join("");
   }
 
+  #applyPosition(line: Extract<SnapshotLine, { kind: "run" | "cluster" }>): void {
+    const { id, lastTime } = line;
+    if (lastTime > this.positionsTime) this.positionsTime = lastTime;
+    if (line.kind === "cluster") {
+      this.cluster = id === 0 ? undefined : id;
+      return;
+    }
+    this.positions.delete(id);
+    setBounded(this.positions, id, { id, next: line.next, lastTime }, RUN_LIMIT);
+  }
+
+  #clearPositions(): void {
+    this.cluster = undefined;
+    this.positions.clear();
+    this.positionsTime = 0n;
+  }
+
   #applyLeave(): void {
     if (this.#options.rejoinAfterLeave) {
       this.hasIgnoredLeave = true;
@@ -140,6 +179,7 @@ export class SnapshotState implements RecoveredSnapshot {
     }
     this.alive.clear();
     this.failed.clear();
+    this.#clearPositions();
     this.lamportTime = 0n;
     this.eventLamportTime = 0n;
     this.queryLamportTime = 0n;

@@ -14,6 +14,7 @@ import {
   type Format,
 } from "@x/swim/wire";
 import type { RecentUserEvent, RecentUserEvents } from "./message.ts";
+import { serial } from "./run-codec.ts";
 
 /** Positions of the event window that are accepted. The reference sends 512 by default. */
 export const SLOT_LIMIT = 65_536;
@@ -25,6 +26,7 @@ type Slots = readonly (RecentUserEvents | undefined)[];
 const event = record<RecentUserEvent>({
   name: ["Name", text],
   payload: ["Payload", optional(bytes)],
+  serial: ["S", serial],
 });
 const slot = record<RecentUserEvents>({
   lamportTime: ["LTime", unsigned64],

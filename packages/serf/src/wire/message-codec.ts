@@ -43,6 +43,7 @@ import type {
 } from "./message.ts";
 import { DIRECT_BYTES_LIMIT } from "./message.ts";
 import { pushPullState } from "./push-pull-codec.ts";
+import { serial } from "./run-codec.ts";
 
 /**
  * How many filters a query may contain. The reference has no limit. Its largest query (9216 bytes)
@@ -98,6 +99,7 @@ export const userEventFormat: Format<UserEventMessage> = record({
   name: ["Name", text],
   payload: ["Payload", optionalBytes],
   coalesce: ["CC", flag],
+  serial: ["S", serial],
 });
 
 type MessageOf<Kind> = Extract<SerfMessage, { readonly kind: Kind }>;

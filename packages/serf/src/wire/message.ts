@@ -12,6 +12,7 @@
  */
 import type { Entries } from "@x/swim/wire";
 import type { LamportTime } from "../serf-event.ts";
+import type { Serial, Standing } from "./run-codec.ts";
 
 /** "`node` is leaving", sent by the member itself or by a force-leave. */
 export interface LeaveIntentMessage {
@@ -33,6 +34,7 @@ export interface JoinIntentMessage {
 export interface RecentUserEvent {
   readonly name: string;
   readonly payload: Uint8Array | undefined;
+  readonly serial?: Serial | undefined;
 }
 
 /** All user events of one Lamport time. */
@@ -52,6 +54,8 @@ export interface PushPullStateMessage {
   /** The slots of the window, `undefined` if empty. Receivers ignore the position. */
   readonly events: readonly (RecentUserEvents | undefined)[] | undefined;
   readonly queryLamportTime: LamportTime;
+  /** Only from our members. */
+  readonly standing?: Standing | undefined;
 }
 
 export interface UserEventMessage {
@@ -61,6 +65,8 @@ export interface UserEventMessage {
   readonly payload: Uint8Array | undefined;
   /** Receivers may keep only the newest event of this name. */
   readonly coalesce: boolean;
+  /** Only in an event of our members, unless it has passed through the push/pull of another program. */
+  readonly serial?: Serial | undefined;
 }
 
 /** Bits of `QueryMessage.flags`. The reference ignores `direct` (`queries/direct-query.ts`). */

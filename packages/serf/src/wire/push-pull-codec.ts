@@ -20,6 +20,7 @@ import {
 import type { LamportTime } from "../serf-event.ts";
 import { EVENT_LIMIT, eventSlots, SLOT_LIMIT } from "./event-slots.ts";
 import type { PushPullStateMessage } from "./message.ts";
+import { standing } from "./run-codec.ts";
 
 /**
  * The longest accepted lists of a received state. The reference has no limits. No real cluster
@@ -74,4 +75,5 @@ export const pushPullState: Format<PushPullStateMessage> = record({
   eventLamportTime: ["EventLTime", unsigned64],
   events: ["Events", optional(eventSlots)],
   queryLamportTime: ["QueryLTime", unsigned64],
+  standing: ["Standing", standing],
 });

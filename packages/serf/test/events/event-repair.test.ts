@@ -1,138 +1,128 @@
-import { WireError } from "@x/swim/wire";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { attempt } from "../../src/wire/message-codec.ts";
-import { decodeRepairMessage, encodeRepairMessage } from "../../src/wire/repair-codec.ts";
+import { MEMBER_BYTES_PER_SECOND } from "../../src/events/event-repair.ts";
+import { decodeRepairMessage } from "../../src/wire/repair-codec.ts";
+import { RUN_LIMIT } from "../../src/wire/run-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
-/** A member that knows `other`, and has these events, written as `time name`, since a second. */
-function memberWith(
-  name: string,
-  other: string,
-  events: readonly string[],
-  minimumTime = 0n,
-): SerfParts {
-  const parts = new SerfParts({ options: { name } }).joined(name).joined(other);
-  parts.userEvents.merge([], 1n, 0);
-  parts.userEvents.raiseMinimumTime(minimumTime);
-  for (const text of events) {
-    const lamportTime = BigInt(text.split(" ")[0] ?? "");
-    parts.receive({
-      kind: "user-event",
-      lamportTime,
-      name: text,
-      payload: undefined,
-      coalesce: true,
-    });
-  }
-  return parts.advance(1_000);
+/** Two members of one cluster. No gossip passes between them. */
+function pair(): readonly [SerfParts, SerfParts] {
+  const member = (name: string, other: string): SerfParts =>
+    new SerfParts({ options: { name, userEventSizeLimit: 9_216 } }).joined(name).joined(other);
+  const [a, b] = [member("a", "b"), member("b", "a")];
+  const [request, answer] = [a.pushPull.encode(false, "b"), b.pushPull.encode()];
+  b.pushPull.merge(request, false, 0);
+  a.pushPull.merge(answer, false, 0);
+  talk(a, b);
+  return [a, b];
 }
 
-/** `a` gets the summary of `b`, and both answer until they are silent. @returns the kinds of these answers. */
-function compare(a: SerfParts, b: SerfParts): (string | undefined)[] {
-  a.intake.handle(b.userEvents.repair.summary(b.nowMs) ?? new Uint8Array(0), a.nowMs);
-  const kinds: (string | undefined)[] = [];
-  for (let [from, to] = [a, b]; from.swim.sent.length > 0; [from, to] = [to, from]) {
-    for (const { payload } of from.swim.sent.splice(0)) {
-      kinds.push(decodeRepairMessage(payload)?.kind);
-      to.intake.handle(payload, to.nowMs);
+function sent(from: SerfParts): Uint8Array[] {
+  return from.swim.sent.splice(0).map(({ payload }) => payload);
+}
+
+/** Carries direct messages for a second. @returns all of them. */
+function talk(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
+  const all: Uint8Array[] = [];
+  for (let step = 0; step < 20; step += 1) {
+    const [from, to] = step % 2 === 0 ? [a, b] : [b, a];
+    for (const message of sent(from.advance(100))) {
+      all.push(message);
+      to.intake.handle(message, to.nowMs);
     }
   }
-  for (const parts of [a, b]) parts.advance(1_000);
-  return kinds;
+  return all;
 }
 
-const had = (parts: SerfParts): string[] =>
-  parts.events.flatMap((event) => (event.kind === "user" ? [event.name] : [])).toSorted();
-const stream = (count: number): string[] =>
-  Array.from({ length: count }, (_, index) => `${index + 1} e`);
+/** `a` pings `b`. @returns the messages that follow, the summary first. */
+function ping(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
+  const summary = b.userEvents.repair.summaryForAck(b.nowMs)!;
+  a.intake.handle(summary, a.nowMs);
+  return [summary, ...talk(a, b)];
+}
+
+function hear(parts: SerfParts, runCount: number, firstRun = 1): void {
+  for (let run = firstRun; run < firstRun + runCount; run += 1) {
+    const event = { lamportTime: 1n, name: `run ${run}`, payload: undefined, coalesce: false };
+    parts.receive({ kind: "user-event", ...event, serial: { run, number: 1 } });
+  }
+}
 
 describe("a comparison of events", () => {
-  it("needs no message besides the summary if both have the same", () => {
-    const events = [...stream(500), "250 other"];
+  it("gives a member what it lacks, with the flag for coalescing", () => {
+    const [a, b] = pair();
+    b.userEvents.send("deploy", "v1", true, b.nowMs);
 
-    expect(
-      compare(memberWith("a", "b", ["250 other", ...events]), memberWith("b", "a", events)),
-    ).toEqual([]);
+    ping(a, b);
+
+    expect(a.settle().events.at(-1)).toMatchObject({ name: "deploy", coalesce: true });
   });
 
-  it("gives each side what it lacks, with the flag for coalescing", () => {
-    const [a, b] = [
-      memberWith("a", "b", ["1 x", "2 a"]),
-      memberWith("b", "a", ["1 x", "2 b", "3 b"]),
-    ];
+  it("needs only a summary of about 100 bytes at rest, with 1,000 senders, and none after a quiet minute", () => {
+    const [a, b] = pair();
+    for (const parts of [a, b]) hear(parts, 1_000);
 
-    expect(compare(a, b)).toEqual(["inventory", "missing-events", "inventory", "missing-events"]);
-    for (const parts of [a, b]) expect(had(parts)).toEqual(["1 x", "2 a", "2 b", "3 b"]);
-    expect(a.events.at(-1)).toMatchObject({ name: "3 b", coalesce: true });
+    expect(ping(a, b).map(({ length }) => length < 110)).toEqual([true]);
+    expect(b.advance(60_000).userEvents.repair.summaryForAck(b.nowMs)).toBeUndefined();
   });
 
-  it("gives a new member its first event, and none from before its join", () => {
-    const a = memberWith("a", "b", [], 5n);
+  it("finds one new sender among those of an hour without listing them all", () => {
+    const [a, b] = pair();
+    for (const parts of [a, b]) hear(parts, 3_600);
+    hear(b, 1, 9_999);
 
-    compare(a, memberWith("b", "a", stream(5)));
+    const bytes = ping(a, b).reduce((sum, { length }) => sum + length, 0);
 
-    expect(had(a)).toEqual(["5 e"]);
+    expect(a.settle().story().at(-1)).toBe("user run 9999");
+    expect(bytes).toBeLessThan(3_600);
   });
 
-  it("has a summary that fits beside an ack, and none after a quiet minute", () => {
-    const b = memberWith("b", "a", stream(5_000));
+  it("lists a limited number of runs", () => {
+    const [a] = pair();
 
-    expect(b.userEvents.repair.summary(b.nowMs)?.length).toBeLessThan(300);
-    expect(b.userEvents.repair.summary(b.nowMs + 60_000)).toBeUndefined();
+    hear(a, RUN_LIMIT + 1);
+
+    expect(a.userEvents.runs.listed(a.nowMs)).toHaveLength(RUN_LIMIT);
   });
 
-  it("answers only members, and a flood of inventories with a limited number of bytes", () => {
-    const b = memberWith("b", "a", stream(5_000));
-    const ranges = [{ first: 0n, last: 2n ** 64n - 1n }];
-    const sentBytes = (from: string): number => {
-      const inventory = encodeRepairMessage({
-        kind: "inventory",
-        from,
-        ranges,
-        fingerprints: [],
-        isReply: false,
-      });
-      for (let count = 0; count < 1_000; count += 1) b.intake.handle(inventory, b.nowMs);
-      return b.swim.sent.reduce((sum, { payload }) => sum + payload.length, 0);
+  it("answers a flood of questions within a budget for each member, and a failed member not at all", () => {
+    const [a, b] = pair();
+    for (let count = 0; count < 200; count += 1) {
+      const event = {
+        lamportTime: 1n,
+        name: "large",
+        payload: new Uint8Array(9_000),
+        coalesce: false,
+      };
+      b.receive({ kind: "user-event", ...event, serial: { run: 7, number: count + 1 } });
+    }
+    const question = ping(a, b).find((one) => {
+      const message = decodeRepairMessage(one);
+      return message?.kind === "question" && message.wanted.length > 0;
+    })!;
+    const bytesOfTenSeconds = (): number => {
+      for (let count = 0; count < 200; count += 1) b.advance(50).intake.handle(question, b.nowMs);
+      return sent(b).reduce((sum, { length }) => sum + length, 0);
     };
 
-    expect(sentBytes("stranger")).toBe(0);
-    expect(sentBytes("a")).toBeGreaterThan(0);
-    expect(sentBytes("a")).toBeLessThan(1_048_576);
-  });
-});
-
-describe("the messages of a comparison", () => {
-  const ranges = [
-    { first: 1n, last: 1n },
-    { first: 2n, last: 2n ** 64n - 1n },
-  ];
-  const summary = { kind: "summary", from: "a", ranges, sums: [0, 2 ** 48 - 1] } as const;
-
-  it("round-trip", () => {
-    expect(decodeRepairMessage(encodeRepairMessage(summary))).toEqual(summary);
+    expect(bytesOfTenSeconds() / MEMBER_BYTES_PER_SECOND).toBeCloseTo(10.5, 0);
+    b.departed("a");
+    expect(bytesOfTenSeconds()).toBe(0);
   });
 
-  it("are refused if their ranges overlap", () => {
-    const encoded = encodeRepairMessage({ ...summary, ranges: [...ranges, ...ranges] });
+  it("law: with a changed byte its messages make no member throw", () => {
+    const [a, b] = pair();
+    b.userEvents.send("deploy", "v1", true, b.nowMs);
+    const messages = fc.constantFrom(...ping(a, b));
 
-    expect(attempt(() => decodeRepairMessage(encoded))).toBeInstanceOf(WireError);
-  });
-
-  it("law: with a changed byte they make no member throw", () => {
-    const b = memberWith("b", "a", stream(3));
-    const messages = [
-      summary,
-      { kind: "inventory", from: "a", ranges, fingerprints: [1], isReply: false } as const,
-    ];
     fc.assert(
-      fc.property(fc.constantFrom(...messages), fc.nat(), fc.nat(255), (message, at, byte) => {
-        const encoded = encodeRepairMessage(message);
-        encoded[at % encoded.length] = byte;
-
-        expect(b.advance(50).intake.handle(encoded, b.nowMs).kind).toBe("refused");
+      fc.property(messages, fc.nat(), fc.nat(255), (message, index, byte) => {
+        for (const parts of [a, b]) {
+          parts.intake.handle(message.with(index % message.length, byte), parts.nowMs);
+          parts.advance(100).pushPull.encode(true);
+        }
       }),
+      { numRuns: 500 },
     );
   });
 });

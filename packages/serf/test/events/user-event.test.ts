@@ -1,9 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { SerfError } from "../../src/errors.ts";
-import { STATE_EVENT_LIMIT } from "../../src/events/user-event.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import { encodeSerfMessage } from "../../src/wire/message-codec.ts";
-import { encodeRepairMessage } from "../../src/wire/repair-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 function event(name: string, lamportTime: bigint, text: string = ""): UserEventMessage {
@@ -72,7 +70,7 @@ describe("UserEvents, sending (Serf specification §9)", () => {
   it("sends what just fits a packet", () => {
     const parts = new SerfParts({ options: { userEventSizeLimit: 9_216 } }).joined("bar");
     const largest = parts.context.queues.payloadBytesLimit;
-    const empty = 31;
+    const empty = 31 + 13;
 
     parts.userEvents.send("n", new Uint8Array(largest - empty), false, 0);
 
@@ -150,7 +148,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     for (let copy = 0; copy < 2; copy += 1) parts.receive(event("one", 5n));
     parts.receive(event("one", 6n));
     for (let copy = 0; copy < 2; copy += 1) {
-      parts.userEvents.merge([{ lamportTime: 5n, events: [other] }], 6n, 0);
+      parts.mergeEvents([other]);
     }
     const counts = new Map<string, number>();
     for (let round = 0; round < 9; round += 1) {
@@ -171,32 +169,13 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
   ])("passes on an event that a push/pull brought %i ms before gossip: %j", (pauseMs, verdicts) => {
     const parts = new SerfParts().joined("bar");
     const one = event("one", 5n);
-    parts.userEvents.merge([{ lamportTime: 5n, events: [one] }], 6n, 0);
+    parts.mergeEvents([one]);
     parts.advance(pauseMs);
 
     const judge = (): string => parts.intake.handle(encodeSerfMessage(one), parts.nowMs).kind;
 
     expect([judge(), judge()]).toEqual(verdicts);
     expect(parts.settle().story()).toEqual(["member-join bar", "user one"]);
-  });
-
-  it("takes only the latest events of a state that has too many", () => {
-    const parts = new SerfParts();
-    const events = Array.from({ length: STATE_EVENT_LIMIT }, (_, index) =>
-      event(String(index), 6n),
-    );
-
-    parts.userEvents.merge(
-      [
-        { lamportTime: 6n, events },
-        { lamportTime: 5n, events },
-      ],
-      7n,
-      0,
-    );
-
-    expect(parts.userEvents.log.events).toHaveLength(STATE_EVENT_LIMIT);
-    expect(parts.userEvents.log.events[0]).toMatchObject({ lamportTime: 6n, name: "0" });
   });
 
   it("delivers different names and payloads of one time", () => {
@@ -232,15 +211,13 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     ]);
   });
 
-  it.each(["gossip", "state", "repair"])("refuses an event above 9,216 bytes from %s", (way) => {
+  it.each(["gossip", "state"])("refuses an event above 9,216 bytes from %s", (way) => {
     const parts = new SerfParts().joined("bar");
     parts.events.length = 0;
 
     for (const one of [event("a", 1n, "x".repeat(9_215)), event("b", 2n, "x".repeat(9_216))]) {
-      const { lamportTime } = one;
       if (way === "gossip") parts.receive(one);
-      else if (way === "state") parts.userEvents.merge([{ lamportTime, events: [one] }], 3n, 0);
-      else parts.intake.handle(encodeRepairMessage({ kind: "missing-events", events: [one] }), 0);
+      else parts.mergeEvents([one]);
     }
 
     expect(parts.advance(1_000).story()).toEqual(["user a"]);

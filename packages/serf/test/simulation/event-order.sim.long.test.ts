@@ -1,12 +1,13 @@
-/** What the waits of `event-order.ts` are for, and what they cost. docs/architecture.md has the figures. */
+/** An event waits only for the one before it from its own sender, so order costs next to nothing. */
 import { SeededRandom } from "@x/simulator";
 import { expect, it } from "vitest";
 import { StreamingCluster } from "./event-stream.ts";
 
 it.each([
-  { memberCount: 16, senderCount: 5, perSecond: 15, bytes: 100, seconds: 20, limitMs: 150 },
-  { memberCount: 4, senderCount: 2, perSecond: 80, bytes: 450, seconds: 60, limitMs: 300 },
-  { memberCount: 4, senderCount: 3, perSecond: 1_000, bytes: 100, seconds: 3, limitMs: 500 },
+  { memberCount: 16, senderCount: 5, perSecond: 15, bytes: 100, seconds: 20, limitMs: 50 },
+  { memberCount: 16, senderCount: 5, perSecond: 50, bytes: 100, seconds: 10, limitMs: 80 },
+  { memberCount: 4, senderCount: 2, perSecond: 80, bytes: 450, seconds: 60, limitMs: 100 },
+  { memberCount: 4, senderCount: 3, perSecond: 1_000, bytes: 100, seconds: 3, limitMs: 100 },
 ])("events of several senders keep their order, and wait little: %j", (row) => {
   const { bytes, limitMs, memberCount, perSecond, seconds, senderCount } = row;
   const cluster = new StreamingCluster({ seed: 1, memberCount });

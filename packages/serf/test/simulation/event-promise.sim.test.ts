@@ -1,6 +1,7 @@
 /** The promise about user events, case by case. `event-promise.sim.nightly.test.ts` has many seeds. */
 import type { RecoveredState } from "@x/serf";
 import { describe, expect, it } from "vitest";
+import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { StreamingCluster, streamThroughFault } from "./event-stream.ts";
 
 const fromFirst = (): string => "m0";
@@ -128,10 +129,24 @@ describe("old events", () => {
     expect(names.flatMap((name) => cluster.userEvents(name))).toEqual([]);
   });
 
-  it("reach a member that restarts from its snapshot only if they are later than that", () => {
-    const cluster = afterStream();
+  it("reach a member that restarts from its snapshot, however many they are", () => {
+    const snapshot = new MemorySnapshot();
+    const environmentOf = (name: string) => (name === "m2" ? { snapshot: snapshot.open() } : {});
+    const cluster = new StreamingCluster({ seed: 1, memberCount: 3, environmentOf });
+    cluster.stream(fromFirst, 50, 1_000, 1);
     cluster.simulation.crash("m2");
     cluster.stream(fromFirst, 500, 2_000, 1);
+
+    cluster.restart("m2", { recovered: snapshot.recover() });
+
+    expect(cluster.settle(cluster.names, 10_000)).toEqual([]);
+    expect(cluster.promise.repeated(cluster.names)).toEqual([]);
+  });
+
+  it("reach a member that restarts from a snapshot without positions only if they are later than that", () => {
+    const cluster = afterStream();
+    cluster.simulation.crash("m2");
+    cluster.stream(fromFirst, 200, 2_000, 1);
     const { address, port } = cluster.core("m0").localMember.endpoint;
     const recovered: RecoveredState = {
       alive: new Map([["m0", `${address}:${port}`]]),
@@ -245,7 +260,7 @@ it("a member that looks like the reference gets none of the messages that only o
 
   cluster.stream(fromFirst, 10, 9_000, 400);
 
-  // Each event has more than 400 bytes, and a summary or an inventory of so few has less.
+  // Each event has more than 400 bytes, and a summary or a question has less.
   expect(received.length).toBeGreaterThan(80);
   expect(Math.min(...received)).toBeGreaterThan(400);
 });

@@ -32,7 +32,7 @@ function talk(cluster: WatchedCluster, random: SeededRandom, untilMs: number): v
       case 1:
         return void core.query(what, undefined, { ack: true, timeoutMs: 2_000 }, {}, nowMs);
       default:
-        core.userEvent("news", new Uint8Array([1]), { coalesce: random.chance(0.5) }, nowMs);
+        core.userEvent("news", what, { coalesce: random.chance(0.5) }, nowMs);
     }
   });
 }

@@ -38,6 +38,8 @@ export class MemorySnapshot {
       record: (event, memberTime) => write(() => log.record(event, memberTime, 0)),
       recordClock: (memberTime) => write(() => log.recordClock(memberTime, 0)),
       recordCoordinate: (coordinate) => write(() => log.recordCoordinate(coordinate, 0)),
+      recordRun: (position) => write(() => log.recordRun(position, 0)),
+      recordCluster: (id) => write(() => log.recordCluster(id, 0)),
       recordLeave(settled) {
         write(() => log.recordLeave(0));
         settled();

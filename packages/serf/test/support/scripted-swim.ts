@@ -54,8 +54,6 @@ export function swimMember(name: string, overrides: Partial<Member> = {}): Membe
 }
 
 export class ScriptedSwim {
-  /** When repairs were requested. */
-  readonly repairs: number[] = [];
   readonly sent: SentMessage[] = [];
   readonly joins: PendingJoin[] = [];
   /** State handed to single members, waiting for their answers. */
@@ -131,13 +129,5 @@ export class ScriptedSwim {
   member(name: string): Member | undefined {
     const state = this.memberStates.get(name);
     return state === undefined ? undefined : swimMember(name, { state });
-  }
-
-  choosePromptMember(): Member | undefined {
-    return undefined;
-  }
-
-  requestRepair(nowMs: number): void {
-    this.repairs.push(nowMs);
   }
 }

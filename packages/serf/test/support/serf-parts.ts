@@ -17,7 +17,7 @@ import type { SerfEvent } from "../../src/serf-event.ts";
 import { resolveSerfOptions, type SerfOptionsInput } from "../../src/serf-options.ts";
 import type { SerfReport } from "../../src/serf-report.ts";
 import { UserEvents } from "../../src/events/user-event.ts";
-import type { SerfMessage } from "../../src/wire/message.ts";
+import type { SerfMessage, UserEventMessage } from "../../src/wire/message.ts";
 import { decodeSerfMessage, encodeSerfMessage } from "../../src/wire/message-codec.ts";
 import { ScriptedSwim, swimMember } from "./scripted-swim.ts";
 
@@ -136,6 +136,24 @@ export class SerfParts {
   /** A message arrives from the network. */
   receive(message: SerfMessage): this {
     this.intake.handle(encodeSerfMessage(message), this.nowMs);
+    return this.settle();
+  }
+
+  /** A push/pull of the reference arrives, which has only these events. */
+  mergeEvents(events: readonly UserEventMessage[]): this {
+    const state = encodeSerfMessage({
+      kind: "push-pull",
+      lamportTime: 0n,
+      statusTimes: undefined,
+      leftMembers: undefined,
+      eventLamportTime: 0n,
+      events: events.map(({ lamportTime, name, payload }) => ({
+        lamportTime,
+        events: [{ name, payload }],
+      })),
+      queryLamportTime: 0n,
+    });
+    this.pushPull.merge(state, false, this.nowMs);
     return this.settle();
   }
 

@@ -10,6 +10,7 @@ import { clocksNeverGoBack } from "../simulation/checkers/clocks-never-go-back.t
 import { CoalescersLoseNothing } from "../simulation/checkers/coalescers-lose-nothing.ts";
 import { DeliveredOnce } from "../simulation/checkers/delivered-once.ts";
 import { LeftIsNotFailed } from "../simulation/checkers/left-is-not-failed.ts";
+import { ListFromEvents } from "../simulation/checkers/list-from-events.ts";
 import { limitsHold } from "../simulation/checkers/limits-hold.ts";
 import {
   CLOCK_WRITTEN_EVERY_MS,
@@ -24,6 +25,7 @@ class Watch {
   readonly deliveredOnce: DeliveredOnce = new DeliveredOnce();
   readonly leftIsNotFailed: LeftIsNotFailed = new LeftIsNotFailed();
   readonly coalescers: CoalescersLoseNothing = new CoalescersLoseNothing();
+  readonly lists: ListFromEvents = new ListFromEvents();
   readonly snapshots = new Map<string, MemorySnapshot>();
   hasDrifted = false;
 
@@ -51,6 +53,7 @@ class Watch {
     this.deliveredOnce.hear(name, event);
     this.leftIsNotFailed.hear(name, event);
     this.coalescers.hear(name, event);
+    this.lists.hear(name, event);
   }
 }
 
@@ -133,10 +136,11 @@ export class WatchedCluster extends Cluster implements FaultTarget {
   override restart(name: string): void {
     this.#watch.leftIsNotFailed.restarted(name);
     this.#watch.coalescers.restarted(name);
+    this.#watch.lists.restarted(name);
     super.restart(name, { recovered: this.#watch.snapshotOf(name).recover() });
   }
 
-  /** What is wrong, a little later: lost in a coalescer, or not in a snapshot. */
+  /** What is wrong, a little later: lost in a coalescer, not told by an event, or not in a snapshot. */
   quietProblems(): readonly string[] {
     const living = this.running().filter((name) => this.core(name).state !== "shutdown");
     const times = living.map((name) => this.core(name).lamportTimes.member);
@@ -145,6 +149,7 @@ export class WatchedCluster extends Cluster implements FaultTarget {
       const recovered = this.#watch.snapshotOf(name).recover();
       const problems = [
         ...this.#watch.coalescers.missing(name),
+        ...this.#watch.lists.differences(this.core(name)),
         ...snapshotDifferences(this.core(name), recovered, times[index] ?? 0n),
       ];
       return problems.map((problem) => `${name}: ${problem}`);

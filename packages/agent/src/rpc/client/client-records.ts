@@ -47,7 +47,9 @@ export type RpcMemberEventKind =
   | "member-partition-healed"
   /** A member does not answer, or has said that it is alive: only for those who name it. */
   | "member-suspected"
-  | "suspicion-refuted";
+  | "suspicion-refuted"
+  /** User events have not reached the agent: only for those who name it. It lists no members. */
+  | "user-events-lost";
 
 /** One event of a stream. */
 export type RpcEvent =

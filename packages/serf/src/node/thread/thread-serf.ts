@@ -20,6 +20,7 @@ import type {
   CloseReason,
   JoinOptions,
   KeyManager,
+  LeaveOptions,
   LocalSerf,
   QueryAnswer,
   QueryOptions,
@@ -115,7 +116,7 @@ export class ThreadSerf implements LocalSerf {
     return this.#thread.request("member.join", [addresses], options);
   }
 
-  leave(options: Cancellable = {}): Promise<void> {
+  leave(options: LeaveOptions = {}): Promise<void> {
     return this.#thread.request("member.leave", [], options);
   }
 

@@ -1,0 +1,159 @@
+/**
+ * What our members tell each other about runs (`events/runs.ts`): in an event, in a push/pull, and in a repair.
+ *
+ * Members share no clock, so a moment travels as an age in milliseconds.
+ *
+ * Deviation: the reference does not know these fields. It skips them, and forwards an event with them unchanged.
+ */
+import {
+  bytes,
+  flag,
+  list,
+  optional,
+  record,
+  text,
+  unsigned,
+  unsigned64,
+  type Format,
+} from "@x/swim/wire";
+import type { LamportTime } from "../serf-event.ts";
+
+/** The most runs in one list, and the most clusters in a lineage. */
+export const RUN_LIMIT = 8_192;
+export const UNION_LIMIT = 64;
+/** Ids of runs and clusters are below this, and never 0. */
+export const ID_SPAN: number = 2 ** 48;
+/** The numbers of a run's events begin at 1, and are below this. */
+export const NUMBER_SPAN = 0xffff_ffff;
+
+/** Identifies an event. */
+export interface Serial {
+  readonly run: number;
+  readonly number: number;
+}
+
+/** Which cluster a member belongs to, and since when that is one with others (`core/lineage.ts`). */
+export interface LineageReport {
+  readonly cluster: number;
+  /** The sender has met none of our members yet, and is going to take the lineage of the answer. */
+  readonly isNew: boolean;
+  readonly unions: readonly { readonly cluster: number; readonly ageMs: number }[];
+}
+
+/** What a member knows of a run. `Run` describes the fields. */
+export interface RunReport {
+  readonly id: number;
+  readonly home: number;
+  /** Where the receiver begins, if it does not know the run. */
+  readonly begin: number;
+  readonly first: number;
+  readonly next: number;
+  readonly end: number;
+  readonly gone: number;
+  readonly beganAgeMs: number;
+  readonly lastAgeMs: number;
+  readonly lastTime: LamportTime;
+  /** A receiver that does not know the run has missed more events than it can count. */
+  readonly isVague: boolean;
+}
+
+/** "My runs have these sums." */
+export interface SummaryMessage {
+  readonly kind: "summary";
+  readonly from: string;
+  /** 0 in the message of an earlier release, which has the same type. */
+  readonly cluster: number;
+  readonly salt: number;
+  readonly sums: Uint8Array;
+}
+
+/** Our part of a push/pull. */
+export interface Standing {
+  readonly summary: SummaryMessage;
+  readonly lineage: LineageReport;
+  /** Only in the answer to a join. */
+  readonly runs?: readonly RunReport[] | undefined;
+  /** The latest runs that are in no summary. */
+  readonly retired: readonly RunReport[];
+}
+
+/** A record that is written as a list, without the names of its fields. */
+export function row<Value extends object>(fields: {
+  readonly [Name in keyof Value]-?: Format<Value[Name]>;
+}): Format<Value> {
+  const parts = Object.entries(fields) as [keyof Value & string, Format<unknown>][];
+  const described = Object.fromEntries(parts.map(([name, format]) => [name, [name, format]]));
+  // A record can be read from a list in the order of its description.
+  const named = record<Value>(described as Parameters<typeof record<Value>>[0]);
+  return {
+    write(writer, value) {
+      writer.writeArrayHeader(parts.length);
+      for (const [name, format] of parts) format.write(writer, value[name]);
+    },
+    read: (reader) => named.read(reader),
+  };
+}
+
+/** A field that is left out if it has no value. */
+export function extra<Value>(format: Format<Value>): Format<Value | undefined> {
+  return {
+    omits: (value) => value === undefined,
+    write: (writer, value) => format.write(writer, value as Value),
+    read: (reader) => (reader.takeNil() ? undefined : format.read(reader)),
+  };
+}
+
+export const id: Format<number> = unsigned(ID_SPAN - 1);
+export const eventNumber: Format<number> = unsigned(NUMBER_SPAN);
+
+/** Nil means "always": `Infinity`. */
+export const age: Format<number> = {
+  write: (writer, ms) =>
+    ms > ID_SPAN ? writer.writeNil() : writer.writeUnsigned(Math.max(0, Math.round(ms))),
+  read: (reader) => (reader.takeNil() ? Infinity : reader.readUnsigned(ID_SPAN)),
+};
+
+export const serial: Format<Serial | undefined> = extra(
+  row<Serial>({ run: id, number: unsigned(NUMBER_SPAN - 1) }),
+);
+
+export const lineage: Format<LineageReport> = row({
+  cluster: id,
+  isNew: flag,
+  unions: list(row({ cluster: id, ageMs: age }), UNION_LIMIT, "clusters"),
+});
+
+export const runReports: Format<readonly RunReport[]> = list(
+  row<RunReport>({
+    id,
+    home: id,
+    begin: eventNumber,
+    first: eventNumber,
+    next: eventNumber,
+    end: eventNumber,
+    gone: eventNumber,
+    beganAgeMs: age,
+    lastAgeMs: age,
+    lastTime: unsigned64,
+    isVague: flag,
+  }),
+  RUN_LIMIT,
+  "runs",
+);
+
+export const summary: Format<SummaryMessage> = record({
+  kind: "summary",
+  from: ["From", text],
+  cluster: ["C", id],
+  salt: ["X", unsigned(0xff)],
+  sums: ["S", bytes],
+});
+
+export const standing: Format<Standing | undefined> = extra(
+  row<Standing>({
+    summary,
+    lineage,
+    runs: optional(runReports),
+    retired: runReports,
+  }),
+);

@@ -1,0 +1,41 @@
+import { expect, it } from "vitest";
+import { Lineage } from "../../src/core/lineage.ts";
+import { UNION_LIMIT } from "../../src/wire/run-codec.ts";
+
+function meet(asker: Lineage, other: Lineage, nowMs: number): void {
+  const answer = other.report("answer", nowMs);
+  other.meet(asker.report("request", nowMs), nowMs);
+  asker.meet(answer, nowMs);
+}
+
+it("a new member takes the id of the one that it asks, also if that is new too", () => {
+  const [joiner, seed] = [new Lineage(1, "new"), new Lineage(2, "new")];
+
+  meet(joiner, seed, 50);
+
+  expect([joiner.cluster, seed.cluster, joiner.sinceMs(2)]).toEqual([2, 2, -Infinity]);
+  expect(seed.sinceMs(1)).toBeUndefined();
+});
+
+it.each([1, 2])(
+  "a member of cluster %i that was away learns when the two became one",
+  (cluster) => {
+    const [east, west] = [new Lineage(1, "restored"), new Lineage(2, "restored")];
+    const away = new Lineage(cluster, "restored");
+    meet(east, west, 1_000);
+
+    meet(away, west, 90_000);
+
+    expect(away.cluster).toBe(1);
+    expect([away.sinceMs(cluster), away.sinceMs(3 - cluster)]).toEqual([-Infinity, 1_000]);
+  },
+);
+
+it("a lineage has a limit, and keeps its own cluster", () => {
+  const lineage = new Lineage(1, "restored");
+
+  for (let id = 2; id < 3 * UNION_LIMIT; id += 1) meet(lineage, new Lineage(id, "restored"), id);
+
+  expect(lineage.report("answer", 0).unions).toHaveLength(UNION_LIMIT);
+  expect(lineage.sinceMs(1)).toBe(-Infinity);
+});

@@ -1,0 +1,78 @@
+/** The promise about user events, as a program sees it. */
+import { describe, expect, it } from "vitest";
+import type { StartedSerf, StartSerfOptions } from "@x/serf/node";
+import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
+
+/** `got` has the name of each user event, and `reason count` of each overflow. */
+async function start(
+  network: SerfTestNetwork,
+  name: string,
+  options: StartSerfOptions = {},
+): Promise<{ serf: StartedSerf; got: string[] }> {
+  const serf = await network.start({ name, userEventSizeLimit: 9_216, ...options });
+  const got: string[] = [];
+  void (async (events) => {
+    for await (const event of events) {
+      if (event.kind === "user") got.push(event.name);
+      if (event.kind === "overflow") got.push(`${event.reason} ${event.droppedCount}`);
+    }
+  })(serf.events());
+  return { serf, got };
+}
+
+describe("a job that starts, sends and leaves at once", () => {
+  it.each([
+    { latencyMs: 1, count: 600, bytes: 400 },
+    { latencyMs: 40, count: 1, bytes: 4_000 },
+    { latencyMs: 150, count: 1, bytes: 1 },
+  ])("is heard, each time: %j", async ({ bytes, count, latencyMs }) => {
+    await using network = createTestNetwork({ latencyMs });
+    const { got } = await start(network, "web-1");
+
+    for (const name of ["job-1", "job-2"]) {
+      const { serf } = await start(network, name, { retryJoin: ["web-1"] });
+      for (let index = 0; index < count; index += 1)
+        serf.userEvent("deploy", new Uint8Array(bytes));
+      await network.until(serf.leave());
+      await serf.close();
+    }
+
+    await network.advance(100);
+    expect(got).toEqual(Array(2 * count).fill("deploy"));
+  });
+
+  it.each(["before", "after"])(
+    "is told how many events nobody has, if it is cut off %s its join",
+    async (when) => {
+      await using network = createTestNetwork({ latencyMs: 1 });
+      await start(network, "web-1");
+      if (when === "before") network.partition(["web-1"]);
+      const { serf } = await start(network, "job", { retryJoin: ["web-1"] });
+      await network.advance(1_000);
+      network.partition(["web-1"]);
+      const told: number[] = [];
+
+      for (const name of ["a", "b", "c"]) serf.userEvent(name);
+      await network.until(serf.leave({ onUnsent: (count) => told.push(count) }), {
+        withinMs: 6_000,
+      });
+
+      expect(told).toEqual([3]);
+    },
+  );
+});
+
+it("a reader is told how many events its member has missed, and gets the rest in order", async () => {
+  await using network = createTestNetwork({ latencyMs: 1 });
+  const { serf } = await start(network, "web-1", { eventBufferSlots: 1 });
+  const { got } = await start(network, "web-2", { join: "web-1" });
+  network.partition(["web-2"]);
+
+  for (const name of ["a", "b", "c"]) serf.userEvent(name);
+  await network.advance(100_000);
+  for (const name of ["d", "e"]) serf.userEvent(name);
+  network.heal();
+  await network.advance(45_000);
+
+  expect(got.toSorted((a, b) => a.length - b.length)).toEqual(["d", "e", "missed 3"]);
+});

@@ -1,0 +1,271 @@
+/**
+ * Judges a history by the promise about user events in the README. It sees only what a user sees: calls, events,
+ * reports and lists of members.
+ */
+import type { SerfEvent, SerfReport } from "@x/serf";
+import type { SwimReport } from "@x/swim";
+
+/** Many events have this name, and the same payload. They can only be counted. */
+export const EQUAL = "invalidate";
+/** Others remember an event for 60 s. */
+const REMEMBERED_MS = 60_000;
+/** Two members that are connected for this long have exchanged their events. */
+const EXCHANGE_MS = 8_000;
+/** A sender holds its events for this long at most, and a leave tries for as long. */
+const WAIT_MS = 5_000;
+
+/** One start of a member. */
+export interface Life {
+  readonly name: string;
+  readonly title: string;
+  readonly reader: Reader;
+  readonly startMs: number;
+  /** When it first listed another member, and when its join had succeeded. */
+  metMs: number;
+  joinedMs: number;
+  leaveMs: number;
+  endMs: number;
+  unsentCount: number;
+  readonly sent: Sent[];
+  /** For each other life: the times in which both were connected. */
+  readonly links: Map<Life, { fromMs: number; untilMs: number }[]>;
+}
+
+/** The lives that share a snapshot. */
+interface Reader {
+  readonly lives: Life[];
+  readonly got: Set<Sent>;
+  readonly lastIndex: Map<Life, number>;
+  equalCount: number;
+  lostCount: number;
+  mayHaveLostMore: boolean;
+}
+
+interface Sent {
+  readonly name: string;
+  readonly sender: Life;
+  readonly index: number;
+  readonly acceptedMs: number;
+  /** Who has delivered it, and when. */
+  readonly holders: Map<Life, number>;
+}
+
+export class FiveSentences {
+  /** What the history has put to the test. */
+  readonly counts = new Map<string, number>();
+  readonly #lives: Life[] = [];
+  readonly #byName = new Map<string, Sent>();
+  /** Cuts, and members that were down. */
+  readonly #disturbances: { readonly fromMs: number; readonly untilMs: number }[] = [];
+  readonly #problems: string[] = [];
+
+  start(name: string, previous: Life | undefined, startMs: number): Life {
+    const counts = { equalCount: 0, lostCount: 0, mayHaveLostMore: false };
+    const reader = previous?.reader ?? {
+      lives: [],
+      got: new Set(),
+      lastIndex: new Map(),
+      ...counts,
+    };
+    const times = { metMs: Infinity, joinedMs: Infinity, leaveMs: Infinity, endMs: Infinity };
+    const title = `${name}#${this.#lives.length}`;
+    const life = {
+      name,
+      title,
+      reader,
+      startMs,
+      ...times,
+      unsentCount: 0,
+      sent: [],
+      links: new Map(),
+    };
+    (reader.lives as Life[]).push(life);
+    this.#lives.push(life);
+    if (previous !== undefined) this.disturb(previous.endMs, startMs);
+    return life;
+  }
+
+  stop(life: Life, nowMs: number): void {
+    life.endMs = nowMs;
+    if (life.leaveMs === Infinity) this.disturb(nowMs, nowMs);
+  }
+
+  disturb(fromMs: number, untilMs: number): void {
+    this.#disturbances.push({ fromMs, untilMs });
+  }
+
+  /** @returns the name for the event. */
+  send(sender: Life, isEqual: boolean, acceptedMs: number): string {
+    const index = sender.sent.length;
+    const name = isEqual ? EQUAL : `${sender.title}/${index}`;
+    const sent = { name, sender, index, acceptedMs, holders: new Map() };
+    sender.sent.push(sent);
+    this.#byName.set(name, sent);
+    return name;
+  }
+
+  hear(life: Life, event: SerfEvent, nowMs: number): void {
+    if (event.kind === "member-join" && event.members[0]?.name !== life.name) {
+      life.metMs = Math.min(life.metMs, nowMs);
+    }
+    if (event.kind !== "user") return;
+    const { reader, title } = life;
+    const sent = this.#byName.get(event.name);
+    if (sent === undefined || event.name === EQUAL) return void (reader.equalCount += 1);
+    if (reader.got.has(sent)) this.#problems.push(`${title} gets ${sent.name} twice`);
+    else if (sent.index < (reader.lastIndex.get(sent.sender) ?? 0)) {
+      this.#problems.push(`${title} gets ${sent.name} after a later one`);
+    }
+    reader.got.add(sent);
+    reader.lastIndex.set(sent.sender, sent.index);
+    sent.holders.set(life, nowMs);
+  }
+
+  report({ reader, title }: Life, report: SerfReport | SwimReport): void {
+    if (report.kind === "message-outdated" || report.kind === "message-rejected") {
+      this.#problems.push(`${title} reports ${report.kind}`);
+    }
+    if (report.kind !== "events-lost" || report.cause !== "missed") return;
+    reader.lostCount += report.count;
+    reader.mayHaveLostMore ||= report.mayBeMore === true;
+  }
+
+  tick(nowMs: number, isConnected: (a: Life, b: Life) => boolean): void {
+    const running = this.#lives.filter(({ endMs }) => endMs === Infinity);
+    for (const a of running) {
+      for (const b of running.filter((other) => other !== a && isConnected(a, other))) {
+        const links = a.links.get(b) ?? [];
+        const last = links.at(-1);
+        if (last !== undefined && nowMs - last.untilMs < 1_500) last.untilMs = nowMs;
+        else a.links.set(b, [...links, { fromMs: nowMs, untilMs: nowMs }]);
+      }
+    }
+  }
+
+  /** Call it when the cluster is at rest. */
+  problems(): readonly string[] {
+    const all = this.#lives.flatMap(({ sent }) => sent);
+    const survivors = this.#lives.filter(({ endMs }) => endMs === Infinity);
+    for (const life of this.#lives) if (life.leaveMs < Infinity) this.#judgeLeave(life);
+    for (const life of survivors) {
+      this.#judgeReach(life, all);
+      const company = survivors.filter(
+        (other) => other === life || this.#endConnected(life, other),
+      );
+      this.#judgeLoss(life, all, company);
+    }
+    return this.#problems;
+  }
+
+  /** Sentences 1 and 2, and: a newcomer gets no old events. */
+  #judgeReach({ reader, title }: Life, all: readonly Sent[]): void {
+    for (const sent of all.filter(({ name }) => name !== EQUAL)) {
+      const isGot = reader.got.has(sent);
+      if (isGot && this.#isOldFor(reader, sent))
+        this.#problems.push(`${title} gets old ${sent.name}`);
+      if (!isMeantFor(reader, sent) || !isWithinReach(reader, sent)) continue;
+      this.#count("deliveries that were due");
+      if (!isGot)
+        this.#problems.push(`${title} lacks ${sent.name} of ${Math.round(sentMs(sent))} ms`);
+    }
+  }
+
+  /** Sentence 4. */
+  #judgeLeave(life: Life): void {
+    const { leaveMs, sent, title, unsentCount } = life;
+    const stayers = this.#lives.filter(
+      (other) =>
+        other !== life &&
+        other.joinedMs < leaveMs &&
+        other.leaveMs > life.endMs &&
+        other.endMs > life.endMs + EXCHANGE_MS,
+    );
+    const isCalm = this.#isCalm(leaveMs, life.endMs + EXCHANGE_MS);
+    if (isCalm && stayers.length > 0 && unsentCount > 0) {
+      this.#problems.push(`${title} hands ${unsentCount} events not over, for no reason`);
+    }
+    this.#count(unsentCount > 0 ? "leaves that failed to hand over" : "leaves");
+    // Whoever has confirmed may have stopped before it delivered, or have joined after the events.
+    const witnesses = stayers.filter((other) => other.links.has(life) || isCalm);
+    const nowhere = sent.filter(
+      (one) =>
+        one.name !== EQUAL &&
+        witnesses.some(({ reader }) => isMeantFor(reader, one)) &&
+        [...one.holders.keys()].every((holder) => holder === life),
+    );
+    if (nowhere.length > unsentCount) {
+      this.#problems.push(
+        `${title} leaves with ${nowhere.length} events, and tells of ${unsentCount}`,
+      );
+    }
+  }
+
+  /** Sentence 5. @param company - the members that it is connected with in the end. */
+  #judgeLoss({ reader, title }: Life, all: readonly Sent[], company: readonly Life[]): void {
+    // Of a member that has crashed, only the events up to the last one that somebody has got are known to exist.
+    const isKnown = ({ index, sender }: Sent): boolean =>
+      company.some((other) => index <= (other.reader.lastIndex.get(sender) ?? -1));
+    const least = all.filter((sent) => isMeantFor(reader, sent) && isKnown(sent));
+    const most = all.filter((sent) => !this.#isOldFor(reader, sent));
+    const equalCount = (some: readonly Sent[]): number =>
+      some.filter(({ name }) => name === EQUAL).length;
+    const missingCount = (some: readonly Sent[]): number =>
+      some.filter((sent) => !reader.got.has(sent)).length - reader.equalCount;
+    const { lostCount, mayHaveLostMore } = reader;
+    const leastNamed = missingCount(least) + reader.equalCount - equalCount(least);
+    const leastCount = Math.max(leastNamed, missingCount(least));
+    this.#count("losses", lostCount);
+    if (lostCount < leastCount && !mayHaveLostMore) {
+      this.#problems.push(`${title} has lost ${leastCount} or more, and reports ${lostCount}`);
+    }
+    if (lostCount > missingCount(most)) {
+      this.#problems.push(
+        `${title} has lost ${missingCount(most)} at most, and reports ${lostCount}`,
+      );
+    }
+  }
+
+  /** A newcomer stands where its seed stands, and that may have yet to catch up. */
+  #isOldFor({ lives: [first] }: Reader, sent: Sent): boolean {
+    if (first === undefined || sentMs(sent) + WAIT_MS > first.startMs) return false;
+    return this.#isCalm(first.startMs, first.joinedMs);
+  }
+
+  /** Whether no fault was in this time, or so shortly before it that members may still be apart. */
+  #isCalm(fromMs: number, untilMs: number): boolean {
+    return this.#disturbances.every(
+      (one) => one.fromMs > untilMs || one.untilMs + 2 * REMEMBERED_MS < fromMs,
+    );
+  }
+
+  #endConnected(a: Life, b: Life): boolean {
+    const lastMs = Math.max(...[...a.links.values()].map((links) => links.at(-1)?.untilMs ?? 0));
+    const link = a.links.get(b)?.at(-1);
+    return link?.untilMs === lastMs && link.untilMs - link.fromMs > REMEMBERED_MS + EXCHANGE_MS;
+  }
+
+  #count(what: string, by: number = 1): void {
+    this.counts.set(what, (this.counts.get(what) ?? 0) + by);
+  }
+}
+
+/** An event from before the sender's first join counts as sent at that join. */
+function sentMs({ acceptedMs, sender }: Sent): number {
+  return Math.max(acceptedMs, sender.metMs);
+}
+
+function isMeantFor({ lives }: Reader, sent: Sent): boolean {
+  return (lives[0]?.joinedMs ?? Infinity) <= sentMs(sent) && sentMs(sent) < Infinity;
+}
+
+/** Whether the reader was connected for long enough with a member that had the event, and still remembered it. */
+function isWithinReach({ lives }: Reader, sent: Sent): boolean {
+  return [...sent.holders].some(([holder, gotMs]) =>
+    lives.some((life) =>
+      life.links.get(holder)?.some(({ fromMs, untilMs }) => {
+        const endMs = Math.min(untilMs, sentMs(sent) + REMEMBERED_MS);
+        return endMs - Math.max(fromMs, gotMs, sentMs(sent)) >= EXCHANGE_MS;
+      }),
+    ),
+  );
+}

@@ -1,0 +1,48 @@
+/** A share of the histories of `random-history.sim.nightly.test.ts`, and the proof that their judge can fail. */
+import { Campaign } from "@x/simulator";
+import { afterEach, expect, it, vi } from "vitest";
+import { EventRepair } from "../../src/events/event-repair.ts";
+import { EventPace } from "../../src/events/event-pace.ts";
+import { tellHistory } from "./random-history.ts";
+
+const campaign = new Campaign({
+  file: "packages/serf/test/simulation/random-history.sim.nightly.test.ts",
+  seedCount: 30,
+  keptSeeds: [76, 78],
+});
+
+function tellAll(): void {
+  for (const batch of campaign.batches) campaign.run(batch, tellHistory);
+}
+
+afterEach(() => vi.restoreAllMocks());
+
+it("the promise about user events holds in random histories", { timeout: 300_000 }, () => {
+  for (const batch of campaign.batches) {
+    campaign.run(batch, (seed) => {
+      for (const [what, count] of tellHistory(seed)) campaign.count(what, count);
+    });
+  }
+
+  for (const what of [
+    "deliveries that were due",
+    "losses",
+    "leaves",
+    "leaves that failed to hand over",
+  ]) {
+    expect(campaign.counted(what), what).toBeGreaterThan(0);
+  }
+});
+
+it("it is broken without the repair", { timeout: 300_000 }, () => {
+  vi.spyOn(EventRepair.prototype, "handle").mockReturnValue();
+
+  expect(tellAll).toThrow(/ lacks /);
+});
+
+it("it is broken without the hand-over", { timeout: 300_000 }, () => {
+  vi.spyOn(EventRepair.prototype, "unconfirmedCount", "get").mockReturnValue(0);
+  vi.spyOn(EventPace.prototype, "waitingCount", "get").mockReturnValue(0);
+
+  expect(tellAll).toThrow(/ leaves with /);
+});

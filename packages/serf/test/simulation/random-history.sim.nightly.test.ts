@@ -1,0 +1,15 @@
+import { Campaign } from "@x/simulator";
+import { it } from "vitest";
+import { tellHistory } from "./random-history.ts";
+
+const campaign = new Campaign({
+  file: "packages/serf/test/simulation/random-history.sim.nightly.test.ts",
+  seedCount: 500,
+  environment: process.env,
+});
+
+it.each(campaign.batches)(
+  "the promise about user events holds in a random history ($title)",
+  (batch) => campaign.run(batch, tellHistory),
+  600_000,
+);

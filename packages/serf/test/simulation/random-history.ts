@@ -1,0 +1,248 @@
+/**
+ * A whole history, drawn at random: members start, join, send, leave, crash and restart, and the network is cut, in
+ * any combination. `checkers/five-sentences.ts` judges it.
+ */
+import { SeededRandom, type Outage } from "@x/simulator";
+import { Cluster } from "../support/cluster.ts";
+import { MemorySnapshot } from "../support/memory-snapshot.ts";
+import { EQUAL, FiveSentences, type Life } from "./checkers/five-sentences.ts";
+import { ListFromEvents } from "./checkers/list-from-events.ts";
+
+const ACTION_COUNT = 12;
+const MOST_MEMBERS = 6;
+/** Time for a reconnect, and then to give up what nobody has. */
+const SETTLE_MS = 150_000;
+
+/** @returns what has happened, by kind. @throws {Error} if the promise is broken. */
+export function tellHistory(seed: number): ReadonlyMap<string, number> {
+  const history = new History(seed);
+  const problems = history.run();
+  if (problems.length === 0) return history.judge.counts;
+  throw new Error([...problems.slice(0, 5), "history:", ...history.lines].join("\n"));
+}
+
+class History {
+  readonly judge = new FiveSentences();
+  readonly lines: string[] = [];
+  readonly #lists = new ListFromEvents();
+  readonly #random: SeededRandom;
+  readonly #cluster: Cluster;
+  readonly #lives = new Map<string, Life>();
+  readonly #snapshots = new Map<string, MemorySnapshot>();
+  #cut: { readonly side: readonly string[]; readonly outage: Outage } | undefined;
+  #isTalking = true;
+
+  constructor(seed: number) {
+    const random = new SeededRandom(seed).fork("history");
+    const maxMs = random.pick([1, 1, 10, 40, 150]);
+    const lossRatio = random.pick([0, 0, 0.03]);
+    this.#random = random;
+    this.lines.push(`latency up to ${maxMs} ms, loss ${lossRatio}`);
+    this.#cluster = new Cluster({
+      seed,
+      memberCount: 0,
+      network: { latency: { kind: "uniform", minMs: maxMs / 2, maxMs }, lossRatio },
+      options: { userEventSizeLimit: 9_216 },
+      onEvent: (name, event, nowMs) => {
+        const life = this.#lives.get(name);
+        if (life !== undefined) this.judge.hear(life, event, nowMs);
+        this.#lists.hear(name, event);
+      },
+    });
+  }
+
+  get #nowMs(): number {
+    return this.#cluster.simulation.nowMs;
+  }
+
+  run(): readonly string[] {
+    const random = this.#random;
+    const { simulation } = this.#cluster;
+    for (let count = 2 + random.below(3); count > 0; count -= 1) this.#startNew();
+    this.#talk(random.pick([200, 1_000, 10_000]));
+    this.#watch();
+    for (let count = 0; count < ACTION_COUNT; count += 1) {
+      simulation.runFor(random.between(0, random.pick([50, 2_000, 10_000, 60_000])));
+      this.#act();
+    }
+    simulation.runUntil(() => this.#cut?.outage.isOver !== false, { withinMs: 400_000 });
+    simulation.runFor(random.between(0, 5_000));
+    this.#isTalking = false;
+    simulation.runFor(SETTLE_MS);
+    this.#readReports();
+    const living = this.#living();
+    const lists = living.flatMap(({ name }) => this.#lists.differences(this.#cluster.core(name)));
+    return [...this.judge.problems(), ...lists];
+  }
+
+  #act(): void {
+    const random = this.#random;
+    const living = this.#living();
+    const one = random.pick(living);
+    // Somebody must stay, through whom others can join.
+    const mayGo = living.some((other) => other !== one && other.joinedMs < Infinity);
+    const action = random.pick([
+      "start",
+      "job",
+      "burst",
+      "cut",
+      "cut",
+      "restart",
+      "crash",
+      "leave",
+    ]);
+    if (action === "cut") return this.#split();
+    if (action === "burst") return this.#burst(one);
+    if (action === "start" || action === "job") {
+      if (living.length >= MOST_MEMBERS) return;
+      const life = this.#startNew();
+      if (action === "start") return;
+      this.#burst(life);
+      if (mayGo || one.joinedMs < Infinity) this.#leave(life);
+    } else if (action === "leave" && mayGo) {
+      this.#burst(one);
+      this.#leave(one);
+    } else if (mayGo) {
+      this.#stop(one, "crashes");
+      if (action === "crash") return;
+      const downMs = random.between(0, random.pick([100, 10_000, 100_000]));
+      const previous = one.joinedMs < Infinity && random.chance(0.7) ? one : undefined;
+      this.#cluster.simulation.after(downMs, () => this.#start(one.name, previous));
+    }
+  }
+
+  #startNew(): Life {
+    return this.#start(`ip-10-0-1-${this.#lives.size}`, undefined);
+  }
+
+  /** @param previous - the life whose snapshot this one reads. */
+  #start(name: string, previous: Life | undefined): Life {
+    const cluster = this.#cluster;
+    const isFirst = this.#lives.size === 0;
+    const isRestart = this.#lives.has(name);
+    this.#readReports();
+    const life = this.judge.start(name, previous, this.#nowMs);
+    this.#note(`${life.title} starts${previous ? " from its snapshot" : ""}`);
+    this.#lives.set(name, life);
+    this.#lists.restarted(name);
+    const snapshot = (previous && this.#snapshots.get(name)) ?? new MemorySnapshot();
+    this.#snapshots.set(name, snapshot);
+    const setup = { recovered: snapshot.recover(), environment: { snapshot: snapshot.open() } };
+    if (isRestart) cluster.restart(name, setup);
+    else cluster.add(name, setup);
+    if (!isRestart && this.#cut?.outage.isOver === false) this.#cutOff(this.#cut.side);
+    if (isFirst) life.joinedMs = life.metMs = this.#nowMs;
+    else this.#join(life);
+    if (this.#random.chance(0.5)) this.#send(life);
+    return life;
+  }
+
+  /** As `retryJoin` does. */
+  #join(life: Life): void {
+    const cluster = this.#cluster;
+    if (life.endMs < Infinity || cluster.core(life.name).state !== "alive") return;
+    const again = (): void => cluster.simulation.after(2_000, () => this.#join(life));
+    const seeds = this.#living().filter((other) => other !== life && other.joinedMs < Infinity);
+    if (seeds.length === 0) return again();
+    const seed = this.#random.pick(seeds);
+    const target = { endpoint: cluster.core(seed.name).localMember.endpoint, text: seed.name };
+    cluster.call(life.name, (core, nowMs) =>
+      core.join([target], { ignoreOldEvents: true }, nowMs, ({ joinedCount }) => {
+        if (joinedCount === 0 || life.endMs < Infinity) return again();
+        life.joinedMs = this.#nowMs;
+        this.#note(`${life.title} has joined ${seed.title}`);
+      }),
+    );
+  }
+
+  #leave(life: Life): void {
+    this.#note(`${life.title} leaves`);
+    life.leaveMs = this.#nowMs;
+    const stop = (): void => this.#cluster.simulation.after(0, () => this.#stop(life, "has left"));
+    this.#cluster.call(life.name, (core, nowMs) =>
+      core.leave(nowMs, stop, (count) => (life.unsentCount = count)),
+    );
+  }
+
+  #stop(life: Life, how: string): void {
+    this.#note(`${life.title} ${how}, unsent ${life.unsentCount}`);
+    this.judge.stop(life, this.#nowMs);
+    this.#cluster.simulation.crash(life.name, this.#random.pick(["process", "machine"]));
+  }
+
+  #split(): void {
+    if (this.#cut?.outage.isOver === false) return;
+    const random = this.#random;
+    const side = this.#cluster.names.filter(() => random.chance(0.4));
+    const forMs = random.between(5_000, random.pick([20_000, 90_000, 300_000]));
+    this.#note(`cut of ${Math.round(forMs)} ms: ${side.join(" ")}`);
+    this.judge.disturb(this.#nowMs, this.#nowMs + forMs);
+    this.#cutOff(side);
+    this.#cluster.simulation.after(forMs, () => this.#cut?.outage.heal());
+    // The moments around the end of a cut are the hardest.
+    for (const life of this.#living()) {
+      const atMs = forMs + random.between(-5_000, 2_000);
+      this.#cluster.simulation.after(atMs, () => this.#send(life));
+    }
+  }
+
+  #cutOff(side: readonly string[]): void {
+    this.#cut?.outage.heal();
+    const others = this.#cluster.names.filter((name) => !side.includes(name));
+    this.#cut = { side, outage: this.#cluster.simulation.partition([side, others]) };
+  }
+
+  #burst(life: Life): void {
+    const count = this.#random.pick([1, 5, 30, 300]);
+    this.#note(`${life.title} sends ${count}`);
+    for (let index = 0; index < count; index += 1) this.#send(life);
+  }
+
+  #talk(meanPauseMs: number): void {
+    if (!this.#isTalking) return;
+    const living = this.#living();
+    if (living.length > 0) this.#send(this.#random.pick(living));
+    const pauseMs = this.#random.between(0, 2 * meanPauseMs);
+    this.#cluster.simulation.after(pauseMs, () => this.#talk(meanPauseMs));
+  }
+
+  #send(life: Life): void {
+    if (!this.#living().includes(life)) return;
+    const random = this.#random;
+    const name = this.judge.send(life, random.chance(0.1), this.#nowMs);
+    const bytes = name === EQUAL ? 1 : random.chance(0.01) ? 4_000 : random.pick([0, 10, 400]);
+    this.#cluster.call(life.name, (core, nowMs) =>
+      core.userEvent(name, new Uint8Array(bytes), { coalesce: false }, nowMs),
+    );
+  }
+
+  /** Tells the judge every second who is connected with whom. */
+  #watch(): void {
+    const cluster = this.#cluster;
+    const side = this.#cut?.outage.isOver === false ? this.#cut.side : [];
+    const sees = (a: Life, b: Life): boolean => cluster.status(a.name, b.name) === "alive";
+    this.judge.tick(
+      this.#nowMs,
+      (a, b) => side.includes(a.name) === side.includes(b.name) && sees(a, b) && sees(b, a),
+    );
+    cluster.simulation.after(1_000, () => this.#watch());
+  }
+
+  #readReports(): void {
+    for (const { name, report } of this.#cluster.reports.splice(0)) {
+      const life = this.#lives.get(name);
+      if (life !== undefined) this.judge.report(life, report);
+    }
+  }
+
+  /** The members that run, and have not begun to leave. */
+  #living(): readonly Life[] {
+    return [...this.#lives.values()].filter(
+      (life) => Math.min(life.endMs, life.leaveMs) === Infinity,
+    );
+  }
+
+  #note(text: string): void {
+    this.lines.push(`${Math.round(this.#nowMs)} ms: ${text}`);
+  }
+}

@@ -1,0 +1,57 @@
+import { describe, expect, it } from "vitest";
+import { SnapshotLog } from "../../src/snapshot/snapshot-log.ts";
+import { replaySnapshot, SnapshotState } from "../../src/snapshot/snapshot-state.ts";
+
+const options = { rejoinAfterLeave: false };
+const POSITIONS = { cluster: 77, runs: [{ id: 5, next: 3, lastTime: 8n }], eventLamportTime: 9n };
+
+function replay(text: string): SnapshotState {
+  return replaySnapshot(new TextEncoder().encode(text), options).state;
+}
+
+/** A numbered event, and then a plain one. */
+function written(): string {
+  const log = new SnapshotLog(new SnapshotState(options));
+  log.recordCluster(77, 0);
+  log.recordRun({ id: 5, next: 3, lastTime: 8n }, 0);
+  for (const lamportTime of [8n, 9n]) log.record({ kind: "user", lamportTime }, 1n, 0);
+  return new TextDecoder().decode(log.takePending());
+}
+
+describe("the positions in a snapshot", () => {
+  it("are comments to other programs, and survive a compaction", () => {
+    const text = written();
+
+    expect(text.split("\n").filter((line) => !line.startsWith("#"))).toEqual([
+      "event-clock: 8",
+      "event-clock: 9",
+      "",
+    ]);
+    expect(replay(text).copy()).toMatchObject(POSITIONS);
+    expect(replay(replay(text).compactedText()).copy()).toMatchObject(POSITIONS);
+  });
+
+  it.each(["event-clock: 10\n", "leave\n"])(
+    "do not count after another program has added %j",
+    (line) => {
+      const { cluster, runs } = replay(written() + line).copy();
+
+      expect([cluster, runs]).toEqual([undefined, undefined]);
+    },
+  );
+
+  it.each(["# run: 5 x 1", "# run: 999999999999999 1 1", "# run: 6 9999999999 1", "# cluster: 3"])(
+    "are not changed by the comment %j",
+    (line) => {
+      expect(replay(`${written()}${line}\n`).copy()).toMatchObject({ ...POSITIONS, problems: [] });
+    },
+  );
+});
+
+it("a clock that no start believes is replaced by the next time", () => {
+  const state = replay(`event-clock: ${2n ** 64n - 1n}\n`);
+
+  new SnapshotLog(state).record({ kind: "user", lamportTime: 4n }, 1n, 0);
+
+  expect(state.eventLamportTime).toBe(4n);
+});
