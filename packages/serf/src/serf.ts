@@ -7,7 +7,6 @@
  *
  * This file creates and connects the parts; each part has its own file. Read next: `membership.ts`,
  * `message-intake.ts`, `query.ts`, `query-responder.ts`.
- *
  * Source: the whole Serf specification.
  */
 import {
@@ -86,11 +85,9 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     const options = withNewerDefaults(given);
     const hooks = swimHooks(options, () => parts);
     this.#swim = new Swim(options.swim, environment, hooks);
-    const context = new SerfContext(options, environment, this.#swim);
-    this.#context = context;
+    const context = (this.#context = new SerfContext(options, environment, this.#swim));
     this.#coordinates = options.disableCoordinates ? undefined : new CoordinateExchange(context);
-    const chain = new EventChain(context);
-    this.#chain = chain;
+    const chain = (this.#chain = new EventChain(context));
     const intents = new IntentBuffer(options.intentNameLimit);
     const membership = new Membership(context, {
       intents,
@@ -260,11 +257,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return keyring !== undefined && !keyring.isEmpty;
   }
   /** The three clocks. The value of each is the next time to use. */
-  get lamportTimes(): {
-    readonly member: bigint;
-    readonly event: bigint;
-    readonly query: bigint;
-  } {
+  get lamportTimes(): Readonly<Record<"member" | "event" | "query", bigint>> {
     const { member, event, query } = this.#context.clocks;
     return { member: member.time, event: event.time, query: query.time };
   }

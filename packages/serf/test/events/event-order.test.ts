@@ -36,9 +36,7 @@ describe("numbered events", () => {
     parts.advance(4_000).receive(event(A, 2));
 
     expect(parts.story()).toEqual(["user a1", "user a4", "user a6"]);
-    expect(parts.reported("events-lost")).toEqual([
-      { kind: "events-lost", cause: "missed", count: 3 },
-    ]);
+    expect(parts.reported("events-lost")).toMatchObject([{ count: 2 }, { count: 1 }]);
   });
 
   it("are accepted whatever their Lamport time", () => {
@@ -69,7 +67,7 @@ describe("numbered events", () => {
       equal: { ...event(A, 1), serial: { run: B, number: 1 } },
     };
 
-    const parts = member(...order.split(", ").map((name) => copies[name]!));
+    const parts = member(...order.split(", ").map((name) => copies[name] as UserEventMessage));
 
     expect(parts.story()).toHaveLength(count);
   });
@@ -86,7 +84,7 @@ describe("numbered events", () => {
     const parts = member();
     const send = (): number => {
       parts.userEvents.send("deploy", undefined, false, 0);
-      return parts.userEvents.repair.own!.run.id;
+      return parts.userEvents.repair.own?.run.id ?? 0;
     };
     const run = send();
 

@@ -36,7 +36,7 @@ function talk(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
 
 /** `a` pings `b`. @returns the messages that follow, the summary first. */
 function ping(a: SerfParts, b: SerfParts): readonly Uint8Array[] {
-  const summary = b.userEvents.repair.summaryForAck(b.nowMs)!;
+  const summary = b.userEvents.repair.summaryForAck(b.nowMs) as Uint8Array;
   a.intake.handle(summary, a.nowMs);
   return [summary, ...talk(a, b)];
 }
@@ -99,7 +99,7 @@ describe("a comparison of events", () => {
     const question = ping(a, b).find((one) => {
       const message = decodeRepairMessage(one);
       return message?.kind === "question" && message.wanted.length > 0;
-    })!;
+    }) as Uint8Array;
     const bytesOfTenSeconds = (): number => {
       for (let count = 0; count < 200; count += 1) b.advance(50).intake.handle(question, b.nowMs);
       return sent(b).reduce((sum, { length }) => sum + length, 0);

@@ -5,11 +5,18 @@ import { decodeMessageOf } from "../../src/wire/message-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 const payload = new Uint8Array(9_000);
-const large = Array.from({ length: 2_200 }, (_, index) => {
-  const name = String(index).padStart(4);
-  return { kind: "user-event", lamportTime: 5n, name, payload, coalesce: false } as const;
-});
-const fittingCount = Math.floor(STATE_BYTES_LIMIT / eventBytes(large[0]!));
+const event = {
+  kind: "user-event",
+  lamportTime: 5n,
+  name: "1234",
+  payload,
+  coalesce: false,
+} as const;
+const large = Array.from({ length: 2_200 }, (_, index) => ({
+  ...event,
+  name: String(index).padStart(4),
+}));
+const fittingCount = Math.floor(STATE_BYTES_LIMIT / eventBytes(event));
 
 it("merges a large state in slices, takes only its latest 8 MiB, and says what it has dropped", () => {
   const parts = new SerfParts().mergeEvents(large);
@@ -25,8 +32,8 @@ it("merges a large state in slices, takes only its latest 8 MiB, and says what i
 
 it("writes only the last times, each in its slot of the ring (Serf specification §3.3), and at most 8 MiB", () => {
   const parts = new SerfParts({ options: { eventBufferSlots: 4 } });
-  for (const event of large.slice(0, 1_000)) parts.receive(event);
-  for (const lamportTime of [1n, 2n, 6n]) parts.receive({ ...large[0]!, lamportTime });
+  for (const one of large.slice(0, 1_000)) parts.receive(one);
+  for (const lamportTime of [1n, 2n, 6n]) parts.receive({ ...event, lamportTime });
 
   const slots = decodeMessageOf("push-pull", parts.pushPull.encode(true)).events;
 

@@ -78,7 +78,9 @@ it.each(cases)("after $title in $way, all talk, and a forced leave holds", ({ ti
   const reports = cluster.reports.map(({ report }) =>
     "code" in report ? report.code : report.kind,
   );
-  expect(reports).toContain(times[0]! > FREE_TIME ? "clock-jump" : "clock-jumped");
+  expect(reports).toContain(
+    times.every((time) => time > FREE_TIME) ? "clock-jump" : "clock-jumped",
+  );
   expect(reports).not.toContain("events-lost");
 });
 
