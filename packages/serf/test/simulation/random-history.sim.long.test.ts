@@ -30,7 +30,7 @@ it("the promise about user events holds in random histories", { timeout: 300_000
     "leaves",
     "leaves that failed to hand over",
   ]) {
-    expect(campaign.counted(what), what).toBeGreaterThan(0);
+    expect([what, campaign.counted(what) > 0]).toEqual([what, true]);
   }
 });
 
