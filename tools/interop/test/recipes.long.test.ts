@@ -18,7 +18,13 @@ import {
   until,
 } from "../src/agent-process.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
-import { recipeEnvironment, recipes, root, startCluster } from "../src/recipe-cluster.ts";
+import {
+  recipeEnvironment,
+  recipes,
+  root,
+  startCluster,
+  startMember,
+} from "../src/recipe-cluster.ts";
 import { WebService } from "../src/web-service.ts";
 
 const ours = ourProgram();
@@ -158,7 +164,7 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
     const port = await freePort();
     await new Promise<void>((resolve) => bait.listen(port, "127.0.0.1", resolve));
     const node = `-rpc-addr=127.0.0.1:${port}`;
-    const agent = await group.start(ours, { node, flags: ["-tag=role=db"] });
+    const agent = await startMember(group, ours, { node, flags: ["-tag=role=db"] });
 
     const { stdout } = await run(`${recipes}/nearest-replica/nearest.sh`, ["db"], {
       env: { ...process.env, ...recipeEnvironment(ours, agent.rpcPort) },
