@@ -12,7 +12,6 @@ import { startSerfTelling } from "../start-serf.ts";
 import {
   type BegunQuery,
   type MemberList,
-  processTimeMs,
   type QueryProgress,
   type SentEvent,
 } from "./thread-values.ts";
@@ -55,13 +54,17 @@ class Root {
     this.member.close().catch(() => undefined);
   }
 
+  nowMs(): number {
+    return performance.now();
+  }
+
   membersSince(known: number | undefined): MemberList | undefined {
     const revision = this.member.memberRevision;
     return revision === known ? undefined : { revision, members: this.member.members };
   }
 
   respond(key: number, payload: Payload): void {
-    const respond = this.#received.find(key, processTimeMs());
+    const respond = this.#received.find(key, this.nowMs());
     if (respond === undefined)
       throw new SerfError("past-deadline", "response is past the deadline");
     respond(payload);
@@ -99,7 +102,7 @@ class Root {
   #sent(event: SerfEvent): SentEvent {
     if (event.kind !== "query") return event;
     const { respond, ...query } = event;
-    const sentMs = processTimeMs();
+    const sentMs = this.nowMs();
     const key = (this.#lastKey += 1);
     this.#received.add(key, respond, sentMs + query.timeoutMs, sentMs);
     return { ...query, key, sentMs };

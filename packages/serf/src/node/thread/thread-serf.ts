@@ -29,7 +29,6 @@ import type {
 import {
   type BegunQuery,
   type MemberList,
-  processTimeMs,
   type QueryProgress,
   type SentEvent,
 } from "./thread-values.ts";
@@ -54,6 +53,8 @@ export class ThreadSerf implements LocalSerf {
   readonly #thread: MemberThread;
   readonly #events: EventBuffer<SerfEvent | Overflow>;
   #list: MemberList | undefined;
+  /** The thread's time minus the program's: they need not count from the same moment. */
+  #offsetMs: number | undefined;
   #ready: Promise<void> | undefined;
   #markClosed: () => void = () => undefined;
   /** Why a file or socket could not be closed. */
@@ -225,7 +226,7 @@ export class ThreadSerf implements LocalSerf {
   eventOf(sent: SentEvent): SerfEvent | undefined {
     if (sent.kind !== "query") return sent;
     const { key, sentMs, ...query } = sent;
-    const timeoutMs = query.timeoutMs - (processTimeMs() - sentMs);
+    const timeoutMs = query.timeoutMs - (this.#threadNowMs() - sentMs);
     if (timeoutMs < 0) return undefined;
     return { ...query, timeoutMs, respond: this.#responder(key) };
   }
@@ -244,6 +245,12 @@ export class ThreadSerf implements LocalSerf {
     await this.#thread.end();
     this.#events.close();
     this.#markClosed();
+  }
+
+  #threadNowMs(): number {
+    if (this.#thread.isEnded) return Infinity;
+    this.#offsetMs ??= this.#thread.call<number>("nowMs") - this.clock.nowMs();
+    return this.clock.nowMs() + this.#offsetMs;
   }
 
   /** It stands apart from `eventOf`, so that the function keeps nothing of the query in memory. */

@@ -3,16 +3,11 @@ import type { Member } from "../../member.ts";
 import type { MemberEvent, QueryEvent, UserEvent } from "../../serf-event.ts";
 import type { RunningQuery } from "../running-serf.ts";
 
-/** An event. A query has a key, with which the program answers it, and its `processTimeMs`. */
+/** An event. A query has a key, with which the program answers it, and the thread's time. */
 export type SentEvent =
   | MemberEvent
   | UserEvent
   | (Omit<QueryEvent, "respond"> & { readonly key: number; readonly sentMs: number });
-
-/** A monotonic time that is the same in all threads of a process. */
-export function processTimeMs(): number {
-  return Number(process.hrtime.bigint()) / 1_000_000;
-}
 
 /** What may still change about a query. */
 export interface QueryProgress extends Pick<RunningQuery, "lamportTime" | "expected"> {
