@@ -58,9 +58,22 @@ export async function followServices(
   return followedServices(follower.kept.catalogue, follower);
 }
 
-/** Whether an agent sends a query that names one member straight to it. @internal */
-export function asksDirectly(stats: Awaited<ReturnType<RpcClient["stats"]>>): boolean {
-  return stats["runtime"]?.["version"]?.startsWith("go") === false;
+/**
+ * Tells whether an agent sends a query that names one member straight to it, as those do that have
+ * the calls for instances. It asks when the answer is first needed, and says no until it knows.
+ *
+ * @internal
+ */
+export function directness(client: RpcClient): () => boolean {
+  let isDirect = false;
+  let asking: Promise<unknown> | undefined;
+  return () => {
+    asking ??= client.services.list().then(
+      () => (isDirect = true),
+      () => (isDirect = false),
+    );
+    return isDirect;
+  };
 }
 
 class RpcFollower {
@@ -71,7 +84,7 @@ class RpcFollower {
   /** `undefined` while the agent is away. */
   #client: RpcClient | undefined;
   #self = "";
-  #isDirect = false;
+  #isDirect = (): boolean => false;
   #ended: Promise<void> = Promise.resolve();
 
   constructor(client: RpcClient, { waitMs, makesTries = true, onWarning }: FollowServicesOptions) {
@@ -82,7 +95,7 @@ class RpcFollower {
       {
         clock: systemClock,
         ask: async (query) => this.#client?.query(query),
-        isDirect: () => this.#isDirect,
+        isDirect: () => this.#isDirect(),
         tryConnection: makesTries ? tryTcp : undefined,
         warn: this.#warn,
       },
@@ -147,7 +160,7 @@ class RpcFollower {
   async #meet(client: RpcClient): Promise<void> {
     const stats = await this.#inTime((signal) => client.stats({ signal }));
     this.#self = stats["agent"]?.["name"] ?? "";
-    this.#isDirect = asksDirectly(stats);
+    this.#isDirect = directness(client);
   }
 
   /** @returns how many members there are. */

@@ -6,7 +6,7 @@
 export * from "@x/serf/services";
 export type { FollowedServices, FollowServicesOptions } from "@x/serf/services/node";
 export { AgentCatalogue, type AgentView } from "../catalogue/agent-catalogue.ts";
-export { asksDirectly, followServices } from "../catalogue/follow-services.ts";
+export { directness, followServices } from "../catalogue/follow-services.ts";
 export { forwardedCalls, ServiceError } from "../service-calls.ts";
 export type {
   Drain,

@@ -41,6 +41,12 @@ export const renderCommand: Command = {
       "Wait until nothing has changed for MIN, but at most for MAX.",
       { shownDefault: DEFAULT_WAIT },
     ),
+    valueFlag(
+      "text",
+      "heartbeat",
+      "id",
+      "Report to the ttl check of this instance whether files and commands succeed, every 5 s.",
+    ),
     ...connectionFlags,
   ],
   async run(invocation) {
@@ -60,10 +66,11 @@ export const renderCommand: Command = {
     } catch (error) {
       return fail(terminal, `Error: ${errorText(error)}`);
     }
+    const heartbeatId = textFlag(flags, "heartbeat");
     return withGatewayAgent(invocation, ({ agent }) =>
       booleanFlag(flags, "dry")
         ? printAll(terminal, agent, jobs)
-        : writeAll(terminal, { agent, jobs, wait }, hangUps),
+        : writeAll(terminal, { agent, jobs, wait, heartbeatId }, hangUps),
     );
   },
 };

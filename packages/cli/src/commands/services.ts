@@ -3,7 +3,7 @@ import { didYouMean, jsonText } from "@x/agent/flags";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
 import {
   type CatalogueView,
-  fetchCheckOutputs,
+  fetchInstanceDetails,
   followServices,
   isSameService,
   serviceJson,
@@ -90,11 +90,11 @@ async function listInstances(
     const names = catalogue.services().map((each) => each.name);
     return fail(terminal, `No member has a service "${name}".${didYouMean(name, names)}`);
   }
-  const outputs = await fetchCheckOutputs(service.instances, (query) => client.query(query));
+  const details = await fetchInstanceDetails(service.instances, (query) => client.query(query));
   if (textFlag(flags, "format") === "json") {
-    terminal.writeOut(`${shownJson(terminal, jsonText(serviceJson(service, outputs)))}\n`);
+    terminal.writeOut(`${shownJson(terminal, jsonText(serviceJson(service, details)))}\n`);
   } else {
-    const { instances } = serviceJson(service, outputs);
+    const { instances } = serviceJson(service, details);
     const hasIds = instances.some(({ id }) => !isSameService(id, name));
     const rows = instances.map((each) =>
       instanceCells(each).toSpliced(1, 0, ...(hasIds ? [lineText(each.id)] : [])),

@@ -14,7 +14,7 @@ import {
   type RpcEvent,
   type Subscription,
 } from "@x/agent/rpc-client";
-import { AgentCatalogue, asksDirectly, forwardedCalls, type ServiceCalls } from "@x/agent/services";
+import { AgentCatalogue, directness, forwardedCalls, type ServiceCalls } from "@x/agent/services";
 import { tryTcp } from "@x/serf/services/node";
 import { systemClock } from "@x/swim/internal";
 import type { Coordinate } from "@x/vivaldi";
@@ -79,7 +79,7 @@ export class RemoteAgent implements GatewayAgent {
   readonly #heartbeat: NodeJS.Timeout;
   #connection: WatchedConnection | undefined;
   #name = "";
-  #isDirect = false;
+  #isDirect = (): boolean => false;
   #missing: readonly MissingMember[] = [];
   /** What the operator was last told about a fault; empty = all is well. */
   #toldFault = "";
@@ -109,7 +109,7 @@ export class RemoteAgent implements GatewayAgent {
       clock: systemClock,
       // An agent answers a query's request at once, and sends the members' answers between others.
       ask: async (query) => this.#link.client?.query(query),
-      isDirect: () => this.#isDirect,
+      isDirect: () => this.#isDirect(),
       tryConnection: tryTcp,
       warn: (text) => remote.onChange?.(text),
     });
@@ -252,9 +252,8 @@ export class RemoteAgent implements GatewayAgent {
       },
     });
     const events = await connection.call(allEvents);
-    const stats = await connection.call(() => client.stats());
-    this.#name = stats["agent"]?.["name"] ?? "";
-    this.#isDirect = asksDirectly(stats);
+    this.#name = (await connection.call(() => client.stats()))["agent"]?.["name"] ?? "";
+    this.#isDirect = directness(client);
     this.#connection = connection;
     if (this.#wasAway) this.events.pushGap("agent-connection-lost");
     this.#wasAway = false;

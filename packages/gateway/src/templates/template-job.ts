@@ -49,6 +49,8 @@ export class TemplateJob {
   /** What was last written to a target that cannot be read again, such as the null device. */
   #written: Buffer | undefined;
   #isCommandDue = false;
+  #writeFault = "";
+  #commandFault = "";
   /** The members that were drained at the last rendering. */
   #examinedDrains: ReadonlySet<string> = new Set();
   #hasReportedDrain = false;
@@ -67,6 +69,11 @@ export class TemplateJob {
     job.#isCommandDue =
       spec.command !== "" && (await statsOf(dueMarkOf(spec.target))) !== undefined;
     return job;
+  }
+
+  /** Why the last update has failed; empty if it has not. @internal */
+  get fault(): string {
+    return this.#writeFault || this.#commandFault;
   }
 
   /** Reads the template again. If it has an error now, that is reported, and the old one stays. */
@@ -113,6 +120,7 @@ export class TemplateJob {
     { doubt, signal }: WriteOptions,
   ): Promise<JobOutcome> {
     const { target, command } = this.spec;
+    this.#writeFault = "";
     try {
       const text = this.render(list);
       // Bytes are compared, because a text that is no valid Unicode is changed when it is written.
@@ -125,7 +133,8 @@ export class TemplateJob {
       await replaceFile(target, text, NEW_FILE_MODE);
       this.#written = stats?.isFile() === false ? bytes : undefined;
     } catch (error) {
-      this.#report(`${target} stays as it was: ${(error as Error).message}`);
+      this.#writeFault = `${target} stays as it was: ${(error as Error).message}`;
+      this.#report(this.#writeFault);
       return "failed";
     }
     this.#report(`${target} was written`);
@@ -163,8 +172,9 @@ export class TemplateJob {
       fault === undefined ? rm(mark, { force: true }) : writeFile(mark, "", { flag: "wx" });
     // The mark may be there already. In a read-only folder, only this process remembers.
     await marked.catch(() => {});
-    if (fault !== undefined)
-      this.#report(`${target} was written, but its command failed: ${fault}`);
+    this.#commandFault =
+      fault === undefined ? "" : `${target} was written, but its command failed: ${fault}`;
+    if (fault !== undefined) this.#report(this.#commandFault);
   }
 
   async #checkFault(text: string, signal: AbortSignal | undefined): Promise<string | undefined> {

@@ -9,6 +9,7 @@ import { RpcError } from "@x/agent/rpc-client";
 import type { GatewayAgent, TrustedList } from "../agent/gateway-agent.ts";
 import { silentMembers } from "../agent/silent-members.ts";
 import { trustedList } from "../agent/trusted-list.ts";
+import { TemplateHeartbeat } from "./template-heartbeat.ts";
 import { TemplateJob } from "./template-job.ts";
 
 /** How long to wait for further changes, so that they cause only one update. */
@@ -39,6 +40,8 @@ export interface TemplateRunnerOptions {
   readonly wait: ChangeWait;
   /** Called with texts for the operator that are about no single file. */
   readonly report?: (text: string) => void;
+  /** The id of an instance on the agent's member, to whose `ttl` check the result of each update goes. */
+  readonly heartbeatId?: string | undefined;
 }
 
 /** Everything that decides what is in the files. */
@@ -53,6 +56,7 @@ interface Basis {
 export class TemplateRunner {
   readonly #options: TemplateRunnerOptions;
   readonly #closing = new AbortController();
+  readonly #heartbeat: TemplateHeartbeat | undefined;
   /** That of the last update; `undefined` if the agent was not ready. */
   #basis: Basis | undefined;
   /** How many updates in a row have failed. */
@@ -61,7 +65,9 @@ export class TemplateRunner {
   #isReloadWanted = false;
 
   constructor(options: TemplateRunnerOptions) {
+    const { agent, heartbeatId = "", report = () => {} } = options;
     this.#options = options;
+    if (heartbeatId !== "") this.#heartbeat = new TemplateHeartbeat(agent, heartbeatId, report);
   }
 
   /**
@@ -82,7 +88,10 @@ export class TemplateRunner {
     this.#basis = basis;
     this.#failureCount = isWell ? 0 : this.#failureCount + 1;
     this.#updatedMs = performance.now();
-    return isWell && basis !== undefined && !signal.aborted;
+    if (signal.aborted) return false;
+    const faults = jobs.map(({ fault }) => fault).filter((fault) => fault !== "");
+    const isReported = (await this.#heartbeat?.send(faults.join("; "))) ?? true;
+    return isWell && isReported && basis !== undefined;
   }
 
   /**
@@ -107,6 +116,7 @@ export class TemplateRunner {
   /** Also ends a command that is running. */
   close(): void {
     this.#closing.abort();
+    this.#heartbeat?.close();
   }
 
   /** Waits until an update is due. @returns `false` if the runner was closed. */

@@ -90,6 +90,7 @@ const beside: Scene = {
     "command render -dry": "changes nothing",
     "command render -check": "keeps the old file",
     "command render -wait": "follows a change",
+    "command render -heartbeat": ["passing", "critical"],
     "command top": "shows the member",
   },
   async play(stage) {
@@ -150,10 +151,15 @@ async function render(stage: Stage, agent: AgentProcess) {
   const run = (...words: string[]) => agent.command(agent.program, ["render", template, ...words]);
   const dry = await run("-dry");
   const wasDry = dry.stdout.includes("one") && stage.read("out") === "";
-  const once = await run("-once");
+  const { services } = await stage.client(agent);
+  await services.register([{ name: "render", check: { ttl: "30s" } }]);
+  const reported = async () => (await services.list()).instances[0]?.state;
+  const once = await run("-once", "-heartbeat=render");
+  const afterSuccess = await reported();
   const written = stage.read("out");
   stage.write("out", "old");
-  await run("-once", "-check=false");
+  await run("-once", "-check=false", "-heartbeat=render");
+  const afterFailure = await reported();
   const checked = stage.read("out");
   stage.background(["render", `-rpc-addr=${agent.rpc}`, template, "-wait=10ms:100ms"]);
   await until("the file", () => stage.read("out") === "one");
@@ -166,6 +172,7 @@ async function render(stage: Stage, agent: AgentProcess) {
     "command render -dry": wasDry && "changes nothing",
     "command render -check": checked === "old" && "keeps the old file",
     "command render -wait": "follows a change",
+    "command render -heartbeat": [afterSuccess, afterFailure],
   };
 }
 

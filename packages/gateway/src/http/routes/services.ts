@@ -7,6 +7,7 @@ import {
   serviceJson,
 } from "@x/serf/services";
 import * as z from "zod";
+import { instanceDetails } from "../../agent/instance-details.ts";
 import { asServed } from "../../agent/served-instances.ts";
 import { currentCatalogue, trustedCatalogue } from "../../agent/trusted-list.ts";
 import { jsonAnswer, jsonHeaders } from "../exchange.ts";
@@ -14,7 +15,6 @@ import { HttpProblem } from "../problem.ts";
 import { type Route, route } from "../route.ts";
 import { texts } from "../schemas.ts";
 import { servicesText } from "./services-text.ts";
-import { sharedOutputs } from "./shared-outputs.ts";
 
 const time = z.string().optional();
 
@@ -86,7 +86,9 @@ const serviceRoute = route({
       const text = `There is no service ${JSON.stringify(asked)}: GET /v1/services lists them`;
       throw new HttpProblem(404, text);
     }
-    if (!query.usable) return jsonAnswer(serviceJson(service, await sharedOutputs(agent, service)));
+    if (!query.usable) {
+      return jsonAnswer(serviceJson(service, await instanceDetails(agent, service.instances)));
+    }
     // To an agent that is cut off, the instances that were usable are its last trusted list.
     const { lastResort, serving, instances: all } = service;
     const isTrusted = !lastResort || (lastResort === "failed-member" && catalogue.isAlone);

@@ -1,0 +1,66 @@
+/**
+ * Reports to a `ttl` check whether the files follow the cluster, so that every view and alert shows it
+ * when they do not. If the process dies, the reports end, and the check fails by its time.
+ */
+import type { GatewayAgent } from "../agent/gateway-agent.ts";
+
+/** How often the same state is reported again, in milliseconds. */
+const REPEAT_MS = 5_000;
+
+export class TemplateHeartbeat {
+  readonly #agent: GatewayAgent;
+  readonly #id: string;
+  readonly #report: (text: string) => void;
+  #timer: NodeJS.Timeout | undefined;
+  /** Reports are sent one after the other, so that an older one never comes last. */
+  #sending: Promise<boolean> = Promise.resolve(true);
+  #fault = "";
+  #toldRefusal = "";
+  #isClosed = false;
+
+  /** @param id - of an instance on the agent's own member. */
+  constructor(agent: GatewayAgent, id: string, report: (text: string) => void) {
+    this.#agent = agent;
+    this.#id = id;
+    this.#report = report;
+  }
+
+  /**
+   * Reports now, and again until the next call.
+   *
+   * @param fault - why a file or a command has failed; empty if none has.
+   * @returns whether the agent has taken the report.
+   */
+  send(fault: string): Promise<boolean> {
+    this.#fault = fault;
+    this.#sending = this.#sending.then(async () => {
+      clearTimeout(this.#timer);
+      const isTaken = await this.#sendOnce(this.#fault);
+      const repeat = (): void => void this.send(this.#fault);
+      if (!this.#isClosed) this.#timer = setTimeout(repeat, REPEAT_MS).unref();
+      return isTaken;
+    });
+    return this.#sending;
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+  }
+
+  async #sendOnce(fault: string): Promise<boolean> {
+    const { services, link } = this.#agent;
+    const waiting = link.isReady ? "" : `files stay as they are: ${link.fault}`;
+    const state = fault === "" ? (waiting === "" ? "passing" : "warning") : "critical";
+    let refusal = "";
+    try {
+      if (services === undefined) throw new Error("this agent has no checks");
+      await services.heartbeat({ id: this.#id, state, output: fault || waiting });
+    } catch (error) {
+      refusal = `No report to the check of ${JSON.stringify(this.#id)}: ${(error as Error).message}`;
+    }
+    if (refusal !== "" && refusal !== this.#toldRefusal && !this.#isClosed) this.#report(refusal);
+    this.#toldRefusal = refusal;
+    return refusal === "";
+  }
+}
