@@ -79,7 +79,8 @@ async function balancer() {
   const headers = { authorization: `Bearer ${TOKEN}` };
   const get = async (path: string): Promise<string> =>
     (await fetch(`http://127.0.0.1:${httpPort}${path}`, { headers })).text();
-  const web = async (query = "") => JSON.parse(await get(`/v1/services/web${query}`)) as ServiceJson;
+  const web = async (query = "") =>
+    JSON.parse(await get(`/v1/services/web${query}`)) as ServiceJson;
   return { agent, dnsPort, get, web };
 }
 
@@ -142,7 +143,9 @@ it.skipIf(reference === undefined)(
 
     await check.kill();
     const late = await lb.agent.command(ours, ["services", "web"]);
-    expect(late.stdout).toMatch(/blue +127.0.0.1:8001 +draining +release 2; since \S+ until \S+ by /);
+    expect(late.stdout).toMatch(
+      /blue +127.0.0.1:8001 +draining +release 2; since \S+ until \S+ by /,
+    );
     expect(late.stdout).toMatch(/theirs +Web +127.0.0.1:8004 +passing/);
     expect(late.stderr).toContain("the services of theirs may be incomplete");
   },

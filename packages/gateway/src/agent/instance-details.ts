@@ -30,13 +30,21 @@ export async function instanceDetails(
 ): Promise<ReadonlyMap<ClusterInstance, InstanceDetails>> {
   const notable = instances.filter(({ state }) => state !== "passing");
   const key = JSON.stringify(
-    notable.map(({ member, id, state, check, withheld }) => [member.name, id, state, check, withheld]),
+    notable.map(({ member, id, state, check, withheld }) => [
+      member.name,
+      id,
+      state,
+      check,
+      withheld,
+    ]),
   );
   const known = fetched.get(agent.events) ?? new Map<string, Details>();
   fetched.set(agent.events, known);
   let asking = known.get(key);
   if (asking === undefined) {
-    asking = ask(agent, notable).finally(() => setTimeout(() => known.delete(key), KEPT_MS).unref());
+    asking = ask(agent, notable).finally(() =>
+      setTimeout(() => known.delete(key), KEPT_MS).unref(),
+    );
     known.set(key, asking);
   }
   const answers = await asking;
@@ -51,7 +59,13 @@ export async function instanceDetails(
 async function ask(agent: GatewayAgent, instances: readonly ClusterInstance[]): Details {
   try {
     const details = await fetchInstanceDetails(instances, ({ filterTags, filterNodes, ...query }) =>
-      agent.query({ ...query, nodes: filterNodes ?? [], tags: filterTags, ack: false, relayFactor: 0 }),
+      agent.query({
+        ...query,
+        nodes: filterNodes ?? [],
+        tags: filterTags,
+        ack: false,
+        relayFactor: 0,
+      }),
     );
     return instances.map((instance) => details.get(instance));
   } catch (error) {

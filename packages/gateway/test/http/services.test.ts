@@ -55,7 +55,7 @@ describe("services", () => {
     expect(agent.calls).toEqual([]);
   });
 
-  it("show what a check says that does not pass, with one query for all who ask", async () => {
+  it("show what a check says that does not pass, with the same queries for all who ask", async () => {
     const payload = Buffer.from("critical: HTTP 500 <b>");
     agent.answers = [{ kind: "response", from: LONG_NAME, payload }];
     const outputs = async (name: string): Promise<unknown[]> => {
@@ -69,7 +69,11 @@ describe("services", () => {
 
     const expected = [undefined, undefined, "HTTP 500 <b>", undefined];
     expect(answers).toEqual([expected, expected]);
-    expect(agent.calls).toHaveLength(1);
+    expect(agent.calls).toMatchObject([
+      ["query", { name: "serf.check" }],
+      ["query", { name: "serf.instance", nodes: ["Drained"] }],
+      ["query", { name: "serf.instance", nodes: [LONG_NAME] }],
+    ]);
   });
 
   it("give only the usable instances on request, and say which name is unknown", async () => {

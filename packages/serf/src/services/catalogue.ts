@@ -11,14 +11,19 @@ import { ConnectionTries, TRIED_LIMIT } from "./connection-tries.ts";
 import { DocumentShelf, type MissingDocument } from "./document-shelf.ts";
 import { type Instance, type TaggedMember } from "./instance.ts";
 import { decodeDocument } from "./service-document.ts";
-import { compare, type Listing, listedInstances, outdatedListing } from "./service-instances.ts";
-import { readDocumentTag } from "./state-tags.ts";
+import {
+  compare,
+  type Listing,
+  listedInstances,
+  NO_LISTING,
+  outdatedListing,
+  plainInstances,
+} from "./service-instances.ts";
+import { type DocumentTag, readDocumentTag } from "./state-tags.ts";
 import { type CatalogueService, type LastResort, ServiceEntry } from "./traffic-rule.ts";
 
 /** How long after its failure a member may serve as the last resort, in milliseconds. */
 export const LAST_RESORT_MS = 3_600_000;
-
-const NO_LISTING: Listing = { document: [], states: [] };
 
 /** What one call has changed. */
 export interface CatalogueChange {
@@ -71,6 +76,7 @@ export class Catalogue<
 > implements CatalogueView<Member> {
   readonly #members = new Map<string, MemberEntry<Member>>();
   readonly #services = new Map<string, ServiceEntry<Member>>();
+  readonly #fetchesDocuments: boolean;
   readonly #shelf = new DocumentShelf();
   readonly #tries: ConnectionTries<Member>;
   readonly #alive = new Set<string>();
@@ -85,8 +91,10 @@ export class Catalogue<
   #sortedMembers: readonly Member[] | undefined;
   #sortedServices: readonly CatalogueService<Member>[] | undefined;
 
-  /** @param options - `makesTries`: whether the driver makes `wantedTries`. Default: there are none. */
-  constructor({ makesTries = false }: { readonly makesTries?: boolean } = {}) {
+  /** @param driver - what its driver does. By default nothing, and plain tags count at once. */
+  constructor(driver: { readonly fetchesDocuments?: boolean; readonly makesTries?: boolean } = {}) {
+    const { fetchesDocuments = false, makesTries = false } = driver;
+    this.#fetchesDocuments = fetchesDocuments;
     this.#tries = new ConnectionTries(makesTries ? TRIED_LIMIT : 0);
   }
 
@@ -189,16 +197,21 @@ export class Catalogue<
       members = this.#shelf.add(hash, decodeDocument(bytes), bytes.length);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      this.refuseDocument(hash, error.message, nowMs);
+      this.giveUpOn(hash, error.message, nowMs);
       return error.message;
     }
     this.#readAgain(members, nowMs);
     return undefined;
   }
 
-  /** Leaves the members that announce this hash with their plain tags. */
-  refuseDocument(hash: string, refusal: string, nowMs: number): void {
-    this.#readAgain(this.#shelf.refuse(hash, refusal), nowMs);
+  /**
+   * Lets the plain tags of the members that announce this hash count, until `addDocument` brings it.
+   *
+   * @param refusal - why it cannot be used; `undefined` if it has only not arrived. The members then
+   *   also keep the instances of their former documents.
+   */
+  giveUpOn(hash: string, refusal: string | undefined, nowMs: number): void {
+    this.#readAgain(this.#shelf.giveUp(hash, refusal), nowMs);
   }
 
   /** One of `wantedTries` has failed. */
@@ -232,13 +245,7 @@ export class Catalogue<
     if (before?.hash !== undefined && before.hash !== tag?.hash) {
       this.#shelf.release(before.hash, name);
     }
-    let listing = NO_LISTING;
-    if (tag !== undefined) {
-      const { document, refusal } = this.#shelf.hold(tag.hash, name);
-      if (document !== undefined) listing = { document, states: tag.states };
-      else if (before && refusal === undefined)
-        listing = outdatedListing(before.listing, tag.states);
-    }
+    const listing = this.#listingOf(member, tag, before?.listing ?? NO_LISTING);
     if (status === "alive") this.#alive.add(name);
     else this.#alive.delete(name);
     if (status !== "failed") this.#failedMs.delete(name);
@@ -247,6 +254,17 @@ export class Catalogue<
     this.#members.set(name, { member, hash: tag?.hash, listing, instances });
     if (member !== before?.member) this.#sortedMembers = undefined;
     this.#replaceInstances(name, before?.instances ?? [], nowMs);
+  }
+
+  #listingOf(member: Member, tag: DocumentTag | undefined, old: Listing): Listing {
+    const plain = plainInstances(member);
+    if (tag === undefined) return { ...NO_LISTING, plain };
+    const { document, refusal, isOverdue } = this.#shelf.hold(tag.hash, member.name);
+    if (document !== undefined) return { document, states: tag.states, plain };
+    if (refusal !== undefined) return { ...NO_LISTING, plain };
+    const outdated = outdatedListing(old, { states: tag.states, plain });
+    const isExpected = this.#fetchesDocuments && !isOverdue && member.status === "alive";
+    return isExpected ? outdated : { ...outdated, plain };
   }
 
   #remove(name: string, nowMs: number): void {

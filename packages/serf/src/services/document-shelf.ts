@@ -13,6 +13,8 @@ export interface MissingDocument {
 interface Slot extends MissingDocument {
   readonly members: Set<string>;
   refusal: string | undefined;
+  /** Whether it was waited for in vain, so that the plain tags of its members count meanwhile. */
+  isOverdue: boolean;
   document: ServiceDocument | undefined;
   byteCount: number;
 }
@@ -31,10 +33,11 @@ export class DocumentShelf {
   }
 
   /** Notes that a member announces a hash. */
-  hold(hash: string, member: string): Readonly<Pick<Slot, "document" | "refusal">> {
+  hold(hash: string, member: string): Readonly<Pick<Slot, "document" | "refusal" | "isOverdue">> {
     let slot = this.#slots.get(hash);
     if (slot === undefined) {
-      slot = { hash, members: new Set(), refusal: undefined, document: undefined, byteCount: 0 };
+      const empty = { refusal: undefined, isOverdue: false, document: undefined, byteCount: 0 };
+      slot = { hash, members: new Set(), ...empty };
       this.#slots.set(hash, slot);
       this.#missing.add(slot);
     }
@@ -64,9 +67,10 @@ export class DocumentShelf {
   }
 
   /** @returns the members that announce it. */
-  refuse(hash: string, refusal: string): Iterable<string> {
+  giveUp(hash: string, refusal: string | undefined): Iterable<string> {
     const slot = this.#slots.get(hash);
     if (slot === undefined || slot.document !== undefined) return [];
-    return Object.assign(slot, { refusal }).members;
+    if (slot.isOverdue && refusal === undefined) return [];
+    return Object.assign(slot, { refusal, isOverdue: true }).members;
   }
 }

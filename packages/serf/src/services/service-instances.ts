@@ -21,11 +21,17 @@ export interface Service<Member extends TaggedMember = TaggedMember> {
   readonly usableCount: number;
 }
 
-/** A member's document, with the states that apply to it. */
+/** What a member's instances are read from. */
 export interface Listing {
   readonly document: ServiceDocument;
+  /** The states that apply to the document. */
   readonly states: PositionStates;
+  /** The instances of plain tags. The document hides those of its own names. */
+  readonly plain: readonly AnnouncedInstance[];
 }
+
+/** The listing of a member that has nothing. */
+export const NO_LISTING: Listing = { document: [], states: [], plain: [] };
 
 /** Whether the operator has drained the whole member. */
 export function isDrained(member: Pick<TaggedMember, "tags">): boolean {
@@ -41,33 +47,40 @@ export function isDrained(member: Pick<TaggedMember, "tags">): boolean {
 export function instancesOf<Member extends TaggedMember>(
   member: Member,
 ): readonly Instance<Member>[] {
-  return listedInstances(member, { document: [], states: [] });
+  return listedInstances(member, { ...NO_LISTING, plain: plainInstances(member) });
 }
 
 /** The instances in a member's document, and those of its plain tags that have other names. */
 export function listedInstances<Member extends TaggedMember>(
   member: Member,
-  { document, states }: Listing,
+  { document, states, plain }: Listing,
 ): readonly Instance<Member>[] {
   const listed = document.flatMap((fields, position) => {
     const state = states[position];
     if (fields === undefined || state === undefined) return [];
     return [{ fields, state, drainReason: member.tags[reasonTagName(position)] }];
   });
-  const plain = plainInstances(member).filter(({ fields: { service } }) =>
+  const shown = plain.filter(({ fields: { service } }) =>
     document.every((own) => !own || !(own.id === service || isSameService(own.service, service))),
   );
-  return [...listed, ...plain]
+  return [...listed, ...shown]
     .map((announced) => instanceOn(member, announced))
     .sort((left, right) => compare(left.service, right.service) || compare(left.id, right.id));
 }
 
-/** The listing for the time until a new document arrives: only worse states apply to the old one. */
-export function outdatedListing(listing: Listing, announced: PositionStates): Listing {
-  const states = listing.states.map((state, position) =>
-    rank(announced[position]) > rank(state) ? announced[position] : state,
-  );
-  return { document: listing.document, states };
+/**
+ * The listing for the time until a new document arrives: the old instances, to which only worse states
+ * apply. A new plain tag adds nothing, since it shows an instance without its id, tags and meta.
+ */
+export function outdatedListing(old: Listing, announced: Omit<Listing, "document">): Listing {
+  const states = old.states.map((state, position) => worse(state, announced.states[position]));
+  const plain = old.plain.map(({ fields, state }) => {
+    const now = announced.plain.find(
+      (each) => each.fields.service === fields.service && each.fields.port === fields.port,
+    );
+    return { fields, state: worse(state, now?.state ?? state) };
+  });
+  return { document: old.document, states, plain };
 }
 
 /** Orders texts by their code units, as `serf members` does. */
@@ -75,7 +88,8 @@ export function compare(left: string, right: string): number {
   return Number(left > right) - Number(left < right);
 }
 
-function plainInstances({ tags }: TaggedMember): readonly AnnouncedInstance[] {
+/** What the tags `service.NAME` and `role` of a member say. */
+export function plainInstances({ tags }: TaggedMember): readonly AnnouncedInstance[] {
   const instances = Object.entries(tags).flatMap(([tag, value]): AnnouncedInstance[] => {
     const { name, port, check } = readServiceTag(tag, value) ?? {};
     if (name === undefined || check === undefined) return [];
@@ -90,6 +104,9 @@ function plainInstances({ tags }: TaggedMember): readonly AnnouncedInstance[] {
   return instances;
 }
 
-function rank(state: AnnouncedState | undefined): number {
-  return state === undefined ? ANNOUNCED_STATES.length : ANNOUNCED_STATES.indexOf(state);
+/** `undefined`, an instance that is gone, is the worst. */
+function worse<State extends AnnouncedState | undefined>(left: State, right: State): State {
+  const rank = (state: AnnouncedState | undefined): number =>
+    state === undefined ? ANNOUNCED_STATES.length : ANNOUNCED_STATES.indexOf(state);
+  return rank(right) > rank(left) ? right : left;
 }

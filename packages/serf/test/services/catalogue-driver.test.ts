@@ -104,6 +104,16 @@ describe("documents", () => {
     expect(reader.ids("m0")).toEqual(["blue"]);
   });
 
+  it("are replaced by plain tags when the wait at the start is over", async () => {
+    const reader = start(answerer([]));
+    reader.enter([blue]);
+    expect(reader.ids("m0")).toEqual([]);
+
+    await reader.network.until(reader.driver.whenComplete(100), { withinMs: 101 });
+
+    expect(reader.ids("m0")).toEqual(["web"]);
+  });
+
   it("are not asked of failed members, and nobody waits for those", () => {
     const reader = start(answerer([]));
 

@@ -11,7 +11,7 @@ const web = { service: "web", port: 80 };
 let catalogue: Catalogue<Member>;
 let nowMs: number;
 beforeEach(() => {
-  catalogue = new Catalogue({ makesTries: true });
+  catalogue = new Catalogue({ fetchesDocuments: true, makesTries: true });
   nowMs = 0;
   catalogue.update({ self: "own" }, nowMs);
   for (const name of ["own", "other-balancer"]) enter(name, []);
@@ -174,8 +174,23 @@ describe("a member whose document has not arrived", () => {
     { ...web, id: "green", port: 81 },
   ];
 
-  it("has the instances of its plain tags, of which the document hides only its own names", () => {
+  it("gains nothing by the tags for older readers, and keeps its plain instances", () => {
+    enter("a", [web, { service: "db", port: 5432, state: "critical" }]);
+
+    announce("a", [
+      { ...web, state: "warning" },
+      { service: "db", port: 5432 },
+      { service: "shop", port: 81, serviceTags: ["traefik.enable=false"] },
+    ]);
+
+    expect(states("a")).toBe("db critical,web warning");
+  });
+
+  it("has its plain tags once it is overdue, of which the document hides only its own names", () => {
     const given = announce("a", [blue, green], { role: "app", "service.mail": "25:passing" });
+    expect(states("a")).toBe("");
+
+    catalogue.giveUpOn(given.document.hash, undefined, nowMs);
     expect(states("a")).toBe("app passing,mail passing,web passing");
 
     deliver(given);

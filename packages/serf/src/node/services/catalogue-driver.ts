@@ -47,7 +47,10 @@ export class CatalogueDriver<Member extends TaggedMember> {
 
   constructor(options: CatalogueDriverOptions) {
     const { clock, tryConnection } = options;
-    const catalogue = new Catalogue<Member>({ makesTries: tryConnection !== undefined });
+    const catalogue = new Catalogue<Member>({
+      fetchesDocuments: true,
+      makesTries: tryConnection !== undefined,
+    });
     const onFirstSuccess = (): void => this.#wakeIfComplete();
     this.#catalogue = catalogue;
     this.#options = options;
@@ -74,16 +77,22 @@ export class CatalogueDriver<Member extends TaggedMember> {
     this.#catalogue.update(news, this.#options.clock.nowMs());
   }
 
-  /** Resolves when it `isComplete`, after `limitMs`, or when it is closed. */
+  /** Resolves when it `isComplete`, when it is closed, or after `limitMs`: then with plain tags. */
   whenComplete(limitMs: number): Promise<void> {
     if (this.isComplete) return Promise.resolve();
+    const { clock } = this.#options;
     return new Promise((resolve) => {
       const wake = (): void => {
         timer.cancel();
         this.#waiting.delete(wake);
         resolve();
       };
-      const timer = this.#options.clock.startTimer(wake, limitMs);
+      const timer = clock.startTimer(() => {
+        for (const { hash } of this.#catalogue.missingDocuments()) {
+          this.#catalogue.giveUpOn(hash, undefined, clock.nowMs());
+        }
+        wake();
+      }, limitMs);
       this.#waiting.add(wake);
     });
   }

@@ -20,7 +20,7 @@ const DIRECT_PER_SECOND = 200;
 /** The pause after the first attempt that failed, in milliseconds. Each later one is twice as long. */
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 8_000;
-/** One lost answer is no reason for a warning. */
+/** One lost answer is no reason for a warning, or to fall back on plain tags. */
 const SILENCE_LIMIT = 2;
 
 /** How documents are asked for. */
@@ -104,14 +104,11 @@ export class DocumentFetcher<Member extends TaggedMember> {
     let bytes: Uint8Array | undefined;
     try {
       bytes = await fetchDocument({ hash, member }, this.#ask);
-      if (bytes === undefined && attempts.failureCount + 1 >= SILENCE_LIMIT) {
-        warn("may be incomplete: it does not send its document. Has `serf check` ended there?");
-      }
     } catch (error) {
       // Any other error is that of the reader's own agent or connection, which has its own report.
       if (error instanceof RangeError) {
         warnOfRefusal(error.message);
-        this.#catalogue.refuseDocument(hash, error.message, clock.nowMs());
+        this.#catalogue.giveUpOn(hash, error.message, clock.nowMs());
       }
     }
     this.#runningCount -= 1;
@@ -119,6 +116,10 @@ export class DocumentFetcher<Member extends TaggedMember> {
       const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** attempts.failureCount, LONGEST_PAUSE_MS);
       attempts.failureCount += 1;
       attempts.dueMs = clock.nowMs() + pauseMs;
+      if (attempts.failureCount >= SILENCE_LIMIT) {
+        warn("may be incomplete: it does not send its document. Has `serf check` ended there?");
+        this.#catalogue.giveUpOn(hash, undefined, clock.nowMs());
+      }
     } else {
       const refusal = this.#catalogue.addDocument(hash, bytes, clock.nowMs());
       attempts.hasWarned = false;
