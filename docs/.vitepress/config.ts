@@ -137,6 +137,7 @@ export default {
           { text: "Services, checks and drain", link: "/docs/services" },
           { text: "DNS and templates", link: "/docs/gateway" },
           { text: "HTTP and metrics", link: "/docs/http" },
+          { text: "Tools that read Consul", link: "/docs/consul" },
           { text: "Joining and restarts", link: "/docs/joining" },
           { text: "Kubernetes", link: "/docs/kubernetes" },
           { text: "Change an agent", link: "/docs/operating" },

@@ -180,9 +180,7 @@ class AgentProgram {
   /** Joins, prints the log, and handles signals until the end. @returns the exit code. */
   async run(): Promise<number> {
     const { config, serf } = this.#agent;
-    this.#output.write(
-      banner(config, this.#agent.network, this.#agent.rpcAddress, this.#gateway?.httpUrl),
-    );
+    this.#output.write(banner(config, this.#agent.network, this.#agent.rpcAddress, this.#gateway));
     const logFault = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
     for (const text of unwritableFileWarnings(config, process.env)) logFault("WARN", text);
     const stopSurviving = this.#world.onFault?.((text) => logFault("ERR", text));

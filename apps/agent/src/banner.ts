@@ -4,6 +4,7 @@
  * Source: agent specification §3.
  */
 import { type AgentNetwork, type CompleteAgentConfig, joinHostPort } from "@x/agent";
+import type { RunningGateway } from "./gateway.ts";
 
 /** The colon after each label is the 32nd character of its line. */
 const LABEL_WIDTH = 31;
@@ -15,16 +16,17 @@ function line(label: string, value: string): string {
 /**
  * @param network - the resolved bind address, and the address that the member announces.
  * @param rpcAddress - absent if there is no RPC server.
- * @param httpUrl - absent if there is no HTTP gateway.
+ * @param gateway - absent if there is none.
  */
 export function banner(
   config: CompleteAgentConfig,
   network: AgentNetwork,
   rpcAddress: string | undefined,
-  httpUrl?: string,
+  gateway?: Pick<RunningGateway, "httpUrl" | "consulUrl">,
 ): string {
   const bind = joinHostPort(network.bind.address, network.bind.port);
   const { advertise } = network;
+  const { httpUrl, consulUrl } = gateway ?? {};
   const advertised =
     advertise === undefined
       ? ""
@@ -36,6 +38,7 @@ export function banner(
     advertised +
     line("RPC addr", rpcAddress === undefined ? "off" : `'${rpcAddress}'`) +
     (httpUrl === undefined ? "" : line("HTTP", httpUrl)) +
+    (consulUrl === undefined ? "" : line("Consul API", consulUrl)) +
     (config.dnsAddress === "" ? "" : line("DNS addr", `'${config.dnsAddress}'`)) +
     line("Encrypted", String(config.encryptKey !== "" || config.keyringFile !== "")) +
     line("Snapshot", String(config.snapshotPath !== "")) +

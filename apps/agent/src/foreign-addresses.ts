@@ -30,6 +30,7 @@ export async function foreignAddressWarnings(
     ...(hasRpcPort ? (["rpcAddress"] as const) : []),
     "httpAddress",
     "dnsAddress",
+    "consulAddress",
   ] as const satisfies readonly (keyof AgentConfig)[];
   const warnings: string[] = [];
   for (const field of fields) {

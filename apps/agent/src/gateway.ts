@@ -9,12 +9,15 @@ import {
   checkCertificateDates,
   checkHttpAccess,
   type DnsServer,
+  type HttpServerOptions,
   type ListenAddress,
   LocalAgent,
+  parseDatacenter,
   parseDnsDomain,
   parseListenAddress,
   readHttpSecrets,
   type ReloadableHttpServer,
+  startConsulApi,
   startDnsServer,
   startHttpServer,
 } from "@x/gateway";
@@ -22,8 +25,10 @@ import {
 // The commands that run a gateway for an agent load everything from this bundle.
 export * from "@x/gateway";
 
-const HTTP_PORT = 8373;
-const DNS_PORT = 8653;
+const USUAL_PORTS = { httpAddress: 8373, dnsAddress: 8653, consulAddress: 8500 } as const;
+
+/** A setting with an address of the gateway. */
+export type GatewayField = keyof typeof USUAL_PORTS;
 
 /** The parts of a running agent that the gateway uses. */
 export interface GatewayParts {
@@ -37,10 +42,12 @@ export interface GatewayParts {
 
 /** A running gateway. */
 export interface RunningGateway {
-  /** The address of the HTTP API; absent if only DNS is configured. */
+  /** The address of the HTTP API; absent if it is off. */
   readonly httpUrl?: string;
+  /** The address for tools that read Consul; absent if it is off. */
+  readonly consulUrl?: string;
   /**
-   * Applies the names, the read token and the certificate of the HTTP server, and reads their files.
+   * Applies the names, the read token and the certificate of the HTTP servers, and reads their files.
    *
    * @throws the fault, with the text for the operator. Then nothing has changed.
    */
@@ -49,11 +56,8 @@ export interface RunningGateway {
 }
 
 /** @throws {RangeError} if the setting is no address. */
-export function gatewayAddress(
-  config: CompleteAgentConfig,
-  field: "httpAddress" | "dnsAddress",
-): ListenAddress {
-  return parseListenAddress(config[field], field === "httpAddress" ? HTTP_PORT : DNS_PORT);
+export function gatewayAddress(config: CompleteAgentConfig, field: GatewayField): ListenAddress {
+  return parseListenAddress(config[field], USUAL_PORTS[field]);
 }
 
 /**
@@ -62,7 +66,7 @@ export function gatewayAddress(
  */
 export const gatewayChecks: Readonly<
   Record<
-    "httpFiles" | "httpAddress" | "dnsAddress" | "dnsDomain",
+    GatewayField | "httpFiles" | "dnsDomain" | "datacenter",
     (config: CompleteAgentConfig) => unknown
   >
 > = {
@@ -70,20 +74,24 @@ export const gatewayChecks: Readonly<
     const { tls } = await readHttpSecrets(config);
     if (tls !== undefined) checkCertificateDates(tls);
   },
-  async httpAddress(config) {
-    const listen = gatewayAddress(config, "httpAddress");
-    // The path of a file that is not read stands for the token in it. `httpFiles` reports a fault of
-    // the read token's file, and only the start reads that of the RPC token.
-    const { readToken } = await readHttpSecrets({
-      ...config,
-      httpCertFile: "",
-      httpKeyFile: "",
-    }).catch(() => ({ readToken: config.httpReadToken || config.httpReadTokenFile }));
-    checkHttpAccess({ listen, token: config.rpcAuth || config.rpcAuthFile, readToken });
-  },
+  httpAddress: (config) => checkAccess(config, "httpAddress"),
+  consulAddress: (config) => checkAccess(config, "consulAddress"),
   dnsAddress: (config) => gatewayAddress(config, "dnsAddress"),
   dnsDomain: ({ dnsDomain }) => parseDnsDomain(dnsDomain),
+  datacenter: ({ consulDatacenter }) => parseDatacenter(consulDatacenter),
 };
+
+async function checkAccess(config: CompleteAgentConfig, field: GatewayField): Promise<void> {
+  const listen = gatewayAddress(config, field);
+  // The path of a file that is not read stands for the token in it. `httpFiles` reports a fault of
+  // the read token's file, and only the start reads that of the RPC token.
+  const { readToken } = await readHttpSecrets({
+    ...config,
+    httpCertFile: "",
+    httpKeyFile: "",
+  }).catch(() => ({ readToken: config.httpReadToken || config.httpReadTokenFile }));
+  checkHttpAccess({ listen, token: config.rpcAuth || config.rpcAuthFile, readToken });
+}
 
 /**
  * Starts the configured parts of the gateway.
@@ -96,30 +104,35 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
   const agent = new LocalAgent(parts);
   const onFault = (text: string): void => log.log("ERR", "agent", text);
   const onWarning = (text: string): void => log.log("WARN", "agent", text);
+  const httpOptions = async (field: GatewayField): Promise<HttpServerOptions> => ({
+    agent,
+    listen: gatewayAddress(config, field),
+    token: authKey,
+    ...(await readHttpSecrets(config)),
+    isRpcPrivate: config.disableRpc || config.rpcAddress.startsWith("unix:"),
+    names: config.httpNames,
+    onFault,
+    onWarning,
+  });
   let http: ReloadableHttpServer | undefined;
+  let consul: ReloadableHttpServer | undefined;
   let dns: DnsServer | undefined;
   const close = async (): Promise<void> => {
     await agent.close();
-    await Promise.all([http?.close(), dns?.close()]);
+    await Promise.all([http?.close(), consul?.close(), dns?.close()]);
   };
   try {
-    if (config.httpAddress !== "") {
-      http = await startHttpServer({
-        agent,
-        listen: gatewayAddress(config, "httpAddress"),
-        token: authKey,
-        ...(await readHttpSecrets(config)),
-        isRpcPrivate: config.disableRpc || config.rpcAddress.startsWith("unix:"),
-        names: config.httpNames,
-        onFault,
-        onWarning,
-      });
+    if (config.httpAddress !== "") http = await startHttpServer(await httpOptions("httpAddress"));
+    if (config.consulAddress !== "") {
+      const datacenter = parseDatacenter(config.consulDatacenter);
+      consul = await startConsulApi({ ...(await httpOptions("consulAddress")), datacenter });
     }
     if (config.dnsAddress !== "") {
       dns = await startDnsServer({
         agent,
         listen: gatewayAddress(config, "dnsAddress"),
         domain: config.dnsDomain,
+        datacenter: parseDatacenter(config.consulDatacenter),
         ttlSeconds: config.dnsTtlSeconds,
         preferredTag: config.dnsPreferredTag,
         onFault,
@@ -132,8 +145,12 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
   }
   return {
     ...(http !== undefined && { httpUrl: http.url }),
-    reload: async (next) =>
-      http?.reload({ names: next.httpNames, ...(await readHttpSecrets(next)) }),
+    ...(consul !== undefined && { consulUrl: consul.url }),
+    async reload(next) {
+      if (http === undefined && consul === undefined) return;
+      const settings = { names: next.httpNames, ...(await readHttpSecrets(next)) };
+      for (const server of [http, consul]) server?.reload(settings);
+    },
     close,
   };
 }

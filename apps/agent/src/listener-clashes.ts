@@ -15,6 +15,7 @@ const KEYS = {
   rpcAddress: "rpc_addr",
   httpAddress: "http_addr",
   dnsAddress: "dns_addr",
+  consulAddress: "consul_addr",
 } as const;
 
 type Field = keyof typeof KEYS;
@@ -48,7 +49,7 @@ async function listenerOf(config: CompleteAgentConfig, field: Field): Promise<Li
   if (isOff) return [];
   try {
     let bind = config[field];
-    if (field === "httpAddress" || field === "dnsAddress") {
+    if (field !== "bind" && field !== "rpcAddress") {
       const { host, port } = (await import("./gateway.ts")).gatewayAddress(config, field);
       bind = joinHostPort(host, port);
     }

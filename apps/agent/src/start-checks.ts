@@ -14,7 +14,7 @@ import {
   defaultAgentConfig,
   type ExaminedConfig,
 } from "@x/agent";
-import type { gatewayChecks } from "./gateway.ts";
+import type { gatewayChecks, GatewayField } from "./gateway.ts";
 import { openNetwork, readAuthKey, StartFailure } from "./start-parts.ts";
 
 /** One check of a configuration. */
@@ -39,19 +39,22 @@ export const startChecks: readonly StartCheck[] = [
   { run: checkSetup },
   { run: readAuthKey },
   { isForReload: true, run: checkServices },
-  { isForReload: true, run: ofGateway("httpAddress", "httpFiles") },
-  { field: "httpAddress", isForReload: true, run: ofGateway("httpAddress", "httpAddress") },
-  { field: "dnsAddress", run: ofGateway("dnsAddress", "dnsAddress") },
-  { field: "dnsDomain", run: ofGateway("dnsAddress", "dnsDomain") },
+  { isForReload: true, run: ofGateway(["httpAddress", "consulAddress"], "httpFiles") },
+  { field: "httpAddress", isForReload: true, run: ofGateway(["httpAddress"], "httpAddress") },
+  { field: "consulAddress", isForReload: true, run: ofGateway(["consulAddress"], "consulAddress") },
+  { field: "dnsAddress", run: ofGateway(["dnsAddress"], "dnsAddress") },
+  { field: "dnsDomain", run: ofGateway(["dnsAddress"], "dnsDomain") },
+  { field: "consulDatacenter", run: ofGateway(["consulAddress", "dnsAddress"], "datacenter") },
 ];
 
 /** The gateway is loaded only if it is used. */
 function ofGateway(
-  address: "httpAddress" | "dnsAddress",
+  addresses: readonly GatewayField[],
   check: keyof typeof gatewayChecks,
 ): StartCheck["run"] {
   return async (config) => {
-    if (config[address] !== "") await (await import("./gateway.ts")).gatewayChecks[check](config);
+    if (addresses.every((address) => config[address] === "")) return;
+    await (await import("./gateway.ts")).gatewayChecks[check](config);
   };
 }
 

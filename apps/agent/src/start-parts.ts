@@ -109,7 +109,8 @@ const NETWORK_FIELDS = [
  * @throws {AgentError} `listener-failed` if it cannot start.
  */
 export async function openGateway(parts: GatewayParts): Promise<RunningGateway | undefined> {
-  if (parts.config.httpAddress === "" && parts.config.dnsAddress === "") return undefined;
+  const { httpAddress, dnsAddress, consulAddress } = parts.config;
+  if (httpAddress === "" && dnsAddress === "" && consulAddress === "") return undefined;
   try {
     const { startGateway } = await import("./gateway.ts");
     return await startGateway(parts);

@@ -1,7 +1,17 @@
 /** The common part of the commands that run a gateway for an agent. */
+import { type FlagSpec, valueFlag } from "@x/agent/flags";
 import type { RemoteAgent } from "@x/gateway";
 import { agentAddress, errorText, fail } from "./agent-connection.ts";
 import type { Invocation } from "./command.ts";
+
+/** For the commands that name a datacenter as Consul does. */
+export const datacenterFlag: FlagSpec = valueFlag(
+  "text",
+  "consul-datacenter",
+  "name",
+  "Name of the datacenter, for tools that read Consul.",
+  { shownDefault: "dc1" },
+);
 
 /** What `withGatewayAgent` passes to a command. */
 export interface GatewaySession {

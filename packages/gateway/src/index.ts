@@ -19,6 +19,8 @@ export { LocalAgent } from "./agent/local-agent.ts";
 export type { LocalAgentParts } from "./agent/local-agent.ts";
 export { RemoteAgent } from "./agent/remote-agent.ts";
 export type { RemoteAgentOptions } from "./agent/remote-agent.ts";
+export { parseDatacenter, startConsulApi } from "./consul-api.ts";
+export type { ConsulApiOptions } from "./consul-api.ts";
 export { dnsLimits, startDnsServer } from "./dns/dns-server.ts";
 export type { DnsServer, DnsServerOptions } from "./dns/dns-server.ts";
 export { parseDnsDomain } from "./dns/zone.ts";

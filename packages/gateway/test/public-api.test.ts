@@ -12,10 +12,12 @@ it("exports the adapters, the servers and their limits, and templates", () => {
     "checkHttpAccess",
     "dnsLimits",
     "httpLimits",
+    "parseDatacenter",
     "parseDnsDomain",
     "parseListenAddress",
     "parseTemplateSpec",
     "readHttpSecrets",
+    "startConsulApi",
     "startDnsServer",
     "startHttpServer",
   ]);

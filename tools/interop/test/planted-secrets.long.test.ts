@@ -72,20 +72,33 @@ async function urlsOf(base: string): Promise<string[]> {
   return [...new Set([...described, ...more])].map((path) => `${base}${path.slice(1)}`);
 }
 
+/** Those of Consul's requests that show the agent or its checks. */
+const CONSUL_PATHS = [
+  "agent/self",
+  "agent/members",
+  "agent/services",
+  "agent/checks",
+  "health/state/any",
+];
+
 describe("a secret in a setting", () => {
   let rpcFlags: string[];
   let ui: RunningProgram | undefined;
   const bases = { agent: "", ui: "" };
+  const consulBases = { agent: "", ui: "" };
 
   beforeAll(async () => {
-    const flags = [configFlag("a.json", await plantedSettings()), "-http-addr=127.0.0.1:0"];
+    const addresses = ["-http-addr=127.0.0.1:0", "-consul-addr=127.0.0.1:0"];
+    const flags = [configFlag("a.json", await plantedSettings()), ...addresses];
     const agent = await group.start(ours, { node: "own", flags });
     rpcFlags = [`-rpc-addr=${agent.rpc}`, `-rpc-auth=${FULL}`];
-    const uiFlags = ["-http-addr=127.0.0.1:0", `-http-read-token=${READ}`];
+    const uiFlags = [...addresses, `-http-read-token=${READ}`];
     await agent.sees("Join failed");
     ui = RunningProgram.serf(ours, ["ui", ...rpcFlags, ...uiFlags]);
     bases.agent = await agent.sees(/HTTP: (http:\S+)/);
     bases.ui = await ui.sees(/(http:\S+)ui\//);
+    consulBases.agent = await agent.sees(/Consul API: (http:\S+)/);
+    consulBases.ui = await ui.sees(/Consul's API at (http:\S+)/);
     await until("a handler has run", async () =>
       (await answerText(`${bases.agent}metrics`, FULL)).includes(secret("Handler")),
     );
@@ -99,12 +112,14 @@ describe("a secret in a setting", () => {
 
   it.each(["agent", "ui"] as const)("is in no answer of the %s to a reader", async (place) => {
     const urls = await urlsOf(bases[place]);
+    urls.push(...CONSUL_PATHS.map((path) => `${consulBases[place]}v1/${path}`));
 
     const texts = await Promise.all(
       urls.flatMap((url) => [answerText(url), answerText(url, READ)]),
     );
 
     expect(texts.filter((text) => text.includes(MARK))).toEqual([]);
+    expect(texts.join()).toContain('"CheckID":"service:mail"');
     expect(texts.join()).toContain('"member-join:": "(hidden)"');
     expect(texts.join()).toContain("has not met another member yet (exec:(hidden)");
   });

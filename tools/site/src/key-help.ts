@@ -27,6 +27,8 @@ export const keyHelp: Readonly<Record<string, string>> = {
   http_addr: "Serves the dashboard, the HTTP API and Prometheus metrics here. Off if empty.",
   dns_addr: "Answers DNS questions about members here. Off if empty.",
   dns_domain: "Domain under which DNS names members.",
+  consul_addr: "Answers [tools that read Consul](consul.md) here. Off if empty.",
+  consul_datacenter: "Name of the datacenter for those tools, and in DNS names.",
   replay_on_join: "Delivers user events from before the join.",
   "mdns.disable_ipv4": "Does not ask by mDNS over IPv4.",
   "mdns.disable_ipv6": "Does not ask by mDNS over IPv6.",

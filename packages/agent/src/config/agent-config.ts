@@ -52,6 +52,10 @@ export interface AgentConfig {
   readonly label?: string;
   /** The domain of the members' DNS names. */
   readonly dnsDomain?: string;
+  /** Address at which the gateway answers tools that read Consul: `host:port`; empty = off. */
+  readonly consulAddress?: string;
+  /** The name of the datacenter in those answers, and in DNS names. */
+  readonly consulDatacenter?: string;
   readonly replayOnJoin: boolean;
   readonly mdnsDisableIpv4: boolean;
   readonly mdnsDisableIpv6: boolean;

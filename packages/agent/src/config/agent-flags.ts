@@ -162,6 +162,10 @@ export const agentFlags: readonly FlagSpec[] = [
   valueFlag("text", "dns-ttl", "duration", "How long resolvers may keep a DNS answer.", {
     shownDefault: "0s",
   }),
+  valueFlag("text", "consul-addr", "addr", "Answer tools that read Consul here. Off by default."),
+  valueFlag("text", "consul-datacenter", "name", "Datacenter for those tools, and in DNS names.", {
+    shownDefault: "dc1",
+  }),
 ];
 
 /** The result of the command line: a part of the configuration, and the files to read before it. */

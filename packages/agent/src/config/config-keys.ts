@@ -94,6 +94,8 @@ const SETTINGS: {
   httpAddress: setting("http_addr", "text", "", "http-addr"),
   dnsAddress: setting("dns_addr", "text", "", "dns-addr"),
   dnsDomain: setting("dns_domain", "text", "serf.", "dns-domain"),
+  consulAddress: setting("consul_addr", "text", "", "consul-addr"),
+  consulDatacenter: setting("consul_datacenter", "text", "dc1", "consul-datacenter"),
   label: setting("label", "text", "", "label"),
   replayOnJoin: reloaded(setting("replay_on_join", "claim", false, "replay")),
   mdnsDisableIpv4: setting("mdns.disable_ipv4", "claim", false, "mdns-disable-ipv4"),

@@ -2,7 +2,7 @@
 import { valueFlag } from "@x/agent/flags";
 import { connectionFlags } from "../agent-connection.ts";
 import { type Command, numberFlag, textFlag } from "../command.ts";
-import { untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
+import { datacenterFlag, untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
 
 const DEFAULT_PORT = 8653;
 
@@ -27,17 +27,19 @@ export const dnsCommand: Command = {
       "key",
       "Answer with the instances whose member has the agent's value of this tag, while one is usable.",
     ),
+    datacenterFlag,
     ...connectionFlags,
   ],
   run: (invocation) =>
     withGatewayAgent(invocation, async ({ agent, onFault }) => {
       const { terminal, flags } = invocation;
-      const { parseListenAddress, startDnsServer } = await import("@x/gateway");
+      const { parseDatacenter, parseListenAddress, startDnsServer } = await import("@x/gateway");
       const address = textFlag(flags, "dns-addr") || `127.0.0.1:${DEFAULT_PORT}`;
       const server = await startDnsServer({
         agent,
         listen: parseListenAddress(address, DEFAULT_PORT),
         domain: textFlag(flags, "dns-domain") || "serf.",
+        datacenter: parseDatacenter(textFlag(flags, "consul-datacenter")),
         ttlSeconds: numberFlag(flags, "dns-ttl", 0) / 1_000,
         preferredTag: textFlag(flags, "dns-prefer"),
         onFault,

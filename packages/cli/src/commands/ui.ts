@@ -1,11 +1,17 @@
 /** Runs the HTTP API and the dashboard for an agent. */
 import { valueFlag } from "@x/agent/flags";
-import type { HttpSecretSources } from "@x/gateway";
+import type { HttpSecretSources, ReloadableHttpServer } from "@x/gateway";
 import { connectionFlags, errorText } from "../agent-connection.ts";
 import { type Command, type Invocation, textFlag } from "../command.ts";
-import { type GatewaySession, untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
+import {
+  datacenterFlag,
+  type GatewaySession,
+  untilInterrupt,
+  withGatewayAgent,
+} from "../gateway-connection.ts";
 
 const DEFAULT_PORT = 8373;
+const CONSUL_PORT = 8500;
 
 /** `serf ui`. */
 export const uiCommand: Command = {
@@ -29,6 +35,13 @@ export const uiCommand: Command = {
     valueFlag("text", "http-read-token-file", "path", "File that holds that token."),
     valueFlag("text", "http-cert-file", "path", "Serve HTTPS with this certificate chain (PEM)."),
     valueFlag("text", "http-key-file", "path", "File with the private key of that certificate."),
+    valueFlag(
+      "text",
+      "consul-addr",
+      "addr",
+      "Also answer tools that read Consul, at this address.",
+    ),
+    datacenterFlag,
     ...connectionFlags,
   ],
   run(invocation) {
@@ -40,7 +53,8 @@ export const uiCommand: Command = {
 async function serve(invocation: Invocation, session: GatewaySession): Promise<number> {
   const { terminal, flags } = invocation;
   const { agent, address, authKey, onFault: say } = session;
-  const { parseListenAddress, readHttpSecrets, startHttpServer } = await import("@x/gateway");
+  const { parseDatacenter, parseListenAddress, readHttpSecrets, startConsulApi, startHttpServer } =
+    await import("@x/gateway");
   const names = flags.lists.get("http-name") ?? [];
   const sources: HttpSecretSources = {
     httpReadToken: textFlag(flags, "http-read-token"),
@@ -49,18 +63,25 @@ async function serve(invocation: Invocation, session: GatewaySession): Promise<n
     httpKeyFile: textFlag(flags, "http-key-file"),
   };
   const httpAddress = textFlag(flags, "http-addr") || `127.0.0.1:${DEFAULT_PORT}`;
-  const server = await startHttpServer({
+  const consulAddress = textFlag(flags, "consul-addr");
+  const datacenter = parseDatacenter(textFlag(flags, "consul-datacenter"));
+  const options = {
     agent,
-    listen: parseListenAddress(httpAddress, DEFAULT_PORT),
     token: authKey,
     ...(await readHttpSecrets(sources)),
     isRpcPrivate: address.startsWith("unix:"),
     names,
     onFault: say,
+  };
+  const server = await startHttpServer({
+    ...options,
+    listen: parseListenAddress(httpAddress, DEFAULT_PORT),
   });
+  let consul: ReloadableHttpServer | undefined;
   const reload = async (): Promise<void> => {
     try {
-      server.reload({ names, ...(await readHttpSecrets(sources)) });
+      const settings = { names, ...(await readHttpSecrets(sources)) };
+      for (const each of [server, consul]) each?.reload(settings);
       say("Reloaded the files of the HTTP server");
     } catch (error) {
       say(`Failed to reload, so nothing has changed: ${errorText(error)}`);
@@ -73,8 +94,16 @@ async function serve(invocation: Invocation, session: GatewaySession): Promise<n
       reloads = reloads.then(reload);
     });
   }
-  terminal.writeOut(`${server.url}ui/\n`);
-  await untilInterrupt(terminal.interrupt);
-  await server.close();
-  return 0;
+  try {
+    if (consulAddress !== "") {
+      const listen = parseListenAddress(consulAddress, CONSUL_PORT);
+      consul = await startConsulApi({ ...options, listen, datacenter });
+    }
+    terminal.writeOut(`${server.url}ui/\n`);
+    if (consul !== undefined) terminal.writeOut(`Consul's API at ${consul.url}\n`);
+    await untilInterrupt(terminal.interrupt);
+    return 0;
+  } finally {
+    await Promise.all([server.close(), consul?.close()]);
+  }
 }

@@ -95,9 +95,10 @@ export class RemoteAgent implements GatewayAgent {
     this.#command((client) => client.forceLeave(name, options));
   readonly updateTags: GatewayAgent["updateTags"] = (change) =>
     this.#command((client) => client.updateTags(change));
-  readonly services: ServiceCalls = forwardedCalls((call) =>
-    this.#command(({ services }) => call(services)),
-  );
+  readonly services: ServiceCalls = {
+    ...forwardedCalls((call) => this.#command(({ services }) => call(services))),
+    list: () => this.#read(({ services }) => services.list()),
+  };
   readonly listKeys: GatewayAgent["listKeys"] = () => this.#command((client) => client.listKeys());
   readonly changeKey: GatewayAgent["changeKey"] = (action, key) =>
     this.#command((client) => client[`${action}Key`](key));

@@ -59,7 +59,8 @@ function queryFields(search: URLSearchParams, schema: z.ZodObject): Record<strin
   return Object.fromEntries(fields);
 }
 
-function parseJson(text: string): unknown {
+/** An empty text counts as `{}`. @throws {HttpProblem} 400. */
+export function parseJson(text: string): unknown {
   if (text.trim() === "") return {};
   try {
     return JSON.parse(text) as unknown;

@@ -34,6 +34,10 @@ const drains = [services, "drains one service or all, waits, and ends the drain"
 const instances = "tools/interop/test/instances.long.test.ts";
 const switches = [instances, "switches from blue to green, also for an earlier release"] as const;
 const beats = [instances, "takes heartbeats, and has everything again after a crash"] as const;
+const consul = [
+  "tools/interop/test/consul-agent.long.test.ts",
+  "has its datacenter in the API and in DNS, also beside the agent",
+] as const;
 
 export const testedElsewhere: Readonly<Record<string, readonly [file: string, title: string]>> = {
   "key log_format": [agentStart, "writes JSON log lines on request"],
@@ -63,6 +67,11 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "key encrypt_verify_incoming": [encryption, turnsOn],
   "key encrypt_verify_outgoing": [encryption, turnsOn],
   "key label": [encryption, "keeps clusters with other labels apart, and says what may be wrong"],
+  "key consul_addr": consul,
+  "key consul_datacenter": consul,
+  "command ui -consul-addr": consul,
+  "command ui -consul-datacenter": consul,
+  "command dns -consul-datacenter": consul,
   "key services": announces,
   "command check": announces,
   "command check -service": announces,

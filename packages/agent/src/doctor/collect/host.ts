@@ -67,8 +67,8 @@ async function findUnwritable({ config, pid, writer }: AgentProcess): Promise<Ho
 }
 
 async function readCertificate({ config, writer }: AgentProcess): Promise<Host["certificate"]> {
-  const { httpAddress, httpCertFile: path } = config;
-  if (!httpAddress || !path) return undefined;
+  const { httpAddress, consulAddress, httpCertFile: path } = config;
+  if (!(httpAddress || consulAddress) || !path) return undefined;
   return { path, ...certificateDates(await readFile(writer?.locate(path) ?? path, "utf8")) };
 }
 

@@ -1,0 +1,31 @@
+/** The way into `consul/`. It loads that folder only when its server is started. */
+import type { HttpServerOptions, ReloadableHttpServer } from "./http/http-server.ts";
+
+export interface ConsulApiOptions extends HttpServerOptions {
+  /** The name of the only datacenter, as `parseDatacenter` gives it. */
+  readonly datacenter: string;
+}
+
+/**
+ * Starts a server for tools that read Consul.
+ *
+ * @throws as `startHttpServer`.
+ */
+export async function startConsulApi(options: ConsulApiOptions): Promise<ReloadableHttpServer> {
+  const { serveConsulApi } = await import("./consul/consul-server.ts");
+  return serveConsulApi(options, options.datacenter);
+}
+
+/**
+ * Checks the name of a datacenter, which is also a label in DNS.
+ *
+ * @returns it in lower case; `dc1` for an empty text.
+ * @throws {RangeError} with the text, if it is invalid.
+ */
+export function parseDatacenter(text: string): string {
+  const name = text.trim().toLowerCase() || "dc1";
+  if (/^[\w-]{1,63}$/.test(name)) return name;
+  throw new RangeError(
+    `${JSON.stringify(text)} is no name of a datacenter: use up to 63 letters, digits, - and _`,
+  );
+}

@@ -1,0 +1,109 @@
+/** The part of the catalogue that one request has selected, in the order that it has asked for. */
+import type { OwnCheck } from "@x/agent/services";
+import type { CatalogueService, Instance } from "@x/serf/services";
+import { estimatedRttSeconds } from "@x/vivaldi";
+import type { ClusterCatalogue, ClusterMember, GatewayAgent } from "../agent/gateway-agent.ts";
+import { isNode, nodeMeta } from "./consul-json.ts";
+import type { JudgedInstance } from "./health-checks.ts";
+import type { Selection } from "./parameters.ts";
+
+export interface ReadingParts {
+  readonly catalogue: ClusterCatalogue;
+  readonly selection: Selection;
+  /** The checks of the own member's instances, by the id of the instance. */
+  readonly ownChecks: ReadonlyMap<string, readonly OwnCheck[]>;
+}
+
+/** It is made for one answer. No method waits, so the answer shows the catalogue at one moment. */
+export class CatalogueReading {
+  readonly #parts: ReadingParts;
+  readonly #serving = new Map<string, ReadonlySet<Instance<ClusterMember>>>();
+
+  constructor(parts: ReadingParts) {
+    this.#parts = parts;
+  }
+
+  /** Those with the tags of `node-meta`. */
+  nodes(): readonly ClusterMember[] {
+    return this.#parts.catalogue.members().filter((member) => this.#isSelected(member));
+  }
+
+  node(name: string): ClusterMember | undefined {
+    const member = this.#parts.catalogue.member(name);
+    return member && isNode(member) ? member : undefined;
+  }
+
+  /** The tags of each service that the selected nodes have. */
+  serviceTags(): Readonly<Record<string, readonly string[]>> {
+    const entries = this.#parts.catalogue.services().flatMap(({ name, instances }) => {
+      const selected = instances.filter(({ member }) => this.#isSelected(member));
+      const tags = new Set(selected.flatMap(({ serviceTags }) => serviceTags));
+      return selected.length === 0 ? [] : [[name, [...tags].sort()] as const];
+    });
+    return Object.fromEntries(entries);
+  }
+
+  /**
+   * The instances of a service that `tag`, `node-meta` and `passing` select. As in Consul, `passing`
+   * leaves out those that warn. A last resort warns too, but there is nothing better.
+   */
+  instancesOf(name: string): readonly JudgedInstance[] {
+    const { tags, isPassingOnly } = this.#parts.selection;
+    const hasTags = ({ serviceTags }: Instance): boolean =>
+      tags.every((wanted) => serviceTags.some((tag) => tag.toLowerCase() === wanted));
+    const passes = ({ instance, lastResort }: JudgedInstance): boolean =>
+      instance.state === "passing" || lastResort !== undefined;
+    return (this.#parts.catalogue.service(name)?.instances ?? [])
+      .filter((instance) => this.#isSelected(instance.member) && hasTags(instance))
+      .map((instance) => this.#judge(instance))
+      .filter((judged) => !isPassingOnly || passes(judged));
+  }
+
+  instancesOn({ name }: ClusterMember): readonly JudgedInstance[] {
+    return this.#parts.catalogue.instancesOn(name).map((instance) => this.#judge(instance));
+  }
+
+  #isSelected(member: ClusterMember): boolean {
+    const wanted = this.#parts.selection.nodeMeta;
+    return isNode(member) && wanted.every(([key, value]) => nodeMeta(member)[key] === value);
+  }
+
+  #judge(instance: Instance<ClusterMember>): JudgedInstance {
+    const { catalogue, ownChecks } = this.#parts;
+    const service = catalogue.service(instance.service);
+    const isLastResort =
+      service?.lastResort !== undefined && this.#servingOf(service).has(instance);
+    const isOwn = instance.member.name === catalogue.self;
+    return {
+      instance,
+      lastResort: isLastResort ? service.lastResort : undefined,
+      ownChecks: (isOwn ? ownChecks.get(instance.id) : undefined) ?? [],
+    };
+  }
+
+  #servingOf(service: CatalogueService<ClusterMember>): ReadonlySet<Instance<ClusterMember>> {
+    const serving = this.#serving.get(service.name) ?? new Set(service.serving);
+    this.#serving.set(service.name, serving);
+    return serving;
+  }
+}
+
+/**
+ * Sorts by the estimated round-trip time from the member `near`. Members without a coordinate come
+ * last. If `near` has none, the order stays, as in Consul.
+ */
+export async function nearestFirst<Item>(
+  items: readonly Item[],
+  { near, nodeOf, agent }: { near: string; nodeOf: (item: Item) => string; agent: GatewayAgent },
+): Promise<readonly Item[]> {
+  const source = near === "" ? undefined : await agent.coordinate(near);
+  if (source === undefined) return items;
+  const seconds = new Map([[near, 0]]);
+  for (const node of items.map(nodeOf)) {
+    if (seconds.has(node)) continue;
+    const target = await agent.coordinate(node);
+    seconds.set(node, target ? estimatedRttSeconds(source, target) : Number.MAX_VALUE);
+  }
+  const secondsTo = (item: Item): number => seconds.get(nodeOf(item)) ?? 0;
+  return items.toSorted((left, right) => secondsTo(left) - secondsTo(right));
+}

@@ -1,0 +1,103 @@
+/**
+ * Members and instances in the forms of Consul's answers.
+ *
+ * Source: the answers of Consul 1.7.3. tools/interop/test/consul-answers.long.test.ts compares them.
+ */
+import { sortedKeys } from "@x/agent/flags";
+import { type InstanceFields, isDrainTag, isStateTag, readServiceTag } from "@x/serf/services";
+import { createHash } from "node:crypto";
+import type { ClusterMember } from "../agent/gateway-agent.ts";
+
+/** An object that names its node. */
+export type NodeJson = Readonly<Record<string, unknown>> & { readonly Node: string };
+
+/** The statuses of a member, in the order of their numbers. */
+const STATUS_NUMBERS = ["none", "alive", "leaving", "left", "failed"];
+
+/** Whether Consul would have the member in its catalogue. */
+export function isNode({ status }: ClusterMember): boolean {
+  return status === "alive" || status === "failed";
+}
+
+/** A UUID made from the name (RFC 9562 §5.8). Traefik tells the health of instances apart by it. */
+export function nodeId(name: string): string {
+  const hex = createHash("sha256").update(name).digest("hex");
+  return hex.replace(/^(.{8})(.{4}).(.{3}).(.{3})(.{12}).*/, "$1-$2-8$3-a$4-$5");
+}
+
+/**
+ * The member's tags, without those that announce services and drains. These become services and
+ * checks, and with them a change of one service would wake the readers of all others on the member.
+ */
+export function nodeMeta({ tags }: ClusterMember): Readonly<Record<string, string>> {
+  const isOrdinary = ([tag, value]: readonly [string, string]): boolean =>
+    !isStateTag(tag) && !isDrainTag(tag) && readServiceTag(tag, value) === undefined;
+  // HashiCorp's agent sends tags in another order each time, and that is no change.
+  return sortedKeys(Object.fromEntries(Object.entries(tags).filter(isOrdinary)));
+}
+
+/** A node of the catalogue. */
+export function nodeJson(member: ClusterMember, datacenter: string): NodeJson {
+  const { name, address } = member;
+  return {
+    ID: nodeId(name),
+    Node: name,
+    Address: address,
+    Datacenter: datacenter,
+    TaggedAddresses: { lan: address, wan: address },
+    Meta: nodeMeta(member),
+  };
+}
+
+/** An item of `agent/members`. */
+export function memberJson(member: ClusterMember): Record<string, unknown> {
+  const { name, address, port, tags, status, versions } = member;
+  return {
+    Name: name,
+    Addr: address,
+    Port: port,
+    Tags: tags,
+    Status: Math.max(STATUS_NUMBERS.indexOf(status), 0),
+    ProtocolMin: versions.protocolMin,
+    ProtocolMax: versions.protocolMax,
+    ProtocolCur: versions.protocolCurrent,
+    DelegateMin: versions.delegateMin,
+    DelegateMax: versions.delegateMax,
+    DelegateCur: versions.delegateCurrent,
+  };
+}
+
+/** An instance. An empty address stands for that of the node. */
+export function serviceJson(instance: InstanceFields): Record<string, unknown> {
+  return {
+    ID: instance.id,
+    Service: instance.service,
+    Tags: instance.serviceTags,
+    Address: instance.ownAddress ?? "",
+    Meta: instance.meta,
+    Port: instance.port ?? 0,
+    Weights: { Passing: instance.weight, Warning: instance.weight },
+    EnableTagOverride: false,
+  };
+}
+
+/** Instances by their ids. */
+export function servicesJson(instances: readonly InstanceFields[]): Record<string, unknown> {
+  return Object.fromEntries(instances.map((instance) => [instance.id, serviceJson(instance)]));
+}
+
+/** An item of `catalog/service`, which has the fields of a node and of an instance side by side. */
+export function catalogServiceJson(
+  instance: InstanceFields & { readonly member: ClusterMember },
+  datacenter: string,
+): NodeJson {
+  const { Meta: meta, ...node } = nodeJson(instance.member, datacenter);
+  const { Service: name, ...service } = serviceJson(instance);
+  return {
+    ...node,
+    NodeMeta: meta,
+    ServiceKind: "",
+    ServiceName: name,
+    ...Object.fromEntries(Object.entries(service).map(([key, value]) => [`Service${key}`, value])),
+  };
+}

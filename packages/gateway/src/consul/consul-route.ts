@@ -1,0 +1,36 @@
+/** What the answer to one of Consul's requests is made from. */
+import type { CatalogueChange } from "@x/serf/services";
+import type { ClusterCatalogue, GatewayAgent } from "../agent/gateway-agent.ts";
+import { type Answer, jsonHeaders } from "../http/exchange.ts";
+import type { Question } from "./blocking-reads.ts";
+import type { OwnServices } from "./own-services.ts";
+
+/** A request that has passed the gate. */
+export interface ConsulCall {
+  /** The agent, as far as this client may see it. */
+  readonly agent: GatewayAgent;
+  readonly ownServices: OwnServices;
+  readonly datacenter: string;
+  /** The part of the path that the route has in braces. */
+  readonly name: string;
+  readonly query: URLSearchParams;
+  /** Reads the body as a JSON object. */
+  readonly body: () => Promise<object>;
+  /** The last catalogue that could be trusted. Its changes reach the questions of `block`. */
+  readonly catalogue: () => Promise<ClusterCatalogue>;
+  /** Answers with an index, at once or after a wait, as `index` and `wait` ask. */
+  readonly block: (question: Question<CatalogueChange>) => Promise<Answer>;
+}
+
+export interface ConsulRoute {
+  /** All but `get` need the right to change. */
+  readonly method: "get" | "put" | "delete";
+  /** With at most one part in braces: `/v1/health/service/{name}`. */
+  readonly path: string;
+  readonly answer: (call: ConsulCall) => Promise<Answer>;
+}
+
+/** A successful answer in JSON, without an index. */
+export function plainAnswer(value: unknown): Answer {
+  return { status: 200, headers: jsonHeaders, body: JSON.stringify(value) };
+}

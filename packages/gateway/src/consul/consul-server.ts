@@ -1,0 +1,172 @@
+/**
+ * The part of Consul's HTTP API with which tools find services, translated from the catalogue.
+ *
+ * It runs behind the server and the gate of our own API, on a port of its own. Only
+ * `../consul-api.ts` imports from this folder.
+ *
+ * Reading order: `catalogue-routes.ts`, `health-checks.ts`, `blocking-reads.ts`, `agent-routes.ts`.
+ */
+import { ServiceError } from "@x/agent/services";
+import type { CatalogueChange } from "@x/serf/services";
+import type { ClusterCatalogue, GatewayAgent } from "../agent/gateway-agent.ts";
+import { trustedCatalogue, trustedList } from "../agent/trusted-list.ts";
+import {
+  type Answer,
+  headerText,
+  type HttpClient,
+  type HttpRequest,
+  jsonHeaders,
+  textAnswer,
+} from "../http/exchange.ts";
+import { HttpGate } from "../http/http-gate.ts";
+import {
+  type HttpServerOptions,
+  type ReloadableHttpServer,
+  type ServedApp,
+  serveHttp,
+} from "../http/http-server.ts";
+import { HttpProblem } from "../http/problem.ts";
+import { parseJson, readBody } from "../http/request-input.ts";
+import { parseTarget, RouteTable } from "../http/request-target.ts";
+import { agentRoutes } from "./agent-routes.ts";
+import { BlockingReads, type Question } from "./blocking-reads.ts";
+import { catalogueRoutes } from "./catalogue-routes.ts";
+import { OwnServices } from "./own-services.ts";
+import { checkScope, readWait } from "./parameters.ts";
+
+/**
+ * Prometheus keeps one request waiting for each service and job. They count as `streams`. The read
+ * token must be able to have all of them, and further connections for requests that do not wait.
+ */
+const LIMITS = { streams: 4_096, connections: 5_120 } as const;
+
+/**
+ * Starts to listen.
+ *
+ * @throws as `startHttpServer`.
+ */
+export async function serveConsulApi(
+  options: HttpServerOptions,
+  datacenter: string,
+): Promise<ReloadableHttpServer> {
+  const app = new ConsulApp(options, datacenter);
+  const server = await serveHttp(app, options);
+  return { ...server, close: () => server.close().finally(() => app.close()) };
+}
+
+class ConsulApp implements ServedApp {
+  readonly gate: HttpGate;
+  readonly #datacenter: string;
+  readonly #routes = new RouteTable([...catalogueRoutes, ...agentRoutes], unknownPath);
+  readonly #reads = new BlockingReads<CatalogueChange>(() => this.gate.takeTurn());
+  readonly #ownServices: OwnServices;
+  #waitingCount = 0;
+  #unsubscribe: (() => void) | undefined;
+
+  constructor(options: HttpServerOptions, datacenter: string) {
+    this.gate = new HttpGate({ ...options, limits: { ...LIMITS, ...options.limits } });
+    this.#datacenter = datacenter;
+    this.#ownServices = new OwnServices(options.agent);
+  }
+
+  /** Consul's clients show the body of an error as it is, so it is plain text. */
+  async answer(request: HttpRequest): Promise<Answer> {
+    try {
+      return await this.#call(request);
+    } catch (error) {
+      // Nobody reads the answer, and the end of a wait is no fault.
+      if (error === request.client.gone.reason) return { status: 503 };
+      const { status, message, headers } =
+        error instanceof ServiceError
+          ? new HttpProblem(error.code === "not-found" ? 404 : 400, error.message)
+          : this.gate.problemOf(error);
+      const answer = textAnswer(`${message}\n`);
+      return { ...answer, status, headers: { ...answer.headers, ...headers } };
+    }
+  }
+
+  close(): void {
+    this.#unsubscribe?.();
+  }
+
+  async #call(request: HttpRequest): Promise<Answer> {
+    const { gate } = this;
+    const { headers, client } = request;
+    const { host, path, search } = parseTarget(request.target);
+    gate.sites.checkHost(host ?? headerText(headers, "host") ?? "");
+    gate.sites.checkCause(headers);
+    const query = new URLSearchParams(search);
+    const { role, agent } = await gate.admit(client, authorizationOf(request, query));
+    const { route, params } = this.#routes.find(request.method, path);
+    if (route.method !== "get") gate.tokens.checkRight(role, "change");
+    checkScope(query, this.#datacenter);
+    await gate.takeTurn();
+    return route.answer({
+      agent,
+      ownServices: this.#ownServices,
+      datacenter: this.#datacenter,
+      name: params["name"] ?? "",
+      query,
+      body: async () => asObject(parseJson(await readBody(request, gate.limits.bodyBytes))),
+      catalogue: () => this.#catalogue(agent),
+      block: (question) => this.#block(question, query, client),
+    });
+  }
+
+  async #catalogue(agent: GatewayAgent): Promise<ClusterCatalogue> {
+    // This waits for the documents of a gateway that starts. After a 503, tools pause for seconds.
+    if (this.#unsubscribe === undefined) await trustedList(agent);
+    const catalogue = await trustedCatalogue(agent);
+    this.#unsubscribe ??= catalogue.subscribe((change) => this.#reads.noteChange(change));
+    return catalogue;
+  }
+
+  async #block(
+    question: Question<CatalogueChange>,
+    query: URLSearchParams,
+    client: HttpClient,
+  ): Promise<Answer> {
+    const wait = { ...readWait(query), gone: client.gone };
+    const count = wait.index === 0 ? 0 : 1;
+    if (this.#waitingCount + count > this.gate.limits.streams) {
+      const text = `${this.#waitingCount} requests wait for a change, as many as may: ask another agent, or without index`;
+      throw new HttpProblem(503, text);
+    }
+    if (count > 0) client.watchForEnd();
+    this.#waitingCount += count;
+    try {
+      const { body, index } = await this.#reads.read(question, wait);
+      return { status: 200, headers: { ...jsonHeaders, ...indexHeaders(index) }, body };
+    } finally {
+      this.#waitingCount -= count;
+    }
+  }
+}
+
+/** Go's client fails without the last two. The spelling is Consul's, which some clients expect. */
+function indexHeaders(index: number): Record<string, string> {
+  return {
+    "X-Consul-Index": String(index),
+    "X-Consul-Knownleader": "true",
+    "X-Consul-Lastcontact": "0",
+  };
+}
+
+/** The token as the gate takes it: in the form of the header, with one character for each byte. */
+function authorizationOf({ headers }: HttpRequest, query: URLSearchParams): string | undefined {
+  const inQuery = Buffer.from(query.get("token") ?? "").toString("latin1");
+  const token = inQuery || headerText(headers, "x-consul-token");
+  return token ? `Bearer ${token}` : headerText(headers, "authorization");
+}
+
+function asObject(value: unknown): object {
+  if (typeof value === "object" && value !== null && !Array.isArray(value)) return value;
+  throw new HttpProblem(400, "The body must be a JSON object");
+}
+
+function unknownPath(path: string): HttpProblem {
+  const text =
+    `Serf does not support ${path}. It answers only those of Consul's requests that find and ` +
+    "register services: there are no sessions, locks, events, ACLs or mesh";
+  return new HttpProblem(404, text);
+}

@@ -1,0 +1,84 @@
+/** Reads the parameters of Consul's requests. Like Consul, it ignores those that it does not know. */
+import { DurationError, parseBooleanText, parseDuration } from "@x/agent/flags";
+import { HttpProblem } from "../http/problem.ts";
+
+/** How long a request waits without `wait`, and at most, in milliseconds. These are Consul's. */
+const USUAL_WAIT_MS = 300_000;
+const LONGEST_WAIT_MS = 600_000;
+
+/** Parameters that would narrow an answer to something that does not exist here. */
+const UNSUPPORTED: Readonly<Record<string, string>> = {
+  filter: "select with tag, node-meta and passing instead",
+  ns: "there are no namespaces",
+  partition: "there are no partitions",
+  peer: "there are no peered clusters",
+  "sameness-group": "there are no sameness groups",
+  wan: "there is one datacenter",
+};
+
+/** What a read is limited to, and how it is ordered. */
+export interface Selection {
+  /** In lower case. An instance must have all of them. */
+  readonly tags: readonly string[];
+  /** A member must have all of these tags. */
+  readonly nodeMeta: readonly (readonly [key: string, value: string])[];
+  readonly isPassingOnly: boolean;
+  /** The member whose neighbours come first; `_agent` = the own one, empty = none. */
+  readonly near: string;
+}
+
+/**
+ * Refuses what must not be ignored: the client would send traffic to instances that it did not mean.
+ *
+ * @throws {HttpProblem} 400.
+ */
+export function checkScope(query: URLSearchParams, datacenter: string): void {
+  for (const [name, value] of query) {
+    if (name === "dc" && value !== "" && value.toLowerCase() !== datacenter) {
+      const text = `No path to datacenter ${JSON.stringify(value)}: the only one is "${datacenter}" (-consul-datacenter)`;
+      throw new HttpProblem(400, text);
+    }
+    const isDefault = value === "" || (value === "default" && ["ns", "partition"].includes(name));
+    if (Object.hasOwn(UNSUPPORTED, name) && !isDefault) {
+      throw new HttpProblem(400, `Serf does not support ?${name}: ${UNSUPPORTED[name]}`);
+    }
+  }
+}
+
+/** @throws {HttpProblem} 400. */
+export function readSelection(query: URLSearchParams): Selection {
+  return {
+    tags: query.getAll("tag").flatMap((tag) => (tag === "" ? [] : tag.toLowerCase())),
+    nodeMeta: query.getAll("node-meta").map((pair) => {
+      const [key = "", ...value] = pair.split(":");
+      return [key, value.join(":")];
+    }),
+    isPassingOnly: query.get("passing") === "" || readBoolean(query, "passing") === true,
+    near: query.get("near") ?? "",
+  };
+}
+
+/** @returns `undefined` if the parameter is absent. @throws {HttpProblem} 400. */
+export function readBoolean(query: URLSearchParams, name: string): boolean | undefined {
+  const text = query.get(name);
+  if (text === null) return undefined;
+  return parseBooleanText(text) ?? refuse(name, text, "true or false");
+}
+
+/** @returns the index 0 if the request does not want to wait. @throws {HttpProblem} 400. */
+export function readWait(query: URLSearchParams): { index: number; waitMs: number } {
+  const index = query.get("index") || "0";
+  if (!/^\d{1,20}$/.test(index)) refuse("index", index, "the X-Consul-Index of an earlier answer");
+  const wait = query.get("wait") || "0";
+  try {
+    const { ms } = parseDuration(wait);
+    return { index: Number(index), waitMs: ms > 0 ? Math.min(ms, LONGEST_WAIT_MS) : USUAL_WAIT_MS };
+  } catch (error) {
+    if (!(error instanceof DurationError)) throw error;
+    return refuse("wait", wait, "a time with its unit, such as 30s");
+  }
+}
+
+function refuse(name: string, text: string, wanted: string): never {
+  throw new HttpProblem(400, `Invalid value for ?${name}: ${JSON.stringify(text)}. Give ${wanted}`);
+}

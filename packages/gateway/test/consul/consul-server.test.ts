@@ -1,0 +1,203 @@
+import { Catalogue } from "@x/serf/services";
+import { request } from "node:http";
+import { text as readText } from "node:stream/consumers";
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
+import { type ConsulApiOptions, parseDatacenter, startConsulApi } from "../../src/consul-api.ts";
+import { parseListenAddress } from "../../src/listen-address.ts";
+import { enter, hostileTexts, member } from "../support/members.ts";
+import { ScriptedAgent } from "../support/scripted-agent.ts";
+import { soon } from "../support/served-agent.ts";
+
+interface Reply {
+  readonly status: number;
+  readonly index: number;
+  readonly text: string;
+}
+
+/** A server in front of a catalogue that the test changes. The test fails if it reports a fault. */
+async function serve(more: Partial<ConsulApiOptions> = {}) {
+  const kept = { catalogue: new Catalogue<ClusterMember>(), isTrusted: true };
+  const agent = Object.assign(new ScriptedAgent(), { catalogue: () => Promise.resolve(kept) });
+  const faults: string[] = [];
+  const server = await startConsulApi({
+    agent,
+    listen: parseListenAddress("127.0.0.1:0", 1),
+    datacenter: "dc1",
+    token: "",
+    names: [],
+    onFault: (text) => void faults.push(text),
+    ...more,
+  });
+  const ending = new AbortController();
+  onTestFinished(async () => {
+    ending.abort();
+    await server.close();
+    expect(faults).toEqual([]);
+  });
+  const ask = (path: string, options: Parameters<typeof request>[1] = {}): Promise<Reply> =>
+    new Promise((resolve, reject) => {
+      request(`${server.url}v1/${path}`, { signal: ending.signal, ...options }, (response) => {
+        const [status, index] = [
+          response.statusCode ?? 0,
+          Number(response.headers["x-consul-index"]),
+        ];
+        readText(response).then((text) => resolve({ status, index, text }), reject);
+      })
+        .on("error", reject)
+        .end();
+    });
+  const json = async (path: string): Promise<unknown> => JSON.parse((await ask(path)).text);
+  return { agent, kept, catalogue: kept.catalogue, ask, json };
+}
+
+describe("the reads of Consul's API", () => {
+  it("have the members that have not left, each with an id of its own and its ordinary tags", async () => {
+    const { catalogue, json } = await serve();
+    const tags = { rack: "r1", "service.web": "80:passing", "serf.drain": "disk" };
+    const members = ["failed", "alive", "left"].map((status) => member(status, tags, { status }));
+    catalogue.update({ members }, 0);
+
+    const nodes = (await json("catalog/nodes?node-meta=rack:r1")) as { ID: string; Meta: object }[];
+
+    expect(nodes).toMatchObject([{ Node: "alive" }, { Node: "failed" }]);
+    expect(nodes.map(({ Meta }) => Meta)).toEqual([{ rack: "r1" }, { rack: "r1" }]);
+    expect(nodes[0]?.ID).toMatch(/^[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}$/);
+    expect(nodes[0]?.ID).not.toBe(nodes[1]?.ID);
+    expect(await json("health/node/failed")).toMatchObject([
+      { CheckID: "serfHealth", Status: "critical" },
+      { CheckID: "_node_maintenance", Status: "critical", Notes: "disk" },
+      { CheckID: "service:web", Status: "passing" },
+    ]);
+    expect(await json("catalog/node/left")).toBeNull();
+  });
+
+  it("keep any name, id and tag as text", async () => {
+    const { catalogue, json } = await serve();
+    for (const text of [...hostileTexts, "__proto__", "a/b?c"]) {
+      const id = text.slice(0, 32).replaceAll("\n", "");
+      enter(catalogue, member(text), [{ service: "web", id, serviceTags: [text] }]);
+      const encoded = encodeURIComponent(text);
+
+      const { Services } = (await json(`catalog/node/${encoded}`)) as { Services: object };
+      expect(Object.entries(Services)).toMatchObject([[id, { ID: id }]]);
+      expect(await json(`catalog/service/WEB?tag=${encoded}`)).toMatchObject([{ Node: text }]);
+    }
+  });
+
+  it("put the nearest first, and those without a coordinate last", async () => {
+    const { agent, catalogue, json } = await serve();
+    agent.list = ["c", "b", "own"].map((name) => member(name));
+    catalogue.update({ self: "own", members: [...agent.list, member("a")] }, 0);
+    const order = async (near: string): Promise<string> =>
+      ((await json(`catalog/nodes?near=${near}`)) as { Node: string }[])
+        .map(({ Node }) => Node)
+        .join();
+
+    expect(await order("_agent")).toBe("own,b,c,a");
+    expect(await order("c")).toBe("c,b,own,a");
+    expect(await order("a")).toBe("a,b,c,own");
+  });
+
+  it("are 503 without a list that can be trusted", async () => {
+    const { agent, kept, ask } = await serve();
+    kept.isTrusted = false;
+    agent.link = { isReady: false, fault: "it has met no other member" };
+
+    expect(await ask("health/service/web?index=1")).toMatchObject({
+      status: 503,
+      text: expect.stringContaining("it has met no other member") as string,
+    });
+  });
+});
+
+describe("a request with an index", () => {
+  it("waits beyond the limit for idle connections, and only for its own answer", async () => {
+    const { catalogue, ask } = await serve({ limits: { idleMs: 20, requestMs: 50 } });
+    const offer = (web: "passing" | "critical", db: "passing" | "critical"): void =>
+      enter(catalogue, member("a"), [
+        { service: "web", port: 80, state: web },
+        { service: "db", port: 5432, state: db },
+      ]);
+    offer("passing", "passing");
+    const first = await ask("health/service/web", { agent: false });
+    const waiting = ask(`health/service/web?stale&index=${first.index}`, { agent: false });
+
+    offer("passing", "critical");
+    expect(await ask(`health/service/web?index=${first.index}&wait=150ms`)).toEqual(first);
+    offer("critical", "critical");
+
+    expect((await waiting).text).toContain('"Status":"critical"');
+    expect((await waiting).index).toBeGreaterThan(first.index);
+  });
+
+  it("wakes the reader of a node when another member ends its last resort", async () => {
+    const { catalogue, ask } = await serve();
+    enter(catalogue, member("a"), [{ service: "web", state: "held" }]);
+    const { index, text } = await ask("health/node/a");
+    const waiting = ask(`health/node/a?index=${index}`);
+    await ask(`health/node/a?index=${index}&wait=10ms`);
+
+    enter(catalogue, member("b"), [{ service: "web" }]);
+
+    expect(text).toMatch(/"warning".*Last resort.*held for flapping/);
+    expect((await waiting).text).toContain('"critical"');
+  });
+
+  it("is refused above the limit, until a client has gone", async () => {
+    const { ask } = await serve({ limits: { streams: 1 } });
+    const path = `kv/key?index=${(await ask("kv/key")).index}`;
+    const status = async (): Promise<number> => (await ask(`${path}&wait=1ms`)).status;
+    const leaving = new AbortController();
+    const wait = (): Promise<unknown> => ask(path, { signal: leaving.signal }).then(wait);
+    wait().catch(() => {});
+
+    await expect.poll(status, soon).toBe(503);
+    expect((await ask("catalog/nodes")).status).toBe(200);
+    leaving.abort();
+    await expect.poll(status, soon).toBe(404);
+  });
+});
+
+describe("Consul's API", () => {
+  it.each([
+    ["GET", "health/service/web?filter=Service.Port==80", 400, "does not support ?filter"],
+    ["GET", "agent/services?filter=Port==80", 400, "does not support ?filter"],
+    ["GET", "catalog/services?ns=team", 400, "no namespaces"],
+    ["GET", "catalog/nodes?dc=dc2", 400, 'datacenter "dc2": the only one is "dc1"'],
+    ["GET", "catalog/nodes?index=-1", 400, "?index"],
+    ["GET", "catalog/nodes?wait=5", 400, "such as 30s"],
+    ["PUT", "kv/a/b", 405, "no key/value store"],
+    ["DELETE", "kv/?recurse", 405, "no key/value store"],
+    ["PUT", "session/create", 404, "no sessions"],
+    ["GET", "health/connect/web", 404, "or mesh"],
+    ["GET", "agent/maintenance?enable=true", 405, "takes PUT"],
+    ["GET", "catalog/nodes?dc=DC1&filter=&ns=default&cached&pretty", 200, "[]"],
+  ])("answers %s %s with %i", async (method, path, status, words) => {
+    const { ask } = await serve();
+
+    expect(await ask(path, { method })).toMatchObject({
+      status,
+      text: expect.stringContaining(words) as string,
+    });
+  });
+
+  it("refuses foreign pages and host names, and takes a token in any of its places", async () => {
+    const { ask } = await serve({ token: "all", readToken: "réad", names: ["consul.example"] });
+    const status = async (path: string, headers: Record<string, string>): Promise<number> =>
+      (await ask(`catalog/nodes${path}`, { headers })).status;
+
+    expect(await status("?token=r%C3%A9ad", { host: "consul.example" })).toBe(200);
+    expect(await status("?token=", { "x-consul-token": "all", authorization: "Basic x" })).toBe(
+      200,
+    );
+    expect(await status("", {})).toBe(401);
+    expect(await status("?token=all", { host: "other.example" })).toBe(403);
+    expect(await status("?token=all", { origin: "https://other.example" })).toBe(403);
+  });
+});
+
+it("takes the name of a datacenter as people type it", () => {
+  expect([" EU-west_1 ", ""].map(parseDatacenter)).toEqual(["eu-west_1", "dc1"]);
+  expect(() => parseDatacenter("eu.west")).toThrow('"eu.west" is no name of a datacenter');
+});

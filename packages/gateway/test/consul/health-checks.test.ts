@@ -1,0 +1,108 @@
+import { Catalogue } from "@x/serf/services";
+import fc from "fast-check";
+import { describe, expect, it } from "vitest";
+import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
+import { CatalogueReading } from "../../src/consul/catalogue-reading.ts";
+import { allChecksOn, entryChecks, type HealthCheck } from "../../src/consul/health-checks.ts";
+import { readSelection } from "../../src/consul/parameters.ts";
+import { enter, member } from "../support/members.ts";
+
+const checkState = fc.constantFrom("passing", "warning", "critical");
+const instance = fc.record({
+  service: fc.constantFrom("web", "db"),
+  failOpen: fc.boolean(),
+  state: fc.constantFrom("passing", "warning", "held", "critical", "standby", "drained"),
+  /** What the own agent says of its checks. That need not agree with the catalogue. */
+  checks: fc.array(checkState, { maxLength: 2 }),
+});
+const cluster = fc.array(
+  fc.record({
+    status: fc.constantFrom("alive", "alive", "failed", "failed", "leaving", "left"),
+    drain: fc.constantFrom(undefined, undefined, "serf.drain", "serf.drain.web"),
+    instances: fc.array(instance, { maxLength: 3 }),
+  }),
+  { minLength: 1, maxLength: 3 },
+);
+type Cluster = typeof cluster extends fc.Arbitrary<infer Value> ? Value : never;
+
+/** The catalogue of the first member. */
+function catalogueOf(members: Cluster): Catalogue<ClusterMember> {
+  const catalogue = new Catalogue<ClusterMember>();
+  for (const [number, { status, drain, instances }] of members.entries()) {
+    const tags = drain === undefined ? {} : { [drain]: "why" };
+    const offers = instances.map(({ service, failOpen, state }, position) => {
+      return { service, failOpen, state, id: `id-${position}`, port: 80 };
+    });
+    enter(catalogue, member(number === 0 ? "own" : `m${number}`, tags, { status }), offers);
+  }
+  return catalogue;
+}
+
+function readingOf(members: Cluster, catalogue: Catalogue<ClusterMember>, query = "") {
+  const ownChecks = new Map(
+    members[0]?.instances.map(({ checks }, position) => [
+      `id-${position}`,
+      checks.map((state, id) => ({
+        id: `${id}`,
+        name: "",
+        notes: "",
+        kind: "ttl",
+        state,
+        output: "",
+      })),
+    ]),
+  );
+  const selection = readSelection(new URLSearchParams(query));
+  return new CatalogueReading({ catalogue, selection, ownChecks });
+}
+
+function isCritical({ Status }: HealthCheck): boolean {
+  return Status === "critical";
+}
+
+describe("the checks of an instance", () => {
+  it("include a critical one exactly if it gets no traffic, in every list", () => {
+    const lastResorts = new Set<unknown>();
+    const property = fc.property(cluster, (members) => {
+      const catalogue = catalogueOf(members);
+      const reading = readingOf(members, catalogue);
+      for (const { name, serving, lastResort } of catalogue.services()) {
+        lastResorts.add(lastResort);
+        const entries = reading.instancesOf(name);
+        // As Traefik reads `health/service`, and as Fabio reads `health/state/any`.
+        const byEntry = entries.filter((judged) => !entryChecks(judged).some(isCritical));
+        const byNode = entries.filter(({ instance: { member: node, id } }) =>
+          allChecksOn(node, reading.instancesOn(node))
+            .filter(({ ServiceID }) => ServiceID === "" || ServiceID === id)
+            .every((check) => !isCritical(check)),
+        );
+
+        expect(byEntry.map((judged) => judged.instance)).toEqual(serving);
+        expect(byNode.map((judged) => judged.instance)).toEqual(serving);
+      }
+    });
+
+    fc.assert(property, { numRuns: 300 });
+    expect(lastResorts).toEqual(new Set([undefined, "held", "failed-member", "fail-open"]));
+  });
+
+  it("all pass for ?passing, unless they say that it is a last resort", () => {
+    const property = fc.property(cluster, (members) => {
+      const catalogue = catalogueOf(members);
+      for (const { name, serving, lastResort } of catalogue.services()) {
+        const entries = readingOf(members, catalogue, "passing").instancesOf(name);
+        const outputs = entries.map((judged) =>
+          entryChecks(judged).flatMap(({ Status, Output }) => (Status === "passing" ? [] : Output)),
+        );
+
+        if (lastResort === undefined) expect(outputs.flat()).toEqual([]);
+        else {
+          const saysWhy = expect.stringContaining("Last resort") as string;
+          expect(outputs).toEqual(serving.map(() => expect.arrayContaining([saysWhy]) as unknown));
+        }
+      }
+    });
+
+    fc.assert(property, { numRuns: 100 });
+  });
+});

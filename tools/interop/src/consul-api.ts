@@ -1,0 +1,152 @@
+/** Agents that answer Consul's HTTP API, Consul's and ours, for tests that treat both alike. */
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { AgentGroup, type AgentProcess, freePort, until } from "./agent-process.ts";
+import { quietConsul } from "./consul-programs.ts";
+import { ourProgram } from "./programs.ts";
+import { RunningProgram } from "./running-program.ts";
+
+export interface ApiAnswer {
+  readonly status: number;
+  readonly headers: Headers;
+  readonly text: string;
+  /** `X-Consul-Index`; 0 without it. */
+  readonly index: number;
+}
+
+/** What tests read of an item of `health/service`. */
+export interface ServiceEntry {
+  readonly Node: { readonly Node: string };
+  readonly Service: { readonly ID: string };
+  readonly Checks: readonly { readonly CheckID: string; readonly Status: string }[];
+}
+
+/** A client of one port. Its paths are below `/v1/`. */
+export class ConsulApi {
+  /** `ip:port`. */
+  readonly address: string;
+  readonly #headers: Record<string, string>;
+
+  constructor(address: string, token?: string) {
+    this.address = address;
+    this.#headers = token === undefined ? {} : { "x-consul-token": token };
+  }
+
+  async ask(method: string, path: string, body?: unknown): Promise<ApiAnswer> {
+    const response = await fetch(`http://${this.address}/v1/${path}`, {
+      method,
+      headers: this.#headers,
+      ...(body !== undefined && { body: Buffer.from(JSON.stringify(body)) }),
+    });
+    const { status, headers } = response;
+    const index = Number(headers.get("x-consul-index"));
+    return { status, headers, index, text: await response.text() };
+  }
+
+  get(path: string): Promise<ApiAnswer> {
+    return this.ask("GET", path);
+  }
+
+  /** @throws {Error} unless the status is 200. */
+  async put(path: string, body?: unknown): Promise<void> {
+    const { status, text } = await this.ask("PUT", path, body);
+    if (status !== 200) throw new Error(`PUT ${path}: ${status} ${text}`);
+  }
+
+  /** The sorted ids of the instances that get traffic; `undefined` while there is no answer. */
+  async passing(service: string): Promise<readonly string[] | undefined> {
+    const answer = await this.get(`health/service/${service}?passing`).catch(() => undefined);
+    return answer?.status === 200 ? idsIn(answer) : undefined;
+  }
+}
+
+/** The sorted ids of the instances in an answer of `health/service`. */
+export function idsIn({ text }: ApiAnswer): readonly string[] {
+  return (JSON.parse(text) as ServiceEntry[]).map(({ Service }) => Service.ID).toSorted();
+}
+
+/** One of our agents, and a client of its `-consul-addr`. */
+export interface OurMember {
+  readonly agent: AgentProcess;
+  readonly api: ConsulApi;
+}
+
+/** Starts agents on loopback, and ends them together with other programs. */
+export class ConsulLab {
+  readonly folder: string = mkdtempSync(join(tmpdir(), "serf-consul-"));
+  readonly agents: AgentGroup = new AgentGroup();
+  readonly #programs: RunningProgram[] = [];
+
+  run(executable: string, words: readonly string[], env?: Record<string, string>): RunningProgram {
+    const program = new RunningProgram(executable, words, env);
+    this.#programs.push(program);
+    return program;
+  }
+
+  /** Our agents as one cluster, each with the tags `meta`. */
+  async startOurs(
+    nodes: readonly string[],
+    { meta = {}, flags = [] }: { meta?: Record<string, string>; flags?: readonly string[] } = {},
+  ): Promise<OurMember[]> {
+    const members: OurMember[] = [];
+    for (const node of nodes) {
+      const api = new ConsulApi(`127.0.0.1:${await freePort()}`);
+      const own = [
+        `-consul-addr=${api.address}`,
+        ...Object.entries(meta).map(([key, value]) => `-tag=${key}=${value}`),
+        ...members.slice(0, 1).map(({ agent }) => `-join=${agent.bind}`),
+      ];
+      const agent = await this.agents.start(ourProgram(), { node, flags: [...own, ...flags] });
+      members.push({ agent, api });
+    }
+    return members;
+  }
+
+  /** Consul's agents as one cluster. The first is its server. */
+  async startConsul(
+    executable: string,
+    nodes: readonly string[],
+    { meta = {} }: { meta?: Record<string, string> } = {},
+  ): Promise<ConsulApi[]> {
+    const seedPort = await freePort();
+    const starts = nodes.map(async (node, position) => {
+      const isServer = position === 0;
+      const ports = {
+        http: await freePort(),
+        server: await freePort(),
+        serf_lan: isServer ? seedPort : await freePort(),
+        serf_wan: -1,
+        dns: -1,
+      };
+      const config = {
+        ...quietConsul,
+        ...(isServer
+          ? { server: true, bootstrap: true }
+          : { retry_join: [`127.0.0.1:${seedPort}`], retry_interval: "200ms" }),
+        node_name: node,
+        node_meta: meta,
+        bind_addr: "127.0.0.1",
+        data_dir: join(this.folder, `consul-${ports.http}`),
+        performance: { raft_multiplier: 1 },
+        limits: { http_max_conns_per_client: 2_000 },
+        ports,
+      };
+      writeFileSync(`${config.data_dir}.json`, JSON.stringify(config));
+      const agent = this.run(executable, ["agent", `-config-file=${config.data_dir}.json`]);
+      await agent.sees("Synced node info");
+      return new ConsulApi(`127.0.0.1:${ports.http}`);
+    });
+    const apis = await Promise.all(starts);
+    await until("Consul has checked all its nodes", async () => {
+      const answer = await apis[0]?.get("health/state/passing");
+      return answer?.text.match(/serfHealth/g)?.length === nodes.length;
+    });
+    return apis;
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.agents.close(), ...this.#programs.map((program) => program.kill())]);
+    rmSync(this.folder, { recursive: true, force: true });
+  }
+}
