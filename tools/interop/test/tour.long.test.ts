@@ -1,18 +1,20 @@
 /**
  * The pages to type along with, word for word, with free ports instead of the printed ones: the
- * tour, and the load balancer on one machine.
+ * tour, and the load balancers on one machine.
  */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join } from "node:path";
+import { delimiter, dirname, join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { freePort, until } from "../src/agent-process.ts";
+import { condaProgram } from "../src/consul-programs.ts";
 import { ourProgram, programOnPath } from "../src/programs.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
+const traefik = condaProgram("traefik");
 const endMark = "--- end of command ---";
 
 /** A shell that is told one command at a time. */
@@ -23,6 +25,7 @@ class Shell {
   constructor(serf: string, folder: string) {
     this.#process = spawn("bash", ["--norc"], {
       cwd: folder,
+      env: { ...process.env, PATH: [process.env["PATH"], dirname(traefik ?? "")].join(delimiter) },
       stdio: ["pipe", "pipe", "inherit"],
       detached: true,
     });
@@ -52,15 +55,17 @@ function steps(markdown: string): { commands: string; output: string | undefined
   );
 }
 
+const PRINTED_PORT = /\b(?:[5789]0\d\d|8500)\b/g;
+
 /** Text with a free port for each port that it prints. The same port stays the same. */
 class FreePorts {
   readonly #ports = new Map<string, number>();
 
   async in(text: string): Promise<string> {
-    for (const [printed] of text.matchAll(/\b[5789]0\d\d\b/g)) {
+    for (const [printed] of text.matchAll(PRINTED_PORT)) {
       if (!this.#ports.has(printed)) this.#ports.set(printed, await freePort());
     }
-    return text.replaceAll(/\b[5789]0\d\d\b/g, (printed) => String(this.#ports.get(printed)));
+    return text.replaceAll(PRINTED_PORT, (printed) => String(this.#ports.get(printed)));
   }
 }
 
@@ -73,15 +78,20 @@ function textOf(path: string): string {
 const PAGE_LIMIT_MS = 180_000;
 
 const haproxy = programOnPath("haproxy", "haproxy");
-const recipe = "examples/recipes/haproxy";
 
 describe.each([
   { page: "docs/tour.md", start: "## Two members", files: [], isPossible: true },
   {
-    page: `${recipe}/README.md`,
+    page: "examples/recipes/haproxy/README.md",
     start: "## Try it",
     files: ["haproxy.cfg.liquid", "web.mjs"],
     isPossible: haproxy !== undefined,
+  },
+  {
+    page: "examples/recipes/traefik/README.md",
+    start: "## Try it",
+    files: ["traefik.yml", "shop.mjs"],
+    isPossible: traefik !== undefined,
   },
 ])("$page", ({ page, start, files, isPossible }) => {
   const folder = mkdtempSync(join(tmpdir(), "tour-"));
@@ -97,12 +107,15 @@ describe.each([
     async () => {
       const ports = new FreePorts();
       for (const file of files) {
-        const text = await ports.in(readFileSync(join(root, recipe, file), "utf8"));
-        writeFileSync(join(folder, file), text.replace("bind :", "bind 127.0.0.1:"));
+        const text = await ports.in(readFileSync(join(root, dirname(page), file), "utf8"));
+        writeFileSync(
+          join(folder, file),
+          text.replace(/(?<key>bind |address: "):/, "$<key>127.0.0.1:"),
+        );
       }
       const text = await ports.in(readFileSync(join(root, page), "utf8"));
       const promised = steps(text.slice(text.indexOf(start)));
-      expect(promised.length).toBeGreaterThan(6);
+      expect(promised.length).toBeGreaterThan(5);
 
       for (const { commands, output } of promised) {
         // Only where the page sleeps may a reader who pastes all of it count on a pause.

@@ -1,0 +1,22 @@
+/**
+ * `node shop.mjs ID PORT AGENT`: a web server that answers with its id. It registers itself as it
+ * would with Consul, at the address that its agent has in `-consul-addr`.
+ */
+import { once } from "node:events";
+import { createServer } from "node:http";
+
+const [, , id, port, agent] = process.argv;
+const server = createServer((_request, answer) => answer.end(`${id}\n`));
+await once(server.listen(Number(port), "127.0.0.1"), "listening");
+
+const answer = await fetch(`http://${agent}/v1/agent/service/register`, {
+  method: "PUT",
+  body: JSON.stringify({
+    ID: id,
+    Name: "shop",
+    Port: Number(port),
+    Tags: ["traefik.enable=true", "traefik.http.routers.shop.rule=Host(`shop.example.com`)"],
+    Check: { HTTP: `http://127.0.0.1:${port}/`, Interval: "1s" },
+  }),
+});
+if (!answer.ok) throw new Error(await answer.text());
