@@ -6,8 +6,8 @@
  * there: a measurement that was ended goes on. `--anew` measures again what is chosen.
  *
  * `--table services`: the requests that a site loses on a bad day, with our agents, with the
- * reference's and `serf check`, and with Consul if it is on the path. `--write` puts this table into
- * docs/services.md.
+ * reference's and `serf check`, and with Consul if it is installed (tools/interop/conda-forge.yml).
+ * `--write` puts this table into docs/services.md.
  *
  *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
  *     npm run faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
@@ -18,6 +18,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { machine, today, writeBlocks } from "../../bench/src/pages.ts";
+import { condaProgram } from "../../interop/src/consul-programs.ts";
 import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
 import { SeededRandom } from "../../simulator/src/seeded-random.ts";
 import { badDayTable } from "./bad-day/bad-day-table.ts";
@@ -100,7 +101,11 @@ for (const host of hosts) host.close();
 process.exit(0);
 
 function consulVersion(): string {
-  return execFileSync("consul", ["version"], { encoding: "utf8" }).split("\n")[0] ?? "";
+  return (
+    execFileSync(condaProgram("consul") ?? "consul", ["version"], { encoding: "utf8" }).split(
+      "\n",
+    )[0] ?? ""
+  );
 }
 
 /** The rows of a table that the options choose. */

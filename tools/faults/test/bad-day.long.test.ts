@@ -4,13 +4,16 @@ import { rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
+import { condaProgram } from "../../interop/src/consul-programs.ts";
 import { programOnPath } from "../../interop/src/programs.ts";
 
 const main = fileURLToPath(new URL("../src/main.ts", import.meta.url));
 const hasNamespaces = spawnSync("unshare", ["--net", "--mount", "true"]).status === 0;
 if (!hasNamespaces) console.warn("SKIPPED: network namespaces need Linux and root");
 
-it.skipIf(!hasNamespaces || programOnPath("haproxy") === undefined)(
+it.skipIf(
+  !hasNamespaces || programOnPath("haproxy") === undefined || condaProgram("traefik") === undefined,
+)(
   "a site stops losing requests to a broken service, and loses none to a drain or a restart",
   async () => {
     const { stdout } = await promisify(execFile)(process.execPath, [
@@ -28,9 +31,9 @@ it.skipIf(!hasNamespaces || programOnPath("haproxy") === undefined)(
     const endsEarly = expect.stringMatching(/ \d+, [0-5]\.\d s $/) as string;
     const none = expect.stringMatching(/ 0 of \d+ $/) as string;
     expect(cells).toEqual([
-      [endsEarly, endsEarly],
-      [none, none],
-      [none, none],
+      [endsEarly, endsEarly, endsEarly],
+      [none, none, none],
+      [none, none, none],
     ]);
     rmSync(/^Logs of all members: (.+)$/m.exec(stdout)?.[1] ?? "", { recursive: true });
   },

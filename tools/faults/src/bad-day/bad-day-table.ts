@@ -13,6 +13,7 @@ export interface Outcome {
 
 const ROUTE_TITLES = [
   ["haproxy", "HAProxy"],
+  ["traefik", "Traefik"],
   ["dns", "DNS"],
 ] as const;
 
@@ -62,7 +63,10 @@ function failureCell(runs: readonly RouteFigures[]): string {
 
 function rangeCell(values: readonly number[]): string {
   if (values.length === 0) return "";
-  const text = (value: number): string => (Number.isInteger(value) ? `${value}` : value.toFixed(1));
+  const text = (value: number): string => {
+    if (value === Infinity) return "never";
+    return Number.isInteger(value) ? `${value}` : value.toFixed(1);
+  };
   return unique([Math.min(...values), Math.max(...values)].map(text)).join(" to ");
 }
 

@@ -1,6 +1,6 @@
 /** Disturbs the site of each product while requests flow, and counts those that fail. */
-import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { condaProgram } from "../../../interop/src/consul-programs.ts";
 import { ourProgram, referenceProgram } from "../../../interop/src/programs.ts";
 import { pause } from "../cluster.ts";
 import type { TestHost } from "../test-network.ts";
@@ -97,7 +97,6 @@ function productOf(kind: (typeof KINDS)[number], machines: Machines): Product | 
     const reference = referenceProgram();
     return reference && serfProduct(reference, machines);
   }
-  if (spawnSync("consul", ["version"]).status === 0) return consulProduct("consul", machines);
-  process.stderr.write("There is no consul on the path, so its column is left out.\n");
-  return undefined;
+  const consul = condaProgram("consul");
+  return consul === undefined ? undefined : consulProduct(consul, machines);
 }

@@ -4,6 +4,8 @@ import { switchAddress } from "../test-network.ts";
 import type { Machine } from "./machine.ts";
 import { type CheckedService, DRAIN_WAIT_S, type Product, serf } from "./products.ts";
 import type { Site } from "./site.ts";
+import { traefikOn } from "./traefik.ts";
+import { answers } from "./traffic.ts";
 
 /** Figures of the second table, by the title of their row. Times are in seconds. */
 export type Extras = Readonly<Record<string, number>>;
@@ -133,6 +135,33 @@ export const disturbances: readonly Disturbance[] = [
       victim.host.setLink("up");
       await site.boot(victim);
       return { "dead machine gone from DNS (s)": seconds };
+    },
+  },
+  {
+    name: "seed-killed",
+    title: "a seed killed (Consul: its server), a service added",
+    suits: ({ hasTraefik }) => hasTraefik,
+    async run(site) {
+      const { balancer, product, server, webs } = site;
+      const [seed, , other] = webs as [Machine, Machine, Machine];
+      const victim = product.hasServer ? server : seed;
+      victim.host.setLink("down");
+      await victim.killAll();
+      const url = `http://${other.host.address}/health`;
+      product.declare(
+        other,
+        ["web", "added"].map((name) => ({ name, url })),
+      );
+      const isFound = (): Promise<boolean> => answers({ ...traefikOn(balancer), path: "/added" });
+      const [foundMs] = await Promise.all([
+        timeUntil(isFound, LONG_FAULT_MS, 10),
+        pause(LONG_FAULT_MS),
+      ]);
+      product.declare(other);
+      victim.host.setLink("up");
+      if (product.hasServer) product.startCompanions(balancer);
+      else await site.boot(seed);
+      return { "meanwhile, that service found by Traefik (s)": (foundMs ?? Infinity) / 1_000 };
     },
   },
   {

@@ -8,6 +8,7 @@ import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { ourProgram, type Program } from "../../../interop/src/programs.ts";
 import type { CommandLine, Machine } from "./machine.ts";
+import { traefik } from "./traefik.ts";
 
 /** The machines of a site. */
 export interface Machines {
@@ -32,6 +33,8 @@ export interface Product {
   readonly domain: string;
   /** Whether `serf render` can follow it. */
   readonly hasHaproxy: boolean;
+  /** Whether Traefik follows the agent of the balancer. */
+  readonly hasTraefik: boolean;
   /** Starts the program with the title `agent`. */
   startAgent(machine: Machine): void;
   /** Starts what runs beside the agent, and goes on while that restarts. */
@@ -83,6 +86,7 @@ export function serfProduct(program: Program, { webs, balancer }: Machines): Pro
     title: isOurs ? "ours" : "HashiCorp's",
     domain: "serf",
     hasHaproxy: true,
+    hasTraefik: isOurs && traefik !== undefined,
     startAgent(machine) {
       machine.start("agent", [
         program.executable,
@@ -93,6 +97,7 @@ export function serfProduct(program: Program, { webs, balancer }: Machines): Pro
         "-retry-interval=1s",
         ...webs.slice(0, 2).map(({ host }) => `-retry-join=${host.address}`),
         ...(isOurs ? services(machine) : []),
+        ...(isOurs && machine === balancer ? ["-consul-addr=127.0.0.1:8500"] : []),
       ]);
     },
     startCompanions(machine) {
@@ -138,6 +143,7 @@ export function consulProduct(consul: string, { webs, balancer, server }: Machin
     title: "Consul",
     domain: "consul",
     hasHaproxy: false,
+    hasTraefik: traefik !== undefined,
     startAgent(machine) {
       const dns = { addresses: { dns: machine.host.address }, ports: { dns: DNS_PORT } };
       start(machine, "agent", {

@@ -6,6 +6,7 @@ import { recipes } from "../../../interop/src/recipe-cluster.ts";
 import { timeUntil } from "../cluster.ts";
 import type { Machine } from "./machine.ts";
 import { DNS_PORT, type Machines, type Product, serf } from "./products.ts";
+import { serverCountInTraefik, startTraefik, traefikOn } from "./traefik.ts";
 import { answers, type Routes, type Target } from "./traffic.ts";
 import { type CheckAnswer, WEB_SERVER } from "./web-server.ts";
 
@@ -35,6 +36,7 @@ export class Site {
     const haproxy = { host: this.balancer.host.address, port: HAPROXY_PORT };
     return {
       ...(this.product.hasHaproxy && { haproxy: () => Promise.resolve(haproxy) }),
+      ...(this.product.hasTraefik && { traefik: () => Promise.resolve(traefikOn(this.balancer)) }),
       dns: async () => {
         if (this.usesSrv) return this.#lookUpSrv().catch(() => undefined);
         const [host] = (await this.lookUp("web")) ?? [];
@@ -54,6 +56,10 @@ export class Site {
     await this.startAgent(this.balancer);
     await this.#until("DNS has all servers", () => this.#hasAllInDns());
     if (this.product.hasHaproxy) await this.#startHaproxy();
+    if (this.product.hasTraefik) {
+      startTraefik(this.balancer);
+      await this.#until("Traefik answers", () => answers(traefikOn(this.balancer)));
+    }
   }
 
   /** Starts everything that runs on a web server. */
@@ -92,14 +98,16 @@ export class Site {
     }
   }
 
-  /** Waits until DNS and HAProxy have all three servers. */
+  /** Waits until DNS and the proxies have all three servers. */
   async recovery(): Promise<void> {
     const inHaproxy = (): boolean =>
       !this.product.hasHaproxy ||
       this.webs.every(({ name }) => this.#read("haproxy.cfg").includes(`server ${name} `));
+    const inTraefik = async (): Promise<boolean> =>
+      !this.product.hasTraefik || (await serverCountInTraefik(this.balancer)) === this.webs.length;
     await this.#until(
       "all servers are in use",
-      async () => (await this.#hasAllInDns()) && inHaproxy(),
+      async () => (await this.#hasAllInDns()) && inHaproxy() && inTraefik(),
     );
   }
 

@@ -5,9 +5,10 @@ import { request } from "node:http";
 export interface Target {
   readonly host: string;
   readonly port: number;
+  readonly path?: string;
 }
 
-export type RouteName = "haproxy" | "dns";
+export type RouteName = "haproxy" | "traefik" | "dns";
 
 /** For each route, finds the target of one request; `undefined` fails that request. */
 export type Routes = Readonly<Partial<Record<RouteName, () => Promise<Target | undefined>>>>;

@@ -1,0 +1,127 @@
+/**
+ * `npm run bench:consul`: how soon a blocked reader on another member has its answer, with our agents
+ * and with Consul's, in turns. `--write` puts the table into docs/consul.md.
+ *
+ * Each cluster has three members. The writer and the reader are clients of Consul's one server.
+ */
+import { setTimeout as delay } from "node:timers/promises";
+import { parseArgs } from "node:util";
+import { type ApiAnswer, type ConsulApi, ConsulLab, idsIn } from "../../interop/src/consul-api.ts";
+import { condaProgram } from "../../interop/src/consul-programs.ts";
+import { machine, shown, table, today, writeBlocks } from "./pages.ts";
+import { summarize } from "./statistics.ts";
+
+const { values: options } = parseArgs({
+  options: {
+    rounds: { type: "string", default: "30" },
+    write: { type: "boolean", default: false },
+  },
+});
+
+const NODES = ["server", "writer", "reader"];
+/** Long enough for a request to arrive and block, and for the gossip of the last change to end. */
+const SETTLE_MS = 300;
+const [SERVICE_COUNT, READERS_EACH] = [100, 10];
+
+interface Cluster {
+  readonly writer: ConsulApi;
+  readonly reader: ConsulApi;
+}
+
+function register({ writer }: Cluster, name: string): Promise<void> {
+  const service = { Name: name, Port: 80, Tags: ["v1"], Check: { TTL: "1h", Status: "passing" } };
+  return writer.put("agent/service/register", service);
+}
+
+/** Reads as a tool does, each time with the last index, until the service has so many instances. */
+async function readUntil(api: ConsulApi, service: string, count: number): Promise<ApiAnswer> {
+  for (let index = 0; ;) {
+    const answer = await api.get(`health/service/${service}?passing&index=${index}&wait=30s`);
+    if (idsIn(answer).length === count) return answer;
+    index = answer.index;
+  }
+}
+
+async function timeUntil(reading: Promise<unknown>, change: () => Promise<void>): Promise<number> {
+  await delay(SETTLE_MS);
+  const startMs = performance.now();
+  const [endMs] = await Promise.all([reading.then(() => performance.now()), change()]);
+  return endMs - startMs;
+}
+
+/** A new service each time, so that none is held for flapping. */
+async function round(cluster: Cluster, name: string): Promise<readonly number[]> {
+  const { writer, reader } = cluster;
+  const times = [
+    await timeUntil(readUntil(reader, name, 1), () => register(cluster, name)),
+    await timeUntil(readUntil(reader, name, 0), () =>
+      writer.put(`agent/check/fail/service:${name}`),
+    ),
+  ];
+  await writer.put(`agent/service/deregister/${name}`);
+  return times;
+}
+
+/** @returns how many of all blocked readers have an answer a second after one change. */
+async function wokenCount(cluster: Cluster): Promise<number> {
+  const names = Array.from({ length: SERVICE_COUNT }, (_, number) => `service-${number}`);
+  for (const name of names) await register(cluster, name);
+  await readUntil(cluster.reader, names.at(-1) ?? "", 1);
+  await delay(1_000);
+  let count = 0;
+  for (const name of names) {
+    const { index } = await readUntil(cluster.reader, name, 1);
+    for (let each = 0; each < READERS_EACH; each += 1) {
+      // Those that still wait at the end lose their agent.
+      const path = `health/service/${name}?passing&index=${index}`;
+      cluster.reader.get(path).then(
+        () => (count += 1),
+        () => {},
+      );
+    }
+  }
+  await delay(1_000);
+  await cluster.writer.put("agent/check/fail/service:service-0");
+  await delay(1_000);
+  return count;
+}
+
+const consul = condaProgram("consul");
+if (consul === undefined) process.exit(1);
+const lab = new ConsulLab();
+try {
+  const apis = [
+    (await lab.startOurs(NODES)).map(({ api }) => api),
+    await lab.startConsul(consul, NODES),
+  ];
+  const clusters = apis.map(([, writer, reader]) => ({ writer, reader }) as Cluster);
+  const times = clusters.map((): (readonly number[])[] => []);
+  for (let number = 0; number < Number(options.rounds); number += 1) {
+    for (const [side, cluster] of clusters.entries()) {
+      times[side]?.push(await round(cluster, `web-${number}`));
+    }
+  }
+  const woken: number[] = [];
+  for (const cluster of clusters) woken.push(await wokenCount(cluster));
+  const rows = ["a registration", "a failed TTL report"].map((change, column) => {
+    const sides = times.map((rounds) => summarize(rounds.flatMap((each) => each[column] ?? [])));
+    const [ours = 0, theirs = 0] = sides.map(({ median }) => median);
+    return [
+      `from ${change} to the reader's answer`,
+      ...sides.map(
+        ({ median, min, max }) => `${shown(median)} ms (${shown(min)} to ${shown(max)})`,
+      ),
+      shown(ours / theirs),
+    ];
+  });
+  const text = table([
+    ["", "ours", "Consul", "ours / Consul"],
+    ...rows,
+    ["of 1,000 readers of 100 services, woken by one change", ...woken.map(String), ""],
+  ]);
+  const source = `Medians of ${options.rounds} rounds, with the range in brackets. Measured on ${today()} on ${machine()}, with Consul 1.7.3.`;
+  console.log(`${text}\n\n${source}`);
+  if (options.write) await writeBlocks("docs/consul.md", { consul: `${text}\n\n${source}` });
+} finally {
+  await lab.close();
+}
