@@ -7,7 +7,7 @@
 import { Resolver } from "node:dns/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { connectRpc } from "@x/agent/rpc-client";
-import { AgentProcess, freePort } from "../../interop/src/agent-process.ts";
+import { AgentGroup, AgentProcess, freePort } from "../../interop/src/agent-process.ts";
 import { ourProgram } from "../../interop/src/programs.ts";
 import { releasedProgram } from "../../interop/src/released-program.ts";
 import { Crowd } from "./measure/crowd.ts";
@@ -19,6 +19,8 @@ const MEMBER_COUNTS = [500, 5_000];
 const SERVICES_PER_MEMBER = 5;
 const INSTANCES_PER_SERVICE = 50;
 const PER_SECOND = 20;
+const SMALL_CLUSTER = 16;
+const REGISTRATION_COUNT = 20;
 const LIST_COUNT = 5;
 const PHASE_MS = 10_000;
 /** The agent passes the news of its members on for about this long. */
@@ -36,9 +38,10 @@ const titles = [
   "longest wait for a DNS answer while it is first made",
 ];
 const rows = titles.map((title, index) => [title, ...columns.map((cells) => cells[index] ?? "")]);
+const spread = commit === undefined ? await registrationText() : "";
 const catalogue = `${table([["", ...MEMBER_COUNTS.map((count) => `${shown(count)} members`)], ...rows])}
 
-\`npm run bench:catalogue\` measured this on ${today()} on ${machine()}: one real agent with HTTP and DNS, and members that exist only as messages to it. Each has ${SERVICES_PER_MEMBER} services, and a service has ${INSTANCES_PER_SERVICE} instances. The share is that of the whole agent.`;
+\`npm run bench:catalogue\` measured this on ${today()} on ${machine()}: one real agent with HTTP and DNS, and members that exist only as messages to it. Each has ${SERVICES_PER_MEMBER} services, and a service has ${INSTANCES_PER_SERVICE} instances. The share is that of the whole agent. ${spread}`;
 console.log(catalogue);
 if (commit === undefined) await writeBlocks("docs/gateway.md", { catalogue });
 
@@ -73,6 +76,40 @@ async function measure(memberCount: number): Promise<readonly string[]> {
   } finally {
     crowd.close();
     await agent.kill();
+  }
+}
+
+/** The instances have no check, so they pass from the moment at which they are registered. */
+async function registrationText(): Promise<string> {
+  const [group, dnsPort] = [new AgentGroup(), await freePort()];
+  const resolver = new Resolver({ timeout: 1_000, tries: 1 });
+  resolver.setServers([`127.0.0.1:${dnsPort}`]);
+  try {
+    const flags = [`-dns-addr=127.0.0.1:${dnsPort}`];
+    const reader = await group.start(program, { node: "reader", flags });
+    const members: AgentProcess[] = [];
+    while (members.length < SMALL_CLUSTER - 1) {
+      const options = { node: `web-${members.length}`, flags: [`-join=${reader.bind}`] };
+      members.push(await group.start(program, options));
+    }
+    await delay(PHASE_MS);
+    const timesMs: number[] = [];
+    for (const [index, member] of [...members, ...members].slice(0, REGISTRATION_COUNT).entries()) {
+      await using client = await connectRpc({ address: member.rpc });
+      await client.services.list();
+      const isThere = () =>
+        resolver.resolve4(`v${index}.web.service.serf`).then(Boolean, () => false);
+      const instance = { name: "web", id: `web-${index}`, port: 80, tags: [`v${index}`] };
+      const startMs = performance.now();
+      await client.services.register([instance]);
+      while (!(await isThere()) && performance.now() - startMs < PHASE_MS) await delay(1);
+      timesMs.push(performance.now() - startMs);
+      await delay(500);
+    }
+    const [median, longest] = [summarize(timesMs).median, Math.max(...timesMs)].map(Math.round);
+    return `Among ${SMALL_CLUSTER} real agents, an instance with a new document is in another member's DNS ${median} ms after it is registered (median of ${REGISTRATION_COUNT}; the longest took ${longest} ms).`;
+  } finally {
+    await group.close();
   }
 }
 

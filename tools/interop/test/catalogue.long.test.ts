@@ -188,6 +188,17 @@ it("servers whose agents are killed keep their traffic while they accept connect
   expect((await lb.agent.command(ours, ["services"])).stdout).toMatch(/^web +0\/2 +last resort: /);
 });
 
+it("an agent that has not met its cluster lists its own instances", async () => {
+  const services = [{ name: "web", id: "blue", port: 8001 }];
+  const file = `-config-file=${fileWith("lonely.json", { services })}`;
+  const agent = await start(ours, HOST, [file, `-retry-join=127.0.0.1:${await freePort()}`]);
+
+  expect(await agent.command(ours, ["services", "web"])).toMatchObject({
+    stdout: `${HOST}  blue  127.0.0.1:8001  passing\n`,
+    stderr: "",
+  });
+});
+
 it("a program keeps its list while its agent restarts, and then follows again", async () => {
   const web = await start(ours, HOST, ["-tag=service.web=8001:passing"]);
   const agent = await start(ours, "app", [`-join=${web.bind}`]);

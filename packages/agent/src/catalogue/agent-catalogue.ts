@@ -51,9 +51,9 @@ export class AgentCatalogue<Member extends TaggedMember> {
     return this.#hasStarted;
   }
 
-  /** Resolves when the first trusted list has its documents, or at once if there is none yet. */
-  get started(): Promise<void> {
-    return this.#start ?? Promise.resolve();
+  /** While the first trusted list waits for its documents: resolves when that is over. */
+  get starting(): Promise<void> | undefined {
+    return this.#hasStarted ? undefined : this.#start;
   }
 
   /** Why the agent's present list cannot be trusted; empty if it can. */
@@ -89,6 +89,11 @@ export class AgentCatalogue<Member extends TaggedMember> {
     this.#start = this.#driver.whenComplete(this.#waitMs).then(() => {
       this.#hasStarted = true;
     });
+  }
+
+  /** Resolves when `catalogue` has its documents, whether it is trusted or not, or after `waitMs`. */
+  whenComplete(): Promise<void> {
+    return this.starting ?? this.#driver.whenComplete(this.#waitMs);
   }
 
   close(): void {

@@ -107,7 +107,7 @@ class RpcFollower {
     await this.#meet(this.#given);
     await this.#look(this.#given);
     this.#ended = this.#follow();
-    await this.kept.started;
+    await this.kept.whenComplete();
   }
 
   /** No time is known while the agent is away. */

@@ -61,7 +61,7 @@ describe("the catalogue of our agent", () => {
     expect(kept.fault).toContain("still being fetched");
 
     for (const ring of timers) ring();
-    await kept.started;
+    await kept.starting;
 
     expect([kept.isTrusted, kept.fault]).toEqual([true, ""]);
   });

@@ -24,6 +24,8 @@ export interface KeptCatalogue {
   readonly catalogue: ClusterCatalogue;
   /** `false` until there has been such a list, with its documents. */
   readonly isTrusted: boolean;
+  /** While the first such list waits for its documents: resolves when that is over. */
+  readonly starting?: Promise<void> | undefined;
 }
 
 /** A query to the cluster. */

@@ -117,7 +117,7 @@ export class LocalAgent implements GatewayAgent {
 
   async trusted(maxAgeMs = 0): Promise<TrustedList> {
     await this.catalogue(maxAgeMs);
-    await this.#kept.started;
+    await this.#kept.starting;
     return this.#kept.isTrusted ? listOf(this.#kept.catalogue) : refuseWithoutList(this.link.fault);
   }
 

@@ -177,7 +177,7 @@ export class RemoteAgent implements GatewayAgent {
 
   async trusted(maxAgeMs?: number): Promise<TrustedList> {
     await this.catalogue(maxAgeMs);
-    await this.#kept.started;
+    await this.#kept.starting;
     return this.#kept.isTrusted ? listOf(this.#kept.catalogue) : refuseWithoutList(this.link.fault);
   }
 

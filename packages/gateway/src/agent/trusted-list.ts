@@ -1,4 +1,5 @@
 /** The catalogue and the list of members on which traffic may depend, for any `GatewayAgent`. */
+import { setTimeout as delay } from "node:timers/promises";
 import { RpcError } from "@x/agent/rpc-client";
 import { Catalogue } from "@x/serf/services";
 import type {
@@ -8,6 +9,9 @@ import type {
   KeptCatalogue,
   TrustedList,
 } from "./gateway-agent.ts";
+
+/** How long a request waits for the documents of a gateway that starts, in milliseconds. */
+const STARTING_MS = 500;
 
 /** For agents without a catalogue of their own. The key is the same for every view of an agent. */
 const STAND_INS = new WeakMap<GatewayAgent["events"], StandIn>();
@@ -47,7 +51,7 @@ export async function currentCatalogue(agent: GatewayAgent): Promise<ClusterCata
   return catalogue;
 }
 
-/** As `trustedCatalogue`, but it waits for the documents of a gateway that starts. */
+/** As `trustedCatalogue`, but it waits until a gateway that starts has its documents. */
 export async function trustedList(agent: GatewayAgent, maxAgeMs?: number): Promise<TrustedList> {
   return agent.trusted?.(maxAgeMs) ?? listOf(await trustedCatalogue(agent, maxAgeMs));
 }
@@ -80,7 +84,11 @@ async function keptCatalogue(
   agent: GatewayAgent,
   maxAgeMs: number | undefined,
 ): Promise<KeptCatalogue> {
-  if (agent.catalogue !== undefined) return agent.catalogue(maxAgeMs);
+  const kept = await agent.catalogue?.(maxAgeMs);
+  if (kept?.starting !== undefined) {
+    await Promise.race([kept.starting, delay(STARTING_MS, undefined, { ref: false })]);
+  }
+  if (kept !== undefined) return kept;
   const standIn = STAND_INS.get(agent.events) ?? { catalogue: new Catalogue(), isTrusted: false };
   STAND_INS.set(agent.events, standIn);
   const { isReady } = agent.link;
