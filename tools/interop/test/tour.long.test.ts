@@ -25,7 +25,10 @@ class Shell {
   constructor(serf: string, folder: string) {
     this.#process = spawn("bash", ["--norc"], {
       cwd: folder,
-      env: { ...process.env, PATH: [process.env["PATH"], dirname(traefik ?? "")].join(delimiter) },
+      env: {
+        ...process.env,
+        ...(traefik && { PATH: process.env["PATH"] + delimiter + dirname(traefik) }),
+      },
       stdio: ["pipe", "pipe", "inherit"],
       detached: true,
     });
