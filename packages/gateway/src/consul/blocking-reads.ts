@@ -65,7 +65,7 @@ export class BlockingReads<Change> {
 
 /**
  * An answer that took longer than `COSTLY_MS` is made again only after `REST_FACTOR` times as long.
- * In a large cluster something changes all the time, and a list of all checks takes 100 ms.
+ * In a large cluster something changes all the time, and the list of all checks has megabytes.
  */
 const COSTLY_MS = 10;
 const REST_FACTOR = 4;

@@ -4,7 +4,7 @@ import type { CatalogueService, Instance } from "@x/serf/services";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import type { ClusterCatalogue, ClusterMember, GatewayAgent } from "../agent/gateway-agent.ts";
 import { isNode, nodeMeta } from "./consul-json.ts";
-import type { JudgedInstance } from "./health-checks.ts";
+import type { JudgedInstance, JudgedNode } from "./health-checks.ts";
 import type { Selection } from "./parameters.ts";
 
 export interface ReadingParts {
@@ -24,20 +24,22 @@ export class CatalogueReading {
   }
 
   /** Those with the tags of `node-meta`. */
-  nodes(): readonly ClusterMember[] {
-    return this.#parts.catalogue.members().filter((member) => this.#isSelected(member));
+  nodes(): readonly JudgedNode[] {
+    const members = this.#parts.catalogue.members().filter((member) => this.#isSelected(member));
+    return members.map((member) => this.#judgeNode(member));
   }
 
-  node(name: string): ClusterMember | undefined {
+  node(name: string): JudgedNode | undefined {
     const member = this.#parts.catalogue.member(name);
-    return member && isNode(member) ? member : undefined;
+    return member && isNode(member) ? this.#judgeNode(member) : undefined;
   }
 
   /** The tags of each service that the selected nodes have. */
   serviceTags(): Readonly<Record<string, readonly string[]>> {
     const entries = this.#parts.catalogue.services().flatMap(({ name, instances }) => {
       const selected = instances.filter(({ member }) => this.#isSelected(member));
-      const tags = new Set(selected.flatMap(({ serviceTags }) => serviceTags));
+      const tags = new Set<string>();
+      for (const { serviceTags } of selected) for (const tag of serviceTags) tags.add(tag);
       return selected.length === 0 ? [] : [[name, [...tags].sort()] as const];
     });
     return Object.fromEntries(entries);
@@ -59,8 +61,9 @@ export class CatalogueReading {
       .filter((judged) => !isPassingOnly || passes(judged));
   }
 
-  instancesOn({ name }: ClusterMember): readonly JudgedInstance[] {
-    return this.#parts.catalogue.instancesOn(name).map((instance) => this.#judge(instance));
+  #judgeNode(member: ClusterMember): JudgedNode {
+    const instances = this.#parts.catalogue.instancesOn(member.name);
+    return { member, instances: instances.map((instance) => this.#judge(instance)) };
   }
 
   #isSelected(member: ClusterMember): boolean {
@@ -75,6 +78,7 @@ export class CatalogueReading {
       service?.lastResort !== undefined && this.#servingOf(service).has(instance);
     const isOwn = instance.member.name === catalogue.self;
     return {
+      member: instance.member,
       instance,
       lastResort: isLastResort ? service.lastResort : undefined,
       ownChecks: (isOwn ? ownChecks.get(instance.id) : undefined) ?? [],
@@ -92,18 +96,19 @@ export class CatalogueReading {
  * Sorts by the estimated round-trip time from the member `near`. Members without a coordinate come
  * last. If `near` has none, the order stays, as in Consul.
  */
-export async function nearestFirst<Item>(
+export async function nearestFirst<Item extends { readonly member: ClusterMember }>(
   items: readonly Item[],
-  { near, nodeOf, agent }: { near: string; nodeOf: (item: Item) => string; agent: GatewayAgent },
+  near: string,
+  agent: GatewayAgent,
 ): Promise<readonly Item[]> {
   const source = near === "" ? undefined : await agent.coordinate(near);
   if (source === undefined) return items;
   const seconds = new Map([[near, 0]]);
-  for (const node of items.map(nodeOf)) {
-    if (seconds.has(node)) continue;
-    const target = await agent.coordinate(node);
-    seconds.set(node, target ? estimatedRttSeconds(source, target) : Number.MAX_VALUE);
+  for (const { member } of items) {
+    if (seconds.has(member.name)) continue;
+    const target = await agent.coordinate(member.name);
+    seconds.set(member.name, target ? estimatedRttSeconds(source, target) : Number.MAX_VALUE);
   }
-  const secondsTo = (item: Item): number => seconds.get(nodeOf(item)) ?? 0;
+  const secondsTo = ({ member }: Item): number => seconds.get(member.name) ?? 0;
   return items.toSorted((left, right) => secondsTo(left) - secondsTo(right));
 }

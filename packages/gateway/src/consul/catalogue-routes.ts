@@ -1,6 +1,6 @@
 /** The requests that read the cluster. Each of them can wait for a change. */
 import type { CatalogueChange } from "@x/serf/services";
-import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import { HttpProblem } from "../http/problem.ts";
 import { CatalogueReading, nearestFirst } from "./catalogue-reading.ts";
 import { catalogServiceJson, nodeJson, serviceJson, servicesJson } from "./consul-json.ts";
@@ -37,106 +37,93 @@ const everything: ScopeOf = (catalogue) => ({
   hasOwnInstance: () => catalogue.instancesOn(catalogue.self).length > 0,
 });
 
-/** `Node` is the name of the item's node, or the node. */
-type ListItem = { readonly Node: string | { readonly Node: string } };
-
-interface Read {
-  readonly path: string;
-  readonly scope: ScopeOf;
-  /** A list is ordered by `near`. */
-  readonly json: (
-    reading: CatalogueReading,
-    call: Pick<ConsulCall, "name" | "datacenter">,
-  ) => readonly ListItem[] | Readonly<Record<string, unknown>> | null;
+/** What one answer is made of. */
+interface Material extends Pick<ConsulCall, "name" | "datacenter"> {
+  readonly reading: CatalogueReading;
+  /** The JSON of a list with the items of all these, which `near` orders. */
+  readonly listText: <Subject extends { readonly member: ClusterMember }>(
+    subjects: readonly Subject[],
+    itemsOf: (subject: Subject) => readonly object[],
+  ) => Promise<string>;
 }
 
-const READS: readonly Read[] = [
-  {
-    path: "/v1/health/service/{name}",
-    scope: oneService,
-    json: (reading, { name, datacenter }) =>
-      reading.instancesOf(name).map((judged) => ({
-        Node: nodeJson(judged.instance.member, datacenter),
-        Service: serviceJson(judged.instance),
-        Checks: entryChecks(judged),
-      })),
-  },
-  {
-    path: "/v1/health/checks/{name}",
-    scope: oneService,
-    json: (reading, { name }) => reading.instancesOf(name).flatMap(instanceChecks),
-  },
-  {
-    path: "/v1/health/node/{name}",
-    scope: oneNode,
-    json(reading, { name }) {
-      const node = reading.node(name);
-      return node === undefined ? [] : allChecksOn(node, reading.instancesOn(node));
-    },
-  },
-  {
-    path: "/v1/health/state/{name}",
-    scope: everything,
-    json: (reading, { name }) =>
-      reading
-        .nodes()
-        .flatMap((node) => allChecksOn(node, reading.instancesOn(node)))
-        .filter(({ Status }) => name === "any" || Status === name),
-  },
-  { path: "/v1/catalog/services", scope: everything, json: (reading) => reading.serviceTags() },
-  {
-    path: "/v1/catalog/service/{name}",
-    scope: oneService,
-    json: (reading, { name, datacenter }) =>
-      reading.instancesOf(name).map(({ instance }) => catalogServiceJson(instance, datacenter)),
-  },
-  {
-    path: "/v1/catalog/nodes",
-    scope: everything,
-    json: (reading, { datacenter }) => reading.nodes().map((node) => nodeJson(node, datacenter)),
-  },
-  {
-    path: "/v1/catalog/node/{name}",
-    scope: oneNode,
-    json(reading, { name, datacenter }) {
-      const node = reading.node(name);
-      if (node === undefined) return null;
-      const instances = reading.instancesOn(node).map(({ instance }) => instance);
-      return { Node: nodeJson(node, datacenter), Services: servicesJson(instances) };
-    },
-  },
-];
+/** How many nodes or instances are written between two turns of other work. */
+const BATCH_SIZE = 100;
 
-function readRoute({ path, scope: scopeOf, json }: Read): ConsulRoute {
+function read(
+  path: string,
+  scopeOf: ScopeOf,
+  text: (material: Material) => string | Promise<string>,
+): ConsulRoute {
   return {
     method: "get",
     path,
     async answer(call) {
-      const { agent, name } = call;
+      const { agent, name, datacenter, takeTurn } = call;
       const selection = readSelection(call.query);
       const catalogue = await call.catalogue();
       const scope = scopeOf(catalogue, name);
       const near = selection.near === "_agent" ? catalogue.self : selection.near;
+      const listText: Material["listText"] = async (subjects, itemsOf) => {
+        const texts: string[] = [];
+        for (const [position, subject] of (await nearestFirst(subjects, near, agent)).entries()) {
+          if (position > 0 && position % BATCH_SIZE === 0) await takeTurn();
+          for (const item of itemsOf(subject)) texts.push(JSON.stringify(item));
+        }
+        return `[${texts.join()}]`;
+      };
       return call.block({
         key: JSON.stringify([path, name, selection]),
         dependsOn: scope.hasChanged,
         async answer() {
           const needsChecks = path.startsWith("/v1/health/") && scope.hasOwnInstance();
           const ownChecks = needsChecks ? await call.ownServices.checks() : new Map();
-          const value = json(new CatalogueReading({ catalogue, selection, ownChecks }), call);
-          const isList = Array.isArray(value);
-          return JSON.stringify(
-            isList ? await nearestFirst(value, { near, nodeOf, agent }) : value,
-          );
+          const reading = new CatalogueReading({ catalogue, selection, ownChecks });
+          return text({ reading, listText, name, datacenter });
         },
       });
     },
   };
 }
 
-function nodeOf({ Node: node }: ListItem): string {
-  return typeof node === "string" ? node : node.Node;
-}
+const readRoutes: readonly ConsulRoute[] = [
+  read("/v1/health/service/{name}", oneService, ({ reading, listText, name, datacenter }) =>
+    listText(reading.instancesOf(name), (judged) => [
+      {
+        Node: nodeJson(judged.member, datacenter),
+        Service: serviceJson(judged.instance),
+        Checks: entryChecks(judged),
+      },
+    ]),
+  ),
+  read("/v1/health/checks/{name}", oneService, ({ reading, listText, name }) =>
+    listText(reading.instancesOf(name), instanceChecks),
+  ),
+  read("/v1/health/node/{name}", oneNode, ({ reading, name }) => {
+    const node = reading.node(name);
+    return JSON.stringify(node === undefined ? [] : allChecksOn(node));
+  }),
+  read("/v1/health/state/{name}", everything, ({ reading, listText, name }) =>
+    listText(reading.nodes(), (node) =>
+      allChecksOn(node).filter(({ Status }) => name === "any" || Status === name),
+    ),
+  ),
+  read("/v1/catalog/services", everything, ({ reading }) => JSON.stringify(reading.serviceTags())),
+  read("/v1/catalog/service/{name}", oneService, ({ reading, listText, name, datacenter }) =>
+    listText(reading.instancesOf(name), ({ instance }) => [
+      catalogServiceJson(instance, datacenter),
+    ]),
+  ),
+  read("/v1/catalog/nodes", everything, ({ reading, listText, datacenter }) =>
+    listText(reading.nodes(), ({ member }) => [nodeJson(member, datacenter)]),
+  ),
+  read("/v1/catalog/node/{name}", oneNode, ({ reading, name, datacenter }) => {
+    const node = reading.node(name);
+    if (node === undefined) return "null";
+    const services = servicesJson(node.instances.map(({ instance }) => instance));
+    return JSON.stringify({ Node: nodeJson(node.member, datacenter), Services: services });
+  }),
+];
 
 /** A question whose answer never changes. A client that asks with its index waits all the time. */
 function constant(key: string, body: string): Parameters<ConsulCall["block"]>[0] {
@@ -163,7 +150,7 @@ function refuseWrite(): never {
 }
 
 export const catalogueRoutes: readonly ConsulRoute[] = [
-  ...READS.map(readRoute),
+  ...readRoutes,
   {
     method: "get",
     path: "/v1/catalog/datacenters",

@@ -8,9 +8,6 @@ import { type InstanceFields, isDrainTag, isStateTag, readServiceTag } from "@x/
 import { createHash } from "node:crypto";
 import type { ClusterMember } from "../agent/gateway-agent.ts";
 
-/** An object that names its node. */
-export type NodeJson = Readonly<Record<string, unknown>> & { readonly Node: string };
-
 /** The statuses of a member, in the order of their numbers. */
 const STATUS_NUMBERS = ["none", "alive", "leaving", "left", "failed"];
 
@@ -37,7 +34,7 @@ export function nodeMeta({ tags }: ClusterMember): Readonly<Record<string, strin
 }
 
 /** A node of the catalogue. */
-export function nodeJson(member: ClusterMember, datacenter: string): NodeJson {
+export function nodeJson(member: ClusterMember, datacenter: string): Record<string, unknown> {
   const { name, address } = member;
   return {
     ID: nodeId(name),
@@ -90,7 +87,7 @@ export function servicesJson(instances: readonly InstanceFields[]): Record<strin
 export function catalogServiceJson(
   instance: InstanceFields & { readonly member: ClusterMember },
   datacenter: string,
-): NodeJson {
+): Record<string, unknown> {
   const { Meta: meta, ...node } = nodeJson(instance.member, datacenter);
   const { Service: name, ...service } = serviceJson(instance);
   return {

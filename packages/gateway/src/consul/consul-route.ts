@@ -18,6 +18,8 @@ export interface ConsulCall {
   readonly body: () => Promise<object>;
   /** The last catalogue that could be trusted. Its changes reach the questions of `block`. */
   readonly catalogue: () => Promise<ClusterCatalogue>;
+  /** Resolves when a long answer may go on without delaying other work. */
+  readonly takeTurn: () => Promise<void>;
   /** Answers with an index, at once or after a wait, as `index` and `wait` ask. */
   readonly block: (question: Question<CatalogueChange>) => Promise<Answer>;
 }

@@ -109,6 +109,7 @@ class ConsulApp implements ServedApp {
       query,
       body: async () => asObject(parseJson(await readBody(request, gate.limits.bodyBytes))),
       catalogue: () => this.#catalogue(agent),
+      takeTurn: () => gate.takeTurn(),
       block: (question) => this.#block(question, query, client),
     });
   }

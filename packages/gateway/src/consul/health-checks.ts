@@ -34,11 +34,18 @@ export interface HealthCheck {
 
 /** An instance, with what its checks depend on. */
 export interface JudgedInstance {
+  readonly member: ClusterMember;
   readonly instance: Instance<ClusterMember>;
   /** Set if the instance gets traffic although it is not usable. */
   readonly lastResort: LastResort | undefined;
   /** Empty unless it is on the own agent. */
   readonly ownChecks: readonly OwnCheck[];
+}
+
+/** A member with all its instances. */
+export interface JudgedNode {
+  readonly member: ClusterMember;
+  readonly instances: readonly JudgedInstance[];
 }
 
 /** A check, apart from what it belongs to. */
@@ -50,20 +57,17 @@ const WORST_FIRST = ["critical", "warning", "passing"] as const;
 /** The checks of one instance's node, and its own. */
 export function entryChecks(judged: JudgedInstance): readonly HealthCheck[] {
   const isStranded = judged.lastResort === "failed-member";
-  return [...nodeChecks(judged.instance.member, { isStranded }), ...instanceChecks(judged)];
+  return [...nodeChecks(judged.member, { isStranded }), ...instanceChecks(judged)];
 }
 
 /** The checks of a node, and those of all its instances. */
-export function allChecksOn(
-  member: ClusterMember,
-  instances: readonly JudgedInstance[],
-): readonly HealthCheck[] {
+export function allChecksOn({ member, instances }: JudgedNode): readonly HealthCheck[] {
   const isStranded = instances.some(({ lastResort }) => lastResort === "failed-member");
   const checksOf = (judged: JudgedInstance): readonly HealthCheck[] => {
     if (!isStranded || judged.lastResort !== undefined) return instanceChecks(judged);
     // The node's check only warns, for the sake of another instance. So this one needs its own.
-    const failed = { ...summary(judged.instance), state: "critical" } as const;
-    return [healthCheck(member.name, failed, judged.instance)];
+    const instance = { ...judged.instance, check: "critical" } as const;
+    return instanceChecks({ ...judged, instance, ownChecks: [] });
   };
   return [...nodeChecks(member, { isStranded }), ...instances.flatMap(checksOf)];
 }

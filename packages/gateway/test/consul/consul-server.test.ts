@@ -99,6 +99,17 @@ describe("the reads of Consul's API", () => {
     expect(await order("a")).toBe("a,b,c,own");
   });
 
+  it("list every member of a large cluster", async () => {
+    const { catalogue, json } = await serve();
+    const members = Array.from({ length: 1_000 }, (_, number) =>
+      member(`m${number}`, { role: "web" }),
+    );
+    catalogue.update({ members }, 0);
+
+    expect(await json("health/state/any")).toHaveLength(2_000);
+    expect(await json("health/service/web")).toHaveLength(1_000);
+  });
+
   it("are 503 without a list that can be trusted", async () => {
     const { agent, kept, ask } = await serve();
     kept.isTrusted = false;

@@ -72,7 +72,7 @@ describe("the checks of an instance", () => {
         // As Traefik reads `health/service`, and as Fabio reads `health/state/any`.
         const byEntry = entries.filter((judged) => !entryChecks(judged).some(isCritical));
         const byNode = entries.filter(({ instance: { member: node, id } }) =>
-          allChecksOn(node, reading.instancesOn(node))
+          allChecksOn(reading.node(node.name) ?? expect.unreachable())
             .filter(({ ServiceID }) => ServiceID === "" || ServiceID === id)
             .every((check) => !isCritical(check)),
         );
