@@ -50,6 +50,8 @@ export interface QueriedShards {
 type Reply<Answer> = { readonly value: Answer } | { readonly owner: string | null };
 
 const DEFAULT_TIMEOUT_MS = 15_000;
+/** If this many owners of a key fail at once, a call waits until the shards have heard of it. */
+const SUCCESSOR_LIMIT = 8;
 
 const { callback, number, signal: signalKind, text } = argumentKinds;
 
@@ -104,24 +106,18 @@ export class OwnerQuery<Question, Answer> {
     const { clock, serf } = this.#shards;
     const endMs = clock.nowMs() + (options.timeoutMs || DEFAULT_TIMEOUT_MS);
     const leftMs = (): number => Math.max(1, endMs - clock.nowMs());
-    const gone = new Set<string>();
-    let named: string | undefined;
+    let owner = this.#shards.ownership().owner(key);
     let hasFollowed = false;
     for (;;) {
-      const owner =
-        named ??
-        this.#owner(key, gone) ??
-        (await this.#awaitOwner(key, gone, leftMs(), options.signal));
-      named = undefined;
+      owner ??= await this.#livingOwner(key, leftMs(), options.signal);
       let reply: Reply<Answer>;
       try {
-        reply = await this.#query.askMember(serf, owner, [key, question], {
-          ...options,
-          timeoutMs: leftMs(),
-        });
+        const asking = { ...options, timeoutMs: leftMs() };
+        reply = await this.#query.askMember(serf, owner, [key, question], asking);
       } catch (error) {
         if (!isGone(error) || clock.nowMs() >= endMs) throw error;
-        gone.add(owner);
+        // The call begins anew with the next owner, whose key may move as well.
+        [owner, hasFollowed] = [undefined, false];
         continue;
       }
       if ("value" in reply) return reply.value;
@@ -132,31 +128,29 @@ export class OwnerQuery<Question, Answer> {
         );
       }
       hasFollowed = true;
-      named = reply.owner;
+      owner = this.#isAlive(reply.owner) ? reply.owner : undefined;
     }
   }
 
-  /** The shards learn of a failure a little later than a call does. */
-  #owner(key: string, gone: ReadonlySet<string>): string | undefined {
-    const ownership = this.#shards.ownership();
-    if (gone.size === 0) return ownership.owner(key);
-    return ownership.owners(key, gone.size + 1).find((name) => !gone.has(name));
-  }
-
-  async #awaitOwner(
-    key: string,
-    gone: ReadonlySet<string>,
-    limitMs: number,
-    signal: AbortSignal | undefined,
-  ): Promise<string> {
-    await this.#shards.until(() => this.#owner(key, gone) !== undefined, limitMs, signal);
+  /** The shards learn of a failure a little later than their member does, so this asks the member too. */
+  async #livingOwner(key: string, limitMs: number, signal?: AbortSignal): Promise<string> {
+    const find = (): string | undefined =>
+      this.#shards
+        .ownership()
+        .owners(key, SUCCESSOR_LIMIT)
+        .find((name) => this.#isAlive(name));
+    await this.#shards.until(() => find() !== undefined, limitMs, signal);
     signal?.throwIfAborted();
-    const owner = this.#owner(key, gone);
+    const owner = find();
     if (owner !== undefined) return owner;
     throw new SerfError(
       "no-owner",
       `nobody owns ${shownValue(key)}: no selected member is usable, too few are alive, or this one is not ready or closed`,
     );
+  }
+
+  #isAlive(name: string): boolean {
+    return this.#shards.serf.member(name)?.status === "alive";
   }
 }
 

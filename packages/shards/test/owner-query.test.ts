@@ -60,12 +60,8 @@ describe("a query for the owner of a key", () => {
     expect(await network.until(answer)).toBe("web-2");
   });
 
-  const seeds = Array.from(
-    { length: Number(process.env["SIM_SEEDS"] ?? 20) / 10 },
-    (_, index) => index + 1,
-  );
-  it.each(seeds)("loses no call through restarts, a crash and a pause (seed %i)", async (seed) => {
-    await using network = createTestNetwork({ seed, latencyMs: 2, lossRatio: 0.02 });
+  it("loses no call through restarts, a crash and a pause", async () => {
+    await using network = createTestNetwork({ latencyMs: 2, lossRatio: 0.02 });
     const runs: number[] = [];
     const workers = await startWorkers(network, runs);
     const router = await network.start({ name: "router", join: "web-2" });

@@ -26,6 +26,8 @@ export const DIRECT_FLAGS: number = QueryFlag.noBroadcast | QueryFlag.direct;
 
 /** The repeat after this many gossip intervals goes over TCP as well, in case datagrams do not get through. */
 const STREAM_STEP = 4;
+/** Repeats are never further apart, so that a member which has restarted gets the query soon. */
+const LONGEST_WAIT_STEPS = 16;
 
 /** The shortest time between two steps of the clock for members of the reference. */
 const CLOCK_STEP_MS = 10_000;
@@ -67,7 +69,7 @@ export class DirectQueries {
   }
 
   /**
-   * No gossip makes up for a lost datagram, so the query is repeated soon: after 1, 2, 4, 8, … gossip intervals.
+   * No gossip makes up for a lost datagram, so the query is repeated soon: after 1, 2, 4, 8, 16, 32, 48, … gossip intervals.
    *
    * @param end - called if every member that has not answered is gone.
    */
@@ -93,7 +95,8 @@ export class DirectQueries {
         return query.endsEarly && query.expected.size > 0 ? end() : undefined;
       steps += 1;
       timers.move(timer, atMs + stepMs);
-      if (!Number.isInteger(Math.log2(steps)) || options.reaskMemberLimit === 0) return;
+      const isDue = Number.isInteger(Math.log2(steps)) || steps % LONGEST_WAIT_STEPS === 0;
+      if (!isDue || options.reaskMemberLimit === 0) return;
       this.#transmit(silent, encoded, "any", atMs);
       if (steps === STREAM_STEP && fitsDatagram(context, encoded)) {
         this.#transmit(silent, encoded, "stream", atMs);

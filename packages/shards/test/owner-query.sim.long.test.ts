@@ -1,0 +1,92 @@
+/** The promises of `shards.query`, in histories that are drawn at random, with two faults at a time. */
+import { expect, it } from "vitest";
+import { announceService, startSerf } from "@x/serf/node";
+import { createTestNetwork } from "@x/serf/testing";
+import { followShards } from "@x/shards";
+
+const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3", "web-4", "web-5"];
+const FAULTS = ["restart", "crash", "pause"] as const;
+/** Each member decides for itself who flaps, so members may disagree for 30 s. The README says so. */
+const UNDAMPED = { flapFailureLimit: 0 };
+const SEED_COUNT = Math.ceil(Number(process.env["SIM_SEEDS"] ?? 20) / 10);
+
+const seeds = Array.from({ length: SEED_COUNT }, (_, index) => index + 1);
+
+it.each(seeds)(
+  "a call runs once and is answered, unless a member fails meanwhile (seed %i)",
+  async (seed) => {
+    await using network = createTestNetwork({ seed, latencyMs: 1 + (seed % 20), lossRatio: 0.02 });
+    const random = network.transport("dice").simulation?.random ?? Math.random;
+    const sleep = (ms: number) =>
+      new Promise<void>((resolve) => network.clock.startTimer(resolve, ms));
+    const runs = new Map<number, string[]>();
+    const struck: { name: string; fromMs: number; untilMs: number }[] = [];
+    const stops = new Map<string, () => Promise<void>>();
+    const start = async (name: string): Promise<void> => {
+      const serf = await startSerf({
+        name,
+        transport: network.transport(name),
+        retryJoin: "router",
+        ...UNDAMPED,
+      });
+      const query = followShards(serf, { service: "count" }).query<number, string>("who");
+      const respond = (_key: string, call: number): string => {
+        runs.set(call, [...(runs.get(call) ?? []), name]);
+        return name;
+      };
+      void query.answer(respond, { onProblem() {} });
+      stops.set(name, await announceService(serf, { name: "count", port: 8080 }));
+    };
+    const router = await network.start({ name: "router", ...UNDAMPED });
+    await network.until(Promise.all(NAMES.map(start)));
+    const query = followShards(router, { service: "count" }).query<number, string>("who");
+
+    const calls: Promise<{ answer: string; fromMs: number; untilMs: number }>[] = [];
+    const callOften = (): void => {
+      const fromMs = network.clock.nowMs();
+      const asked = query.ask(`user:${calls.length % 97}`, calls.length, { timeoutMs: 60_000 });
+      calls.push(
+        asked.catch(String).then((answer) => ({ answer, fromMs, untilMs: network.clock.nowMs() })),
+      );
+      timer = network.clock.startTimer(callOften, 50);
+    };
+    let timer = network.clock.startTimer(callOften, 0);
+    const healthy = new Set(NAMES);
+    const strikeOften = async (): Promise<void> => {
+      for (let count = 0; count < 4; count += 1) {
+        await sleep(random() * 3_000);
+        const name = [...healthy][Math.floor(random() * healthy.size)] ?? "";
+        const fault = FAULTS[Math.floor(random() * FAULTS.length)];
+        const fromMs = network.clock.nowMs();
+        healthy.delete(name);
+        if (fault === "restart") await stops.get(name)?.();
+        else network[fault ?? "crash"](name);
+        await sleep(random() ** 2 * 15_000);
+        if (fault === "pause") network.resume(name);
+        else await start(name);
+        // The others may hear of the failure only now.
+        if (fault !== "restart")
+          struck.push({ name, fromMs, untilMs: network.clock.nowMs() + 2_000 });
+        healthy.add(name);
+      }
+    };
+    await network.until(Promise.all([strikeOften(), strikeOften()]));
+    timer.cancel();
+
+    const results = await network.until(Promise.all(calls));
+    const unexplained = results.flatMap((call, number) => {
+      const names = runs.get(number) ?? [];
+      const faulty = struck
+        .filter(({ fromMs, untilMs }) => fromMs <= call.untilMs && call.fromMs <= untilMs)
+        .map(({ name }) => name);
+      const mayRunTwice = names.some((name) => faulty.includes(name));
+      const mayDisagree = faulty.length > 0 && call.answer.includes("the members disagree");
+      const isRight =
+        (names.length <= 1 || mayRunTwice) && (names.includes(call.answer) || mayDisagree);
+      return isRight ? [] : [{ ...call, names }];
+    });
+    expect(unexplained).toEqual([]);
+    const failedCount = results.filter(({ answer }) => !NAMES.includes(answer)).length;
+    expect(failedCount).toBeLessThan(results.length / 100);
+  },
+);
