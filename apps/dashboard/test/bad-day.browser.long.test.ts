@@ -128,6 +128,30 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await closePanel(page);
   });
 
+  it("shows an instance that only a document lists, and the age of its drain, as serf top does", async () => {
+    const { port } = service.address() as AddressInfo;
+    const serf = (name: string, ...words: string[]) =>
+      members[0]?.command(ourProgram(), [name, "-rpc-auth=all", ...words]);
+    const cards = page.getByRole("region", { name: "Services" });
+    await serf("register", `-service=web:${port}:/green`, "-id=web-green");
+    await headline(page, "web runs on 3 of 4 instances.");
+    await serf("drain", "-id=web-green", "-for=2h", "-wait=0s");
+
+    await cards
+      .getByText(new RegExp(`^web-green at 127.0.0.1:${port}, for \\d+ s, .*until `))
+      .waitFor();
+    expect((await serf("top"))?.stdout).toMatch(/web \(web-green\) .* draining .* since /);
+    await page
+      .getByRole("row")
+      .getByRole("button", { name: host(0) })
+      .click();
+    await page.getByRole("button", { name: "End the drain of web-green" }).click();
+    await headline(page, "web runs on 3 of 4 instances.");
+    await closePanel(page);
+    await serf("deregister", "web-green");
+    await headline(page, "web runs on 2 of 3 instances.");
+  });
+
   it("shows the same with the read token, without actions", async () => {
     const reader = await openWith("look");
     await headline(reader, "web runs on 2 of 3 instances.");

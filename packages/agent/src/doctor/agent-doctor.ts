@@ -6,14 +6,14 @@ import type { RunningSerf } from "@x/serf/node";
 import { followServices } from "@x/serf/services/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { Readiness } from "../readiness.ts";
-import type { Ask } from "./collect/gossiped-pings.ts";
-import { diagnosisOf } from "./rules/diagnosis.ts";
-import type { Examination } from "./facts/examination.ts";
 import { examine } from "./collect/examine.ts";
-import type { Diagnosis } from "./rules/finding.ts";
+import type { Ask } from "./collect/gossiped-pings.ts";
 import type { Patient } from "./collect/patient.ts";
 import { probePaths } from "./collect/probed-paths.ts";
 import { proberOf } from "./collect/prober.ts";
+import type { Examination } from "./facts/examination.ts";
+import { diagnosisOf } from "./rules/diagnosis.ts";
+import type { Diagnosis } from "./rules/finding.ts";
 
 /** What the doctor uses of its agent. */
 export interface ExaminedAgent {

@@ -1,13 +1,13 @@
 /** The doctor beside an agent that cannot examine itself: HashiCorp's, or an older one of ours. */
-import type { RpcClient } from "../rpc/client/rpc-client.ts";
 import { followServices } from "../catalogue/follow-services.ts";
+import type { RpcClient } from "../rpc/client/rpc-client.ts";
 import { findAgentProcess } from "./collect/agent-process.ts";
-import { diagnosisOf } from "./rules/diagnosis.ts";
 import { examine, ownAddresses } from "./collect/examine.ts";
-import type { Diagnosis } from "./rules/finding.ts";
-import { isLoopback } from "./facts/own-networks.ts";
 import type { Patient } from "./collect/patient.ts";
 import { queryPaths } from "./collect/queried-paths.ts";
+import { isLoopback } from "./facts/own-networks.ts";
+import { diagnosisOf } from "./rules/diagnosis.ts";
+import type { Diagnosis } from "./rules/finding.ts";
 
 /** Options of `diagnose`. */
 export interface DiagnoseOptions {

@@ -21,6 +21,11 @@ export type {
 } from "../service-calls.ts";
 export { tagDrains } from "../tag-drains.ts";
 export { CHECK_QUERY } from "./check-query.ts";
-export { fetchCheckOutputs, fetchInstanceDetails, fetchMemberDrain } from "./instance-query.ts";
+export {
+  fetchCheckOutputs,
+  fetchInstanceDetails,
+  fetchMemberDrain,
+  INSTANCE_QUERY,
+} from "./instance-query.ts";
 export type { InstanceDetails } from "./instance-query.ts";
 export type { AskCluster, CheckAnswers, CheckQuery } from "./check-query.ts";

@@ -17,6 +17,17 @@ async function clientOf({ agent }: RunningAgent) {
   return connectRpc({ address: `127.0.0.1:${agent.rpcPort}` });
 }
 
+function temporaryFile(): string {
+  const folder = mkdtempSync(join(tmpdir(), "doctor-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  return join(folder, "snapshot");
+}
+
+/** An instance that passes until the test reports something else. */
+function reporting(name: string, id = name) {
+  return { name, id, port: 80, check: { ttl: "1h", status: "passing" } } as const;
+}
+
 describe("the doctor in a running agent", () => {
   it("names an instance that does not pass, with the output of its check, and nothing else", async () => {
     const seed = await agents.start("ip-10-0-1-185.eu-west-1.compute.internal");
@@ -39,6 +50,77 @@ describe("the doctor in a running agent", () => {
     ]);
   });
 
+  it("names the failure that came first, and the error of the services behind it once", async () => {
+    const app = await agents.start("app", {
+      services: ["api", "cart", "web"].map((name) => reporting(name)),
+    });
+    const store = await agents.start("store", {
+      startJoin: [app.address],
+      services: [reporting("redis", "redis-b")],
+    });
+    await using client = await clientOf(app);
+    const isKnown = () =>
+      app.agent.serf.members.some(({ tags }) => tags["service.redis"] === "80:critical");
+    await store.agent.services.heartbeat({ id: "redis-b", state: "critical", output: "refused" });
+    const failedMs = Date.now();
+    await until(
+      "the failure is known, and clearly the earlier one",
+      () => isKnown() && Date.now() > failedMs + 500,
+    );
+    for (const id of ["api", "cart", "web"]) {
+      await app.agent.services.heartbeat({ id, state: "critical", output: "no Redis" });
+    }
+    await until(
+      "all are announced",
+      () => app.agent.serf.localMember.tags["service.web"] === "80:critical",
+    );
+
+    expect((await diagnose(client)).findings).toMatchObject([
+      {
+        member: "store",
+        evidence: expect.stringMatching(/^The check of redis-b at 127.0.0.1:80 .* since .*refused/),
+      },
+      { member: "app", problem: expect.stringMatching(/^The services \w+, \w+, \w+ are critical/) },
+    ]);
+  });
+
+  it("names two active instances beside a standby, and a drain from before yesterday's restart", async () => {
+    const snapshotPath = temporaryFile();
+    const drain = {
+      id: "web-blue",
+      reason: "new disk",
+      account: "ada",
+      sinceMs: Date.now() - 25 * 3_600_000,
+    };
+    writeFileSync(
+      `${snapshotPath}.instances`,
+      JSON.stringify({ version: 1, registered: [], drains: [drain], reports: [] }),
+    );
+    const standby = {
+      name: "db",
+      port: 80,
+      id: "db-3",
+      check: { script: "echo standby&& exit 2", timeout: "20s", interval: "1h" },
+    };
+    const services = [
+      reporting("db", "db-1"),
+      reporting("db", "db-2"),
+      standby,
+      reporting("web", "web-blue"),
+      reporting("web", "web-green"),
+    ];
+    await using client = await clientOf(await agents.start("a", { snapshotPath, services }));
+
+    expect((await diagnose(client)).findings).toMatchObject([
+      { kind: "several-active", service: "db" },
+      {
+        kind: "old-drain",
+        evidence: expect.stringMatching(/^web-blue at .* is drained by ada since /),
+        fix: expect.stringMatching(/^serf drain -off -id=web-blue /),
+      },
+    ]);
+  });
+
   it("says that an agent whose seed refuses is not ready", async () => {
     const address = `127.0.0.1:${await freePort()}`;
     const lonely = await agents.start("lonely", { retryJoin: [address] });
@@ -51,9 +133,7 @@ describe("the doctor in a running agent", () => {
   });
 
   it("names the jump of a clock on a member that came later, and blames no firewall", async () => {
-    const folder = mkdtempSync(join(tmpdir(), "doctor-"));
-    onTestFinished(() => rmSync(folder, { recursive: true }));
-    const snapshotPath = join(folder, "snapshot");
+    const snapshotPath = temporaryFile();
     writeFileSync(snapshotPath, "event-clock: 200000000000000\n");
     const seed = await agents.start("seed", { snapshotPath });
     await using client = await clientOf(await agents.start("late", { startJoin: [seed.address] }));

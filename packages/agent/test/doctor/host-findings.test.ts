@@ -8,8 +8,8 @@ import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { certificateDates } from "../../src/config/certificate-dates.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { findAgentProcess } from "../../src/doctor/collect/agent-process.ts";
-import type { SeenMember } from "../../src/doctor/facts/examination.ts";
 import { type AgentProcess, watchHost } from "../../src/doctor/collect/host.ts";
+import type { SeenMember } from "../../src/doctor/facts/examination.ts";
 import { hostFindings } from "../../src/doctor/rules/host-findings.ts";
 
 let folder = "";

@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
-import { agentCommand } from "../../src/doctor/rules/remedies.ts";
 import { shellWord, shown } from "../../src/doctor/facts/wording.ts";
+import { agentCommand } from "../../src/doctor/rules/remedies.ts";
 
 const NAMES = [
   "web-1",

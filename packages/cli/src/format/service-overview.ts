@@ -2,7 +2,7 @@
 import {
   type AskCluster,
   type CatalogueService,
-  fetchCheckOutputs,
+  fetchInstanceDetails,
   type Instance,
   instanceJson,
   type ShownDetails,
@@ -74,8 +74,8 @@ export class ServiceOverview {
       instances.map((each) => [each.member.name, each.id, each.state, each.check, each.withheld]),
     );
     if (this.#fetched?.key !== key || performance.now() - this.#fetched.atMs > DETAILS_AGE_MS) {
-      const found = await fetchCheckOutputs(instances, this.#ask);
-      const details = instances.map((each) => ({ output: found.get(each) }));
+      const found = await fetchInstanceDetails(instances, this.#ask);
+      const details = instances.map((each) => found.get(each) ?? {});
       this.#fetched = { key, atMs: performance.now(), details };
     }
     return this.#fetched.details;

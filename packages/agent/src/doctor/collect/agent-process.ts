@@ -12,9 +12,9 @@ import { readConfigFiles } from "../../config/config-file.ts";
 import { defaultAgentConfig } from "../../config/config-keys.ts";
 import { mergeConfig } from "../../config/config-merge.ts";
 import { parsePort, splitHostPort } from "../../go-text/host-port.ts";
+import { isLoopback } from "../facts/own-networks.ts";
 import { ownAddresses } from "./examine.ts";
 import type { AgentProcess } from "./host.ts";
-import { isLoopback } from "../facts/own-networks.ts";
 
 const LISTENING = "0A";
 

@@ -3,8 +3,7 @@ import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { serviceJson } from "@x/serf/services";
 import { splitHostPort } from "../../go-text/host-port.ts";
-import { fetchCheckOutputs } from "../../services/instance-query.ts";
-import { contact, contactAll, type ContactTarget } from "./contact.ts";
+import { fetchInstanceDetails } from "../../services/instance-query.ts";
 import {
   type Examination,
   isLiving,
@@ -14,13 +13,14 @@ import {
   type PathTests,
   type SeenMember,
 } from "../facts/examination.ts";
+import { frequentCallers, loggedJoinAttempts, readLog } from "../facts/log-lines.ts";
+import { isLoopback } from "../facts/own-networks.ts";
+import { at, someNames } from "../facts/wording.ts";
+import { contact, contactAll, type ContactTarget } from "./contact.ts";
 import { readFirewallChains } from "./firewall-chains.ts";
 import { isPrompt, pingAll } from "./gossiped-pings.ts";
 import { watchHost } from "./host.ts";
-import { frequentCallers, loggedJoinAttempts, readLog } from "../facts/log-lines.ts";
-import { isLoopback } from "../facts/own-networks.ts";
 import type { Patient } from "./patient.ts";
-import { at, someNames } from "../facts/wording.ts";
 
 /** The paths to at most this many members are tested. */
 const TARGET_LIMIT = 256;
@@ -200,7 +200,7 @@ async function examineServices(
   const [services, missingDocuments] = [catalogue.services(), [...catalogue.missingDocuments()]];
   await catalogue.close();
   const instances = services.flatMap((service) => service.instances);
-  const details = await fetchCheckOutputs(instances, patient.ask);
+  const details = await fetchInstanceDetails(instances, patient.ask);
   return { services: services.map((service) => serviceJson(service, details)), missingDocuments };
 }
 

@@ -4,12 +4,12 @@
  */
 import { isLiving, type PathTests, type UdpPath, type UdpState } from "../facts/examination.ts";
 import { isPlainAnswer, KEY_ERRORS } from "../facts/log-lines.ts";
+import { someNames } from "../facts/wording.ts";
 import { type Ask, pingAll } from "./gossiped-pings.ts";
 import { fetchPrograms, type MemberProgram } from "./member-programs.ts";
 import { findPassingSizes } from "./packet-sizes.ts";
 import type { PathTestInput } from "./patient.ts";
 import { PROBE_TIMEOUTS_MS, type Probe, type Prober } from "./prober.ts";
-import { someNames } from "../facts/wording.ts";
 
 /** The parts of the agent that send. */
 export interface ProbeParts {

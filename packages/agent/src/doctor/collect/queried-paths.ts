@@ -4,8 +4,8 @@
  */
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 import { isLiving, type PathTests, type UdpPath } from "../facts/examination.ts";
-import { type Acks, isPrompt, pingAll, type PingOptions } from "./gossiped-pings.ts";
 import { failedPings, isSendingForbidden, otherKeyAddresses, readLog } from "../facts/log-lines.ts";
+import { type Acks, isPrompt, pingAll, type PingOptions } from "./gossiped-pings.ts";
 import type { PathTestInput, Patient } from "./patient.ts";
 
 const RELAY_FACTOR = 3;

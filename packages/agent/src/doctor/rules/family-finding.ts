@@ -5,12 +5,12 @@
  * datagram goes to the announced address, which looks like a firewall or a split network.
  */
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
+import { isOnEveryMachine } from "../facts/own-networks.ts";
+import { at } from "../facts/wording.ts";
 import type { Finding } from "./finding.ts";
 import { groupOf } from "./member-findings.ts";
 import { addressFlags } from "./own-findings.ts";
-import { isOnEveryMachine } from "../facts/own-networks.ts";
 import { type AgentCommand, agentCommand, remedy, restartWith } from "./remedies.ts";
-import { at } from "../facts/wording.ts";
 
 type Family = "IPv4" | "IPv6";
 

@@ -3,10 +3,10 @@
  * our agent uses too. `log-lines.ts` says why each must match a whole line.
  */
 import { type Examination, isLiving } from "../facts/examination.ts";
-import type { Finding } from "./finding.ts";
 import { ENDPOINT, RECENT_SECONDS, UNDECRYPTED } from "../facts/log-lines.ts";
-import { giveKey, giveLabel, remedy, restartWith } from "./remedies.ts";
 import { at, quoted, shown } from "../facts/wording.ts";
+import type { Finding } from "./finding.ts";
+import { giveKey, giveLabel, remedy, restartWith } from "./remedies.ts";
 
 interface LogRule {
   /** What follows the level, to the end of the line. Its first group is the subject. */

@@ -1,10 +1,10 @@
 /** Findings about members that are not there, or not as members of this cluster. */
 import type { Examination, Path } from "../facts/examination.ts";
-import type { Finding } from "./finding.ts";
 import { ownNetworkOf } from "../facts/own-networks.ts";
+import { at, shown, someNames } from "../facts/wording.ts";
+import type { Finding } from "./finding.ts";
 import { type AgentCommand, giveKey, giveLabel, remedy, restartWith } from "./remedies.ts";
 import type { Symptom } from "./symptom.ts";
-import { at, shown, someNames } from "../facts/wording.ts";
 
 /** Some paths with the same symptom, which make one finding. */
 export interface Group {

@@ -6,12 +6,12 @@
  */
 import { PACKET_BYTES } from "../../config/config-keys.ts";
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
-import type { Finding } from "./finding.ts";
 import { isSendingForbidden } from "../facts/log-lines.ts";
+import { shellWord } from "../facts/wording.ts";
+import type { Finding } from "./finding.ts";
 import { type Group, groupOf, groupsOf } from "./member-findings.ts";
 import { openFirewall, type Opening, remedy, restartWith } from "./remedies.ts";
 import type { Symptom } from "./symptom.ts";
-import { shellWord } from "../facts/wording.ts";
 
 /** A firewall's rule. Its port is the machine's own, but for `TCP_OUT` that of the others. */
 type Rule = Omit<Opening, "value">;

@@ -3,11 +3,11 @@
  * joins that fail. Each of them also breaks the paths to all members, so it is looked for first.
  */
 import { type Examination, isLiving, type JoinAttempt } from "../facts/examination.ts";
-import type { Finding } from "./finding.ts";
 import { isPlainAnswer } from "../facts/log-lines.ts";
 import { ownNetworkOf } from "../facts/own-networks.ts";
-import { type AgentCommand, installKey, remedy, restartWith } from "./remedies.ts";
 import { at, quoted, shown, someNames } from "../facts/wording.ts";
+import type { Finding } from "./finding.ts";
+import { type AgentCommand, installKey, remedy, restartWith } from "./remedies.ts";
 
 /** @returns the one fault that explains every broken path, if there is one. */
 export function ownFault(examination: Examination, serf: AgentCommand): Finding | undefined {
