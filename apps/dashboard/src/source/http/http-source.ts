@@ -31,6 +31,8 @@ import {
   timeOf,
 } from "./gateway-records.ts";
 import { LogReader } from "./log-reader.ts";
+import { followServices } from "./service-follower.ts";
+import { sleep } from "./sleep.ts";
 import { Suspicions } from "./suspicions.ts";
 
 /** All events, and those that only some agents have. The latter must be requested by name. */
@@ -52,13 +54,6 @@ const RETRY_MS = { first: 500, most: 10_000 };
  * Events say which members have changed. The list is read after them, in case an event was lost.
  */
 const LIST_AFTER_EVENT_MS = 1_000;
-/**
- * A document or the result of a connection try comes a moment after its event, and causes none. So
- * the services are read several times after each event, with growing pauses.
- */
-const SERVICES_PAUSE_MS = { first: 200, growth: 3, most: 30_000, withLastResort: 5_000 };
-/** The list of a large cluster is long. Reading it takes at most this share of the time. */
-const SERVICES_TIME_SHARE = 0.1;
 /** Events and log lines that are older than this are history, not news. */
 const PAST_MS = 2_000;
 
@@ -198,7 +193,7 @@ export class HttpSource implements ClusterSource {
           const whileLive = AbortSignal.any([signal, live.signal]);
           const lists = [
             this.#listMembers(observer, whileLive),
-            this.#listServices(observer, whileLive),
+            followServices(() => this.#services(), observer, whileLive),
           ];
           this.#relist = () => lists.forEach((soon) => soon());
           void this.#followCoordinates(observer, whileLive);
@@ -267,29 +262,6 @@ export class HttpSource implements ClusterSource {
 
   async #services(): Promise<readonly ServiceJson[]> {
     return readServices(await this.#client.json("GET", "v1/services"));
-  }
-
-  /** Reads the services now, and more often for a while after each call of the returned function. */
-  #listServices(observer: SourceObserver, signal: AbortSignal): () => void {
-    const { first, growth, most, withLastResort } = SERVICES_PAUSE_MS;
-    let news = new AbortController();
-    const follow = async (): Promise<void> => {
-      let pauseMs = first;
-      while (!signal.aborted) {
-        pauseMs = news.signal.aborted ? first * growth : Math.min(most, pauseMs * growth);
-        news = new AbortController();
-        const startMs = performance.now();
-        // `#followFigures` reports connection errors.
-        const services = await this.#services().catch(() => undefined);
-        if (services !== undefined && !signal.aborted) observer.servicesListed(services);
-        if (services?.some((each) => each.last_resort)) pauseMs = Math.min(pauseMs, withLastResort);
-        const restMs = (performance.now() - startMs) / SERVICES_TIME_SHARE;
-        await sleep(Math.min(most, Math.max(first, restMs)), signal);
-        await sleep(pauseMs, AbortSignal.any([signal, news.signal]));
-      }
-    };
-    void follow();
-    return () => news.abort();
   }
 
   /** Reads the members regularly, and soon after each call of the returned function. */
@@ -391,17 +363,4 @@ export class HttpSource implements ClusterSource {
 
 function asFault(error: unknown): GatewayFault {
   return error instanceof GatewayFault ? error : new GatewayFault(0, String(error));
-}
-
-function sleep(ms: number, signal: AbortSignal): Promise<void> {
-  return new Promise((resolve) => {
-    if (signal.aborted) return resolve();
-    const end = (): void => {
-      clearTimeout(timer);
-      signal.removeEventListener("abort", end);
-      resolve();
-    };
-    const timer = ms === Infinity ? undefined : setTimeout(end, ms);
-    signal.addEventListener("abort", end);
-  });
 }
