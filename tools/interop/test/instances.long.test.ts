@@ -6,6 +6,7 @@ import { connectRpc } from "@x/agent/rpc-client";
 import { followServices, instanceAddress, shownState } from "@x/agent/services";
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { AgentGroup, type AgentProcess, freePort, until } from "../src/agent-process.ts";
+import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 import { releasedProgram } from "../src/released-program.ts";
 import { curl, RunningProgram } from "../src/running-program.ts";
@@ -21,6 +22,20 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
 const TOKEN = "s3cret-token";
 const RULE = "traefik.http.routers.web.rule=Host(`shop.example.com`)";
+
+/** Knows `known.internal` at 127.0.0.1, and never answers for another name. It is the service too. */
+const NAME_SERVER = `
+  require("net").createServer((socket) => socket.destroy()).listen(8080, "127.0.0.1");
+  const server = require("dgram").createSocket("udp4");
+  server.on("message", (question, from) => {
+    if (!question.includes("\\x05known\\x08internal")) return;
+    const end = question.indexOf(0, 12) + 5;
+    const isA = question[end - 3] === 1;
+    const head = [question[0], question[1], 0x81, 0x80, 0, 1, 0, +isA, 0, 0, 0, 0];
+    const record = isA ? [0xc0, 12, 0, 1, 0, 1, 0, 0, 0, 0, 0, 4, 127, 0, 0, 1] : [];
+    server.send(Buffer.from([...head, ...question.subarray(12, end), ...record]), from.port, from.address);
+  });
+  server.bind(53, "127.0.0.1", () => console.log("listening"));`;
 
 function fileWith(name: string, value: object): string {
   writeFileSync(join(folder, name), JSON.stringify(value));
@@ -178,6 +193,29 @@ describe("our agent, with a key and a token", () => {
       );
     });
     expect(agent.output).toMatch(/web\.hcl' is not read[^]*MariaDB and MySQL block/);
+  });
+});
+
+describe.skipIf(!canMakeNetworks())("a name server that is silent for some names", () => {
+  it("delays only the checks of those", async () => {
+    const network = await PrivateNetwork.open();
+    onTestFinished(() => network.close());
+    writeFileSync(join(folder, "resolv.conf"), "nameserver 127.0.0.1\nsearch internal\n");
+    writeFileSync(join(folder, "hosts"), "127.0.0.1 listed.example\n");
+    await network.shell(`for f in resolv.conf hosts; do mount --bind ${folder}/$f /etc/$f; done`);
+    await network.start(process.execPath, "-e", NAME_SERVER).sees("listening");
+    const hosts = [..."abcdefgh"].map((name) => `${name}.silent.example`);
+    const services = [...hosts, "localhost", "listed.example", "known"].map((host) => {
+      return { name: host.split(".")[0], check: { tcp: `${host}:8080`, timeout: "3s" } };
+    });
+
+    const file = `-config-file=${fileWith("names.json", { services })}`;
+    const agent = network.start(ours.executable, ...ours.words, "agent", "-bind=127.0.0.1", file);
+
+    for (const name of ["localhost", "listed", "known"]) {
+      expect(await agent.sees(new RegExp(`Service ${name} is (\\w+)`))).toBe("passing");
+    }
+    await agent.sees(/Service h is critical: .*(timed out|no name server answers)/);
   });
 });
 

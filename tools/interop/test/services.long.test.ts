@@ -248,10 +248,13 @@ describe("the start of an agent with services", () => {
       execFileSync(openssl ?? "", [...request, "-keyout", pem, "-out", pem], { stdio: "ignore" });
       const [key, port] = [readFileSync(pem), await freePort()];
       const server = createServer({ key, cert: key }, (_, response) => response.end());
+      const askedNames: unknown[] = [];
+      server.on("secureConnection", ({ servername }) => askedNames.push(servername));
       await new Promise<void>((resolve) => server.listen(port, "127.0.0.1", resolve));
       const check = { http: `https://127.0.0.1:${port}/`, timeout: "9s" };
       const services = [
         { name: "strict", port, check },
+        { name: "named", port, check: { ...check, tls_server_name: "web", tls_skip_verify: true } },
         { name: "lax", port, check: { ...check, tls_skip_verify: true } },
       ];
       writeFileSync(join(folder, "https.json"), JSON.stringify({ services }));
@@ -264,6 +267,7 @@ describe("the start of an agent with services", () => {
 
       await agent.sees(/Service strict is critical: .*self-signed certificate/);
       await agent.sees("Service lax is passing");
+      expect(askedNames).toContain("web");
     },
   );
 });

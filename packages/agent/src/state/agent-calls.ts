@@ -65,7 +65,9 @@ export class AgentCalls implements ServiceCalls {
 
   async heartbeat(heartbeat: Heartbeat): Promise<void> {
     const instances = this.#own.instances ?? (await this.#own.loadInstances());
-    if (instances.report(heartbeat)) return void (await this.#own.persist());
+    const hasChanged = instances.report(heartbeat);
+    this.#own.announceWaiting();
+    if (hasChanged) return void (await this.#own.persist());
     if (this.#isSavePlanned) return;
     this.#isSavePlanned = true;
     setTimeout(() => {

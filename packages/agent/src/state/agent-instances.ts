@@ -49,10 +49,13 @@ export function checkStart(
   saved: SavedInstances,
   { protocol, tags }: Omit<InstanceHome, "advertised">,
 ): void {
-  const definitions = merged(readDefinitions(entries), readSaved(saved));
-  requireTags(protocol, definitions);
-  const announcer = new Announcer(definitions.map(({ fields }) => fields));
-  requireDrainRoom(announcer.announce(tags(), () => ({ state: "critical" })));
+  const registered = readSaved(saved);
+  const definitions = merged(readDefinitions(entries), registered);
+  besideRegistered(registered, () => {
+    requireTags(protocol, definitions);
+    const announcer = new Announcer(definitions.map(({ fields }) => fields));
+    requireDrainRoom(announcer.announce(tags(), () => ({ state: "critical" })));
+  });
 }
 
 /** Has no instances until `configure` is called. Its changes run one after the other. */
@@ -109,7 +112,9 @@ export class AgentInstances {
   configure(entries: readonly unknown[], tags: Tags): Promise<void> {
     return this.#inOrder(async () => {
       const configured = readDefinitions(entries);
-      this.#checkRoom(merged(configured, this.#registered), tags);
+      besideRegistered(this.#registered, () => {
+        this.#checkRoom(merged(configured, this.#registered), tags);
+      });
       for (const text of hidingWarnings(configured, this.#registered)) this.#log("WARN", text);
       await this.#apply(configured, this.#registered);
     });
@@ -264,12 +269,23 @@ function readRegistered(entries: readonly unknown[]): Definitions {
   );
 }
 
-function readSaved({ registered }: SavedInstances): Definitions {
+function readSaved({ registered, path }: SavedInstances): Definitions {
   try {
     return readRegistered(registered);
   } catch (error) {
-    const text = `The agent's file *.instances is damaged: ${(error as Error).message}`;
+    const text = `${path} is damaged: ${(error as Error).message}`;
     throw new Error(text, { cause: error });
+  }
+}
+
+/** The operator sees only the configuration, which may be within the limits by itself. */
+function besideRegistered(registered: Definitions, check: () => void): void {
+  try {
+    check();
+  } catch (error) {
+    if (registered.length === 0) throw error;
+    const note = `That counts ${registered.length} registered instances, from the agent's file *.instances`;
+    throw new RangeError(`${(error as Error).message}. ${note}`, { cause: error });
   }
 }
 

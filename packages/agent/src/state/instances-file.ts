@@ -15,6 +15,8 @@ const NEW_FILE_MODE = 0o600;
 
 /** The content of the file. */
 export interface SavedInstances {
+  /** From which it was read, for errors. */
+  readonly path?: string;
   /** The entries as they were registered. */
   readonly registered: readonly unknown[];
   readonly drains: readonly Drain[];
@@ -63,7 +65,7 @@ export async function readInstancesFile(path: string | undefined): Promise<Saved
   if (path === undefined) return NOTHING_SAVED;
   try {
     await refuseSpecialFile(path);
-    return parseInstances(readTextFile(path).text);
+    return { ...parseInstances(readTextFile(path).text), path };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     // If the folder is wrong, the snapshot or tags file itself says so.
@@ -142,6 +144,6 @@ export class InstancesFile {
   }
 }
 
-function textOf(saved: SavedInstances): string {
-  return `${JSON.stringify({ version: VERSION, ...saved }, undefined, 2)}\n`;
+function textOf({ registered, drains, reports }: SavedInstances): string {
+  return `${JSON.stringify({ version: VERSION, registered, drains, reports }, undefined, 2)}\n`;
 }

@@ -47,6 +47,9 @@ const DIRECT_ANSWER_BYTES = 96_000;
 /** Scripts that needed the RPC port delay the start at most this long. */
 const RETRY_WAIT_MS = 2_000;
 
+/** When many instances fail together, all but the first are announced at once after this time. */
+const ANNOUNCE_PAUSE_MS = 50;
+
 /** Call `start`, start the member with its result, then call `attach`. */
 export class OwnServices {
   readonly drains: OwnDrains;
@@ -63,6 +66,8 @@ export class OwnServices {
   #startTags: Tags = {};
   #advertised: () => string;
   #host: ServicesHost | undefined;
+  /** Whether a change of state was announced a moment ago, and whether another one waits. */
+  #pause: "none" | "quiet" | "waiting" = "none";
   #isClosed = false;
 
   /** @param advertised - the address that the member will announce. */
@@ -174,6 +179,13 @@ export class OwnServices {
     if (!isDeepStrictEqual(tags, { ...serf.localMember.tags })) await serf.setTags(tags);
   }
 
+  /** Announces a change of state that waits for its turn. */
+  announceWaiting(): void {
+    if (this.#pause !== "waiting") return;
+    this.#pause = "quiet";
+    this.#orLog("Announcing services", this.announce());
+  }
+
   /** Call it when instances were added, replaced or removed. */
   instancesChanged(): void {
     this.#dropOrphanedDrains();
@@ -217,7 +229,7 @@ export class OwnServices {
         log: this.#log,
         drains: () => this.drains.all,
         environment: () => this.environment,
-        onChange: () => this.#orLog("Announcing services", this.announce()),
+        onChange: () => this.#announceSoon(),
         onExpired: (id) => {
           const expiring = this.#instances?.expire(id).then(() => this.instancesChanged());
           this.#orLog("Removing an instance", expiring);
@@ -254,7 +266,20 @@ export class OwnServices {
     this.#isClosed = true;
     this.drains.close();
     this.#instances?.running.close();
-    await this.persist();
+    // After a failed start, the file may belong to another agent that has the port.
+    if (this.#host !== undefined) await this.persist();
+  }
+
+  #announceSoon(): void {
+    const isPaused = this.#pause !== "none";
+    this.#pause = "waiting";
+    if (isPaused) return;
+    this.announceWaiting();
+    setTimeout(() => {
+      const isWaiting = this.#pause === "waiting";
+      this.#pause = "none";
+      if (isWaiting) this.#announceSoon();
+    }, ANNOUNCE_PAUSE_MS).unref();
   }
 
   async #configure({ services }: ServicesConfig, tags: Tags): Promise<void> {

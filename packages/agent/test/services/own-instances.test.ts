@@ -214,7 +214,7 @@ describe("a ttl check", () => {
     await services.heartbeat({ check: "service:job", output: "done" });
 
     await until("it has expired", () => /passing: "done"[^]*no report within 50ms/.test(log()));
-    expect(tags()).toEqual({ "service.job": "9:critical" });
+    await until("that is announced", () => tags()["service.job"] === "9:critical");
   });
 
   it("counts with the worst other check, and keeps its state when it is registered again", async () => {
@@ -364,6 +364,18 @@ describe("a drain", () => {
       hasEnded: true,
       warnings: ["the instance blue is still drained: use -off with its id in -id."],
     });
+  });
+});
+
+describe("many instances that fail together", () => {
+  it("cost the cluster a few updates, not one each", async () => {
+    const check = { ttl: "300ms", status: "passing" } as const;
+    const services = Array.from({ length: 200 }, (_, n) => ({ name: `s${n}`, port: 1, check }));
+    const { letters, log } = await start({ services });
+
+    await until("all are critical", () => letters() === "c".repeat(200));
+
+    expect(log().split("EventMemberUpdate").length).toBeLessThan(50);
   });
 });
 

@@ -84,6 +84,19 @@ describe("an HTTP check", () => {
   });
 
   it.each([
+    ["http", "HTTP/1.1 200 OK\r\nServer: x"],
+    ["http", "x".repeat(250_000)],
+    ["https", ""],
+  ])(
+    "is critical if a server of %s hangs before the end of its headers (%#)",
+    async (scheme, bytes) => {
+      const http = (await serveBytes(bytes, { staysOpen: true })).replace("http", scheme);
+
+      expect(await firstResult({ http, timeout: "100ms" })).toMatch(/^critical: .* after 100 ms$/);
+    },
+  );
+
+  it.each([
     ["bare line feeds", "HTTP/1.1 200 OK\nContent-Length: 3\n\nup\n"],
     ["a folded header", "HTTP/1.1 200 OK\r\nX-Policy: first;\n    second\r\n\r\n"],
     ["a line that is no header", "HTTP/1.1 200 OK\r\nX-Policy: first;\nsecond line\r\n\r\n"],

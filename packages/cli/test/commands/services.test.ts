@@ -57,6 +57,10 @@ describe("serf drain", () => {
     [["-service="], "-service is empty"],
     [["-service=wep"], 'this member has no service "wep". Did you mean "web"?'],
     [["-wait=-1s"], "-wait must be from 0s"],
+    [["-id="], "-id is empty"],
+    [["-id=a", "-service=web"], "not both"],
+    [["-for=0s"], "-for must be at least"],
+    [["-for=2h"], "needs this program's agent"],
   ])("changes nothing for %j", async (words, text) => {
     agent.statsGroups = { tags: { "service.web": "80:passing" } };
 
@@ -72,6 +76,23 @@ describe("serf drain", () => {
     const { stderr } = await agent.serf(["drain", "-wait=0s"]);
 
     expect(stderr).toContain("will not last if the agent restarts");
+  });
+});
+
+describe("the commands for an agent's own instances", () => {
+  it.each([
+    [["register"], "A file or -service must be specified"],
+    [["register", "-id=a"], "-id needs exactly one -service"],
+    [["register", "-service=web", "-id=a"], "write NAME:PORT"],
+    [["register", "/no/such/file"], "no such file"],
+    [["register", "-service=web:80"], "needs this program's agent"],
+    [["deregister"], "One id must be specified"],
+    [["heartbeat", "job", "-state="], "-state must be"],
+    [["heartbeat", "job", "-stat=warning"], "-stat"],
+  ])("fail for %j", async (words, text) => {
+    const { exitCode, stdout } = await agent.serf(words);
+
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining(text)]);
   });
 });
 

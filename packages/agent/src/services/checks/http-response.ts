@@ -29,7 +29,7 @@ const SWITCHING_PROTOCOLS = 101;
 /**
  * Reads until the server closes the connection, or shortly after the status has come. Closes it then.
  *
- * @throws if the connection ends without a status, or the headers are too long.
+ * @throws if there is no status, the connection breaks within the headers, or they are too long.
  */
 export async function readResponse(socket: Duplex): Promise<HttpResponse> {
   // One character for each byte, since a chunk may end within a character.
@@ -43,7 +43,7 @@ export async function readResponse(socket: Duplex): Promise<HttpResponse> {
       if (text.length - (body?.length ?? 0) > HEAD_BYTES) {
         throw new RangeError("the headers have more than 256 KiB");
       }
-      if (status === undefined && /\S.*\n/s.test(head)) break;
+      if (status === undefined && head.trimStart().includes("\n")) break;
       if (body === undefined) continue;
       if (body.length > BODY_BYTES || body.length >= Number(header(head, "content-length"))) break;
       timer ??= setTimeout(() => socket.destroy(), BODY_WAIT_MS);
@@ -54,9 +54,10 @@ export async function readResponse(socket: Duplex): Promise<HttpResponse> {
   } finally {
     clearTimeout(timer);
   }
-  const { status, reason, head, body = "" } = finalResponse(text);
+  const { status, reason, head, body } = finalResponse(text);
+  if (body === undefined && failure !== undefined) throw failure;
   if (status === undefined) {
-    throw failure ?? new Error(text === "" ? "closed without an answer" : "the answer is not HTTP");
+    throw new Error(text === "" ? "closed without an answer" : "the answer is not HTTP");
   }
   const isChunked = /chunked/i.test(header(head, "transfer-encoding") ?? "");
   const location = header(head, "location");
@@ -64,7 +65,7 @@ export async function readResponse(socket: Duplex): Promise<HttpResponse> {
     status,
     reason: decoded(reason),
     location: location && decoded(location),
-    body: decoded(isChunked ? joinChunks(body) : body),
+    body: decoded(isChunked ? joinChunks(body ?? "") : (body ?? "")),
   };
 }
 
@@ -98,7 +99,7 @@ function header(head: string, name: string): string | undefined {
 
 /** Source: RFC 9112 §7.1. */
 function joinChunks(body: string): string {
-  const sizeLine = /\s{0,2}([\da-f]+)[^\n]*\n/iy;
+  const sizeLine = /\s{0,2}([\da-f]{1,8})[^\n]*\n/iy;
   let joined = "";
   for (let found = sizeLine.exec(body); found !== null; found = sizeLine.exec(body)) {
     const start = sizeLine.lastIndex;

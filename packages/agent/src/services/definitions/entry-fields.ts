@@ -16,6 +16,8 @@ export const ZERO_DURATION: RegExp = /^\s*0+(?:ns|ms|s|m|h)?\s*$/;
 
 /** The shortest duration of any key. */
 const SHORTEST_MS = 10;
+/** More than any object can have, with all of Consul's keys. */
+const KEY_LIMIT = 64;
 /** A longer value is cut in a fault. */
 const QUOTED_LENGTH = 60;
 
@@ -34,7 +36,10 @@ export class EntryFields {
   constructor(what: string, object: object, keys: KnownKeys, faults: string[]) {
     this.#faults = faults;
     const { own, aliases = {}, refused = [] } = keys;
-    for (const [spelling, value] of Object.entries(object)) {
+    const pairs = Object.entries(object);
+    if (pairs.length > KEY_LIMIT) this.fault(`${what} has more than ${KEY_LIMIT} keys`);
+    for (const [given, value] of pairs.slice(0, KEY_LIMIT)) {
+      const spelling = given.slice(0, QUOTED_LENGTH);
       if (value === null || value === undefined || value === "") continue;
       const isMeant = (key: string): boolean => bare(key) === bare(spelling);
       const key = own.find(isMeant) ?? aliases[Object.keys(aliases).find(isMeant) ?? ""];

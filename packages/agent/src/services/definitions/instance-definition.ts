@@ -1,5 +1,6 @@
 /** Reads the entries of `services`, `-service` and `register`, and reports all their faults at once. */
 import {
+  INSTANCE_LIMIT,
   type InstanceFields,
   type InstanceFieldsInput,
   instanceFields,
@@ -64,6 +65,10 @@ const KEYS: KnownKeys = {
 
 /** @throws {AggregateError} with a `ServiceEntryError` for each fault. Its message has them all. */
 export function readDefinitions(entries: readonly unknown[]): readonly InstanceDefinition[] {
+  if (entries.length > INSTANCE_LIMIT) {
+    const text = `${entries.length} instances: a member may have ${INSTANCE_LIMIT}`;
+    throw new AggregateError([new ServiceEntryError(text, entries[INSTANCE_LIMIT])], text);
+  }
   const definitions: InstanceDefinition[] = [];
   const errors: ServiceEntryError[] = [];
   const taken: TakenIds = { instances: [], checks: new Set() };
