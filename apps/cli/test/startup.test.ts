@@ -63,7 +63,7 @@ describe("serf members", () => {
       "packages/cli/src/commands/members.ts",
       "packages/cli/src/commands/version.ts",
     ]);
-    expect(loaded.length).toBeLessThan(52);
+    expect(loaded.length).toBeLessThan(53);
   });
 
   it("takes nothing but MessagePack and text from the protocol's bytes", async () => {

@@ -31,7 +31,7 @@ import { limitLines } from "./log/line-limit.ts";
 import { ServiceLog } from "./log/service-log.ts";
 import { listenFault } from "./rpc/server/session/rpc-listener.ts";
 import { type RpcServer, startRpcServer } from "./rpc/server/session/rpc-server.ts";
-import type { ServiceCalls } from "./service-calls.ts";
+import type { ServiceCalls } from "./rpc/service-calls.ts";
 import { AgentCalls } from "./state/agent-calls.ts";
 import { futureAddress } from "./state/future-address.ts";
 import { OwnServices } from "./state/own-services.ts";

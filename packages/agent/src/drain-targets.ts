@@ -2,7 +2,7 @@
 import type { Tags } from "@x/serf";
 import { drainTagName, type InstanceFields, isDrainTag, isSameService } from "@x/serf/services";
 import { didYouMean } from "./config/did-you-mean.ts";
-import { type Drain, type DrainTarget, ServiceError } from "./service-calls.ts";
+import { type Drain, type DrainTarget, ServiceError } from "./rpc/service-calls.ts";
 
 /** How many names an error lists. */
 const LISTED_COUNT = 10;

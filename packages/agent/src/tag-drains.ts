@@ -2,7 +2,7 @@
 import type { Tags } from "@x/serf";
 import { DOCUMENT_TAG, drainTagName, instancesOf, startDrain } from "@x/serf/services";
 import { covers, type Drainable, drainsInTags, findTarget, planEnd } from "./drain-targets.ts";
-import { type DrainTarget, type ServiceCalls, ServiceError } from "./service-calls.ts";
+import { type DrainTarget, type ServiceCalls, ServiceError } from "./rpc/service-calls.ts";
 import { type AskCluster, isChecked } from "./services/check-query.ts";
 
 /** What this needs of the agent. An RPC client has it. */

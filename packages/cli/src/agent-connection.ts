@@ -78,7 +78,8 @@ export async function withAgent(
 }
 
 /**
- * The agent's address and token, from the flags or the environment.
+ * The agent's address and token, from the flags or the environment. An agent gives its own to
+ * its checks and handlers, in `SERF_SELF_RPC_ADDR` and `SERF_SELF_RPC_AUTH`.
  *
  * @throws if the token's file is empty or cannot be read.
  */
@@ -88,12 +89,16 @@ export async function agentAddress(
   const { flags, terminal } = invocation;
   // Done first, so that the token is visible in process lists only for a short time.
   if (flags.values.has("rpc-auth")) terminal.hideWords();
+  const address = rpcAddress(invocation);
+  return { address, authKey: await rpcToken(invocation, address) };
+}
+
+/** The address from the flag, else from the environment. */
+export function rpcAddress({ flags, terminal }: Invocation): string {
   const given = flags.values.get("rpc-addr");
-  const address =
-    typeof given === "string"
-      ? given
-      : terminal.environment["SERF_RPC_ADDR"] || DEFAULT_RPC_ADDRESS;
-  return { address, authKey: await rpcToken(invocation) };
+  if (typeof given === "string") return given;
+  const { SERF_RPC_ADDR, SERF_SELF_RPC_ADDR } = terminal.environment;
+  return SERF_RPC_ADDR || SERF_SELF_RPC_ADDR || DEFAULT_RPC_ADDRESS;
 }
 
 /** @returns a line that says what to do, or nothing. */
@@ -119,12 +124,14 @@ function connectionAdvice(error: unknown): string {
 }
 
 /** The token from the flag, else from the file, else from the environment. */
-async function rpcToken({ flags, terminal }: Invocation): Promise<string> {
+async function rpcToken({ flags, terminal }: Invocation, address: string): Promise<string> {
   const given = textFlag(flags, "rpc-auth");
   if (given !== "") return given;
   const file = textFlag(flags, "rpc-auth-file");
   if (file !== "") {
     return readSecret(`@${file}`, (...input) => readInput(terminal, ...input), "token");
   }
-  return terminal.environment["SERF_RPC_AUTH"] ?? "";
+  const { SERF_RPC_AUTH = "", SERF_SELF_RPC_ADDR, SERF_SELF_RPC_AUTH } = terminal.environment;
+  // No other agent gets the token of a script's own one.
+  return (address === SERF_SELF_RPC_ADDR && SERF_SELF_RPC_AUTH) || SERF_RPC_AUTH;
 }

@@ -44,6 +44,17 @@ describe("the connection of a command (CLI specification §3)", () => {
     expect(unset.stdout).toMatch(/^two /);
   });
 
+  it("goes to a script's own agent unless another is named, which does not get its token", async () => {
+    const [own, other] = [await start("own", "token"), await start("other", "token")];
+    const self = { SERF_SELF_RPC_ADDR: own.address, SERF_SELF_RPC_AUTH: "token" };
+
+    const plain = await own.serf(["members"], { environment: { ...self, SERF_RPC_ADDR: "" } });
+    const named = await other.serf(["members"], { environment: self });
+
+    expect(plain.stdout).toMatch(/^own /);
+    expect(named.stdout).toContain("Authentication required");
+  });
+
   it.each([
     ["", "dial tcp: missing address"],
     [

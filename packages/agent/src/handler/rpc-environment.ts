@@ -1,5 +1,8 @@
-/** The variables with which `serf`, called by a script, reaches the agent that runs the script. */
-import { resolve } from "node:path";
+/**
+ * The variables with which `serf`, called by a script, reaches the agent that runs the script.
+ * `SERF_RPC_ADDR` and `SERF_RPC_AUTH` stay the operator's, as with the reference.
+ */
+import { isAbsolute, resolve } from "node:path";
 
 /** Variables beside those of the agent's own process. `undefined` removes one. */
 export type Environment = Readonly<Record<string, string | undefined>>;
@@ -15,7 +18,7 @@ export function rpcEnvironment(address: string, token: string): Environment {
     .replace(/^(?:0\.0\.0\.0)?:(?=\w+$)/, "127.0.0.1:")
     .replace("[::]", "[::1]");
   return {
-    SERF_RPC_ADDR: path === undefined || path.startsWith("/") ? dialed : `unix:${resolve(path)}`,
-    SERF_RPC_AUTH: token || undefined,
+    SERF_SELF_RPC_ADDR: path === undefined || isAbsolute(path) ? dialed : `unix:${resolve(path)}`,
+    SERF_SELF_RPC_AUTH: token || undefined,
   };
 }

@@ -7,7 +7,7 @@ export * from "@x/serf/services";
 export type { FollowedServices, FollowServicesOptions } from "@x/serf/services/node";
 export { AgentCatalogue, type AgentView } from "../catalogue/agent-catalogue.ts";
 export { directness, followServices } from "../catalogue/follow-services.ts";
-export { forwardedCalls, ServiceError } from "../service-calls.ts";
+export { forwardedCalls, ServiceError } from "../rpc/service-calls.ts";
 export type {
   Drain,
   DrainRequest,
@@ -18,7 +18,7 @@ export type {
   ServiceCalls,
   ServiceErrorCode,
   Warned,
-} from "../service-calls.ts";
+} from "../rpc/service-calls.ts";
 export { tagDrains } from "../tag-drains.ts";
 export { CHECK_QUERY } from "./check-query.ts";
 export {

@@ -15,7 +15,7 @@ import {
   type ServiceCalls,
   ServiceError,
   type Warned,
-} from "../service-calls.ts";
+} from "../rpc/service-calls.ts";
 import type { ServiceInput } from "../service-entry.ts";
 import type { AskCluster } from "../services/check-query.ts";
 import { instancesInTags, restartWarnings, SURVIVES_KEY } from "../tag-drains.ts";

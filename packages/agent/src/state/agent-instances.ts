@@ -6,7 +6,7 @@
  */
 import type { Tags } from "@x/serf";
 import { findById, notFound, wordOf } from "../drain-targets.ts";
-import { type Heartbeat, type OwnInstance, ServiceError } from "../service-calls.ts";
+import { type Heartbeat, type OwnInstance, ServiceError } from "../rpc/service-calls.ts";
 import { TtlCheck } from "../services/checks/ttl-check.ts";
 import { isCheckState } from "../services/definitions/check-definition.ts";
 import { definitionWarnings } from "../services/definitions/definition-warnings.ts";

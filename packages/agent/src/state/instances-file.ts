@@ -7,7 +7,7 @@
  */
 import { rm } from "node:fs/promises";
 import { errnoText, readJson, readTextFile, refuseSpecialFile, replaceFile } from "@x/serf/node";
-import type { Drain } from "../service-calls.ts";
+import type { Drain } from "../rpc/service-calls.ts";
 import type { TtlReport } from "../services/checks/ttl-check.ts";
 
 const VERSION = 1;

@@ -8,7 +8,7 @@ import type { Tags } from "@x/serf";
 import { startLongTimer } from "@x/swim/node";
 import { drainsInTags, targetKey, targetText } from "../drain-targets.ts";
 import type { WriteLine } from "../log/line-limit.ts";
-import type { Drain, DrainTarget } from "../service-calls.ts";
+import type { Drain, DrainTarget } from "../rpc/service-calls.ts";
 
 /** A drain whose time is over, and that could not be ended, is tried again after this time. */
 const RETRY_MS = 10_000;

@@ -13,7 +13,7 @@ import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { drainOf, findById } from "../drain-targets.ts";
 import { type Environment, rpcEnvironment } from "../handler/rpc-environment.ts";
 import { limitLines, type WriteLine } from "../log/line-limit.ts";
-import type { ServiceCalls } from "../service-calls.ts";
+import type { ServiceCalls } from "../rpc/service-calls.ts";
 import { detailsAnswer, INSTANCE_QUERY } from "../services/instance-query.ts";
 import { answerBytes, SERVICE_QUERIES } from "../services/own/answer-room.ts";
 import { LIST_TAG } from "../services/own/checked-list.ts";
@@ -78,7 +78,7 @@ export class OwnServices {
   ) {
     this.#protocol = config.protocol;
     // The token follows when the port is open. Until then a script must not reach another agent.
-    this.environment = config.disableRpc ? {} : rpcEnvironment(config.rpcAddress, "");
+    this.environment = rpcEnvironment(config.disableRpc ? "" : config.rpcAddress, "");
     this.#advertised = advertised;
     this.#log = log;
     this.#tags = new OwnTags(config, log);

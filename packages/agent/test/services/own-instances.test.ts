@@ -392,7 +392,7 @@ describe("the log of another agent", () => {
 
 describe("a script", () => {
   it("gets the RPC address and token, and a check that needs them passes when the port is open", async () => {
-    const script = '[ "$SERF_RPC_AUTH" = token ] && echo $SERF_RPC_ADDR || exit 2';
+    const script = '[ "$SERF_SELF_RPC_AUTH" = token ] && echo $SERF_SELF_RPC_ADDR || exit 2';
     const file = join(folder, "handled");
     const { agent, services, client } = await start({
       services: [{ name: "web", port: 80, check: { script, interval: "1h", timeout: "30s" } }],
@@ -415,6 +415,6 @@ describe("a script", () => {
     ["[fd00::1]:7373", "[fd00::1]:7373"],
     ["unix:serf.sock,mode=0660", `unix:${join(process.cwd(), "serf.sock")}`],
   ])("reaches an agent that listens at %s", (address, dialed) => {
-    expect(rpcEnvironment(address, "")).toEqual({ SERF_RPC_ADDR: dialed });
+    expect(rpcEnvironment(address, "")).toEqual({ SERF_SELF_RPC_ADDR: dialed });
   });
 });

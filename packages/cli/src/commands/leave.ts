@@ -1,7 +1,7 @@
 /** Makes an agent leave its cluster and stop. Source: CLI specification §5.3. */
 import { connectRpc, RpcError } from "@x/agent/rpc-client";
-import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
-import { type Command, type Invocation, textFlag } from "../command.ts";
+import { connectionFlags, fail, rpcAddress, withAgent } from "../agent-connection.ts";
+import type { Command, Invocation } from "../command.ts";
 
 const GONE_TRIES = 20;
 const GONE_DELAY_MS = 100;
@@ -38,11 +38,11 @@ export const leaveCommand: Command = {
 };
 
 /** Whether no program listens at the agent's address any more. */
-async function isGone({ flags, terminal }: Invocation): Promise<boolean> {
-  const address = textFlag(flags, "rpc-addr") || terminal.environment["SERF_RPC_ADDR"];
+async function isGone(invocation: Invocation): Promise<boolean> {
+  const address = rpcAddress(invocation);
   for (let attempt = 0; attempt < GONE_TRIES; attempt += 1) {
     try {
-      const client = await connectRpc(address === undefined ? {} : { address });
+      const client = await connectRpc({ address });
       await client.close();
     } catch (error) {
       if (error instanceof RpcError && error.code === "dial-failed") return true;

@@ -24,8 +24,8 @@ export type {
   RpcMemberEventKind,
 } from "./client-records.ts";
 export type { Readiness } from "../../readiness.ts";
-export { ServiceError } from "../../service-calls.ts";
-export type { ServiceCalls } from "../../service-calls.ts";
+export { ServiceError } from "../service-calls.ts";
+export type { ServiceCalls } from "../service-calls.ts";
 export { RpcError } from "./rpc-error.ts";
 export type { RpcErrorCode } from "./rpc-error.ts";
 export { addressText, memberJson } from "./client-records.ts";

@@ -8,7 +8,7 @@ import type { Coordinate } from "@x/vivaldi";
 import type { ReloadOutcome } from "../../config/running-config.ts";
 import type { ShownConfig } from "../../config/shown-config.ts";
 import type { Readiness } from "../../readiness.ts";
-import type { ServiceCalls } from "../../service-calls.ts";
+import { forwardedCalls, type ServiceCalls } from "../service-calls.ts";
 import { commandCodecs, recordCodecs, UNSUPPORTED_COMMAND } from "../codec/command.ts";
 import type {
   CommandName,
@@ -44,7 +44,6 @@ import {
 import type { RpcAnswer, RpcEvent, RpcKeyOutcome, RpcMember } from "./client-records.ts";
 import { RepeatedBody } from "./repeated-body.ts";
 import { RpcError } from "./rpc-error.ts";
-import { rpcServices } from "./rpc-services.ts";
 import type { Cancellable, RpcSession } from "./rpc-session.ts";
 import type { Subscription } from "./subscription.ts";
 
@@ -65,10 +64,10 @@ const DEFAULT_ANSWER_LIMIT = 8192;
 /** One connection to an agent. `connectRpc` creates it. */
 export class RpcClient implements AsyncDisposable {
   /** Registers, drains and reports to the instances of the agent's own member. */
-  readonly services: ServiceCalls = rpcServices(
-    (command, request) => this.#fetchIfKnown(command, request, {}),
-    this,
-  );
+  readonly services: ServiceCalls = forwardedCalls(async (call) => {
+    const { rpcServices } = await import("./rpc-services.ts");
+    return call(rpcServices((command, body) => this.#fetchIfKnown(command, body, {}), this));
+  });
   readonly #session: RpcSession;
   readonly #membersBody = new RepeatedBody(commandCodecs.members.response);
   #lastMembers:

@@ -1,11 +1,11 @@
-/** The calls for an agent's own instances, over RPC. */
+/** The calls for an agent's own instances, over RPC. Most commands never load this. */
 import {
   type DrainTarget,
   type ServiceCalls,
   ServiceError,
   type ServiceErrorCode,
-} from "../../service-calls.ts";
-import type * as TagDrains from "../../tag-drains.ts";
+} from "../service-calls.ts";
+import { type TagAgent, tagDrains, unsupported } from "../../tag-drains.ts";
 import type { RequestBody, ResponseBody, ServiceCommand } from "../codec/command.ts";
 import { checkNames, nanosecondsOf, textOf } from "./arguments.ts";
 
@@ -18,12 +18,10 @@ export type ServiceSender = <C extends ServiceCommand>(
 type Result<Call extends keyof ServiceCalls> = Awaited<ReturnType<ServiceCalls[Call]>>;
 
 /** @param agent - for drains through an agent that does not have these commands. */
-export function rpcServices(send: ServiceSender, agent: TagDrains.TagAgent): ServiceCalls {
-  // Most commands never need this code.
-  const fallback = (): Promise<typeof TagDrains> => import("../../tag-drains.ts");
+export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls {
   const need = async <Value>(what: string, sent: ReturnType<ServiceSender>): Promise<Value> => {
     const response = await sent;
-    if (response === undefined) throw (await fallback()).unsupported(what);
+    if (response === undefined) throw unsupported(what);
     return resultOf(response);
   };
   return {
@@ -51,13 +49,13 @@ export function rpcServices(send: ServiceSender, agent: TagDrains.TagAgent): Ser
         Account: textOf("account", request.account ?? ""),
       });
       if (response !== undefined) return resultOf<Result<"drain">>(response);
-      return (await fallback()).tagDrains(agent).drain(request);
+      return tagDrains(agent).drain(request);
     },
     async endDrain(target = {}) {
       checkNames("target", target, ["service", "id"]);
       const response = await send("end-drain", targetBody(target));
       if (response !== undefined) return resultOf<Result<"endDrain">>(response);
-      return (await fallback()).tagDrains(agent).endDrain(target);
+      return tagDrains(agent).endDrain(target);
     },
     list: () => need("The list of an agent's checks", send("instances", null)),
   };

@@ -2,7 +2,7 @@
 import { startLongTimer } from "@x/swim/node";
 import { wordOf } from "../../drain-targets.ts";
 import type { LogLevel } from "../../log/log-level.ts";
-import type { OwnInstance } from "../../service-calls.ts";
+import type { OwnInstance } from "../../rpc/service-calls.ts";
 import { cutOutput } from "../checks/check-output.ts";
 import { worstState } from "../checks/check-rules.ts";
 import { isStandbyOutput } from "../checks/probes.ts";

@@ -11,7 +11,7 @@ import {
 } from "@x/serf/services";
 import { drainOf, findById, wordOf } from "../../drain-targets.ts";
 import { limitLines, type WriteLine } from "../../log/line-limit.ts";
-import type { Drain } from "../../service-calls.ts";
+import type { Drain } from "../../rpc/service-calls.ts";
 import { CHECK_QUERY, checkAnswer } from "../check-query.ts";
 import { atAddress, ownAddress } from "../checks/own-address.ts";
 import { type CheckPorts, RunningCheck } from "../checks/running-check.ts";

@@ -25,7 +25,7 @@ import type {
 } from "./rpc-backend.ts";
 import type { EventFanout } from "../../../event-fanout.ts";
 import type { Readiness } from "../../../readiness.ts";
-import type { ServiceCalls } from "../../../service-calls.ts";
+import type { ServiceCalls } from "../../service-calls.ts";
 import type { Metrics } from "../../../telemetry/metrics.ts";
 
 /**

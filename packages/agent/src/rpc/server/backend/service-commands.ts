@@ -1,7 +1,7 @@
 /** The RPC commands for the agent's own instances. The reference does not have them. */
 import { JsonError, readJson } from "@x/serf/node";
 import type { CheckState } from "@x/serf/services";
-import { type ServiceCalls, ServiceError } from "../../../service-calls.ts";
+import { type ServiceCalls, ServiceError } from "../../service-calls.ts";
 import type { ServiceInput } from "../../../service-entry.ts";
 import type { Request, ResponseBody, ServiceCommand } from "../../codec/command.ts";
 import { UNSUPPORTED_COMMAND } from "../../codec/command.ts";
