@@ -281,7 +281,7 @@ describe("validateConfig", () => {
     const { faults } = await validateConfig(flags);
     await runAgentProgram(flags, world);
 
-    const filesIn = (text: string): unknown => text.match(/(?<=\(key 'services' in ').*(?='\))/g);
+    const filesIn = (text: string): unknown => text.match(/(?<=\(key 'services?' in ').*(?='\))/g);
     expect(filesIn(faults.join("\n"))).toEqual([broken, ofConsul]);
     expect(filesIn(world.stdout)).toEqual([broken, ofConsul]);
   });

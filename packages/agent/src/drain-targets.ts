@@ -48,6 +48,12 @@ export function targetText({ service, id }: DrainTarget): string {
   return service === undefined ? "this member" : `the service ${wordOf(service)}`;
 }
 
+/** What `serf drain` needs behind it for this target, with its space. */
+export function targetFlag({ service, id }: DrainTarget): string {
+  if (id !== undefined) return ` -id=${wordOf(id)}`;
+  return service === undefined ? "" : ` -service=${wordOf(service)}`;
+}
+
 /** A name as it is if it is one plain word, and in quotes otherwise. */
 export function wordOf(name: string): string {
   return /^[\w.:-]+$/.test(name) ? name : JSON.stringify(name);
@@ -123,11 +129,9 @@ export function planEnd(
     instances.some((each) => covers(drain, each) && covers(target, each));
   const warnings = drains
     .filter((drain) => !ended.includes(drain) && overlaps(drain))
-    .map((drain) => `${targetText(drain)} is still drained: use -off ${flagAdvice(drain)}.`);
+    .map(
+      (drain) =>
+        `${targetText(drain)} is still drained: 'serf drain -off${targetFlag(drain)}' ends that.`,
+    );
   return { ended, warnings };
-}
-
-function flagAdvice({ service, id }: DrainTarget): string {
-  if (id !== undefined) return "with its id in -id";
-  return service === undefined ? "without -service or -id" : "with its name in -service";
 }

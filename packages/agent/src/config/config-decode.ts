@@ -29,6 +29,9 @@ export class ConfigDecodeError extends Error {
   }
 }
 
+/** Consul also takes checks beside its services. */
+const CHECK_ADVICE = " Move each check into the service that it is for.";
+
 /** The errors of one file, by the form in which they are reported. */
 interface Faults {
   /** Wrong types and unknown keys: reported together. */
@@ -113,7 +116,9 @@ function decodeGroup(
       .filter(isMine)
       .map(({ key }) => key.slice(prefix.length))
       .filter((key) => !(key in object));
-    const advice = names.map((name) => didYouMean(name, free)).join("");
+    const advice = names
+      .map((name) => (/^checks?$/i.test(name) ? CHECK_ADVICE : didYouMean(name, free)))
+      .join("");
     const dot = advice === "" ? "" : ".";
     faults.decoding.push(`'${group}' has invalid keys: ${names.join(", ")}${dot}${advice}`);
   }

@@ -34,6 +34,8 @@ export class ValueOrigins {
     const { flag, key } = settingOf(field);
     if (flag !== undefined && says(this.#flags)) return ` (flag -${flag})`;
     const file = this.#files.findLast(({ config }) => says(config))?.file;
-    return file === undefined ? "" : ` (key '${key}' in '${file}')`;
+    // Consul's key `service` adds an item to `services`, and stays around it.
+    const written = field === "services" && "service" in Object(item) ? "service" : key;
+    return file === undefined ? "" : ` (key '${written}' in '${file}')`;
   }
 }

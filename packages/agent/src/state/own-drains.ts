@@ -6,7 +6,7 @@
  */
 import type { Tags } from "@x/serf";
 import { startLongTimer } from "@x/swim/node";
-import { drainsInTags, targetKey, targetText } from "../drain-targets.ts";
+import { drainsInTags, targetFlag, targetKey, targetText } from "../drain-targets.ts";
 import type { WriteLine } from "../log/line-limit.ts";
 import type { Drain, DrainTarget } from "../rpc/service-calls.ts";
 
@@ -48,8 +48,8 @@ export class OwnDrains {
     for (const drain of saved)
       if (drain.id !== undefined) this.#drains.set(targetKey(drain), drain);
     for (const drain of this.all) {
-      const text = `This member starts with a drain of ${drainText(drain)}: 'serf drain -off' ends it`;
-      this.#ports.log("WARN", text);
+      const advice = `'serf drain -off${targetFlag(drain)}' ends it`;
+      this.#ports.log("WARN", `This member starts with a drain of ${drainText(drain)}: ${advice}`);
     }
   }
 

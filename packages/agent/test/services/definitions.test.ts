@@ -97,6 +97,8 @@ describe("readDefinitions", () => {
     [{ name: "web", port: 80.5 }, "'port' is 80.5"],
     [{ name: "web", id: "é".repeat(65) }, "1 to 128 bytes"],
     [{ name: "web", address: "10.0.0.1:80" }, "an IP address or a host name"],
+    [{ name: "web", address: "0.0.0.0" }, "one that others can connect to"],
+    [{ name: "web", address: "::" }, "one that others can connect to"],
     [{ name: "web", weight: 0 }, "'weight' is 0"],
     [{ name: "web", tags: "v2" }, "'tags' is no list of texts"],
     [{ name: "web", meta: { version: 2 } }, `"version" in 'meta' is no text`],
@@ -178,6 +180,14 @@ describe("a folder of Consul's files", () => {
     expect(definitions.map(({ fields }) => fields.id)).toEqual(["db", "web", "job"]);
     expect(definitions[1]?.checks).toMatchObject([{ followsRedirects: true }]);
     expect(notices).toEqual([expect.stringMatching(/c\.hcl' is not read/)]);
+  });
+
+  it("is told where a check beside its service belongs", () => {
+    const folder = folderWith({
+      "a.json": { service: { name: "a" }, check: { service_id: "a", ttl: "5s" } },
+    });
+
+    expect(() => readDefinitionFiles([folder], [])).toThrow("Move each check into the service");
   });
 
   it("has each fault named with its file", () => {

@@ -362,7 +362,7 @@ describe("a drain", () => {
 
     expect(await services.endDrain({ service: "Web" })).toEqual({
       hasEnded: true,
-      warnings: ["the instance blue is still drained: use -off with its id in -id."],
+      warnings: ["the instance blue is still drained: 'serf drain -off -id=blue' ends that."],
     });
   });
 });

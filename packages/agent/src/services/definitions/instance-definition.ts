@@ -162,6 +162,9 @@ function readFields(values: EntryFields): InstanceFields | undefined {
   if (!values.has("name")) values.fault("'name' is missing");
   const service = values.text("name")?.trim();
   const address = values.text("address")?.trim();
+  if (address !== undefined && /^(?:0\.0\.0\.0|\[?[0:]+\]?)$/.test(address)) {
+    values.wrong("address", "one that others can connect to, or none for the member's");
+  }
   const input: Required<Omit<InstanceFieldsInput, "service">> = {
     id: values.text("id"),
     ownAddress: address?.replace(/^\[(.*)\]$/, "$1"),
