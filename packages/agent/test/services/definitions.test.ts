@@ -190,6 +190,12 @@ describe("a folder of Consul's files", () => {
     expect(() => readDefinitionFiles([folder], [])).toThrow("Move each check into the service");
   });
 
+  it("is told how to write a service that has no key around it", () => {
+    const folder = folderWith({ "a.json": { Name: "api", Port: 9000 } });
+
+    expect(() => readDefinitionFiles([folder], [])).toThrow('Write {"service": {"name"');
+  });
+
   it("has each fault named with its file", () => {
     const folder = folderWith({
       "a.json": { service: web({ grpc: "localhost:1" }) },

@@ -1,5 +1,6 @@
 /** Removes a registered instance from a running agent. */
 import { harmless } from "@x/agent/flags";
+import { wordOf } from "@x/agent/services/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";
 import { withLateFlags } from "../late-flags.ts";
@@ -21,7 +22,7 @@ export const deregisterCommand: Command = {
     }
     return withAgent(invocation, "Error deregistering", async (client) => {
       await client.services.deregister(id);
-      terminal.writeOut(`Deregistered ${harmless(id)}\n`);
+      terminal.writeOut(`Deregistered ${harmless(wordOf(id))}\n`);
       return 0;
     });
   }),

@@ -102,8 +102,12 @@ async function lastInstanceWarnings(client: RpcClient, target: DrainTarget): Pro
     waitMs: DOCUMENT_WAIT_MS,
     makesTries: false,
   });
+  const { self = "" } = services;
+  if (services.missingDocuments().some(({ members }) => members.includes(self))) {
+    return ["this member's instances are not all known yet: see 'serf services' for what is left."];
+  }
   const names = services
-    .instancesOn(services.self ?? "")
+    .instancesOn(self)
     .filter((instance) => covers(target, instance))
     .flatMap(({ service }) => services.service(service) ?? [])
     .flatMap(({ name, usableCount }) => (usableCount === 0 ? name : []));

@@ -1,6 +1,6 @@
 /** Adds instances to a running agent. */
 import { harmless, valueFlag } from "@x/agent/flags";
-import { objectOfText, readDefinitionFiles } from "@x/agent/services/internal";
+import { objectOfText, readDefinitionFiles, wordOf } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";
 import { withLateFlags } from "../late-flags.ts";
@@ -48,7 +48,7 @@ export const registerCommand: Command = {
     return withAgent(invocation, "Error registering", async (client) => {
       const entries = read.definitions.map(({ entry }) => entry);
       const { ids, warnings } = await client.services.register(entries);
-      for (const each of ids) terminal.writeOut(`Registered ${harmless(each)}\n`);
+      for (const each of ids) terminal.writeOut(`Registered ${harmless(wordOf(each))}\n`);
       for (const text of warnings) terminal.writeErr(`Warning: ${harmless(text)}\n`);
       return 0;
     });

@@ -6,6 +6,10 @@ import {
   type ServiceEntryError,
 } from "./instance-definition.ts";
 
+/** For a file that has one service without a key around it, as Consul's HTTP API takes it. */
+const FORM_ADVICE =
+  'Write {"service": {"name": …}} for one service, or {"services": […]} for several';
+
 /**
  * @param paths - files and directories, in the format of an agent. Other keys have no effect.
  * @param more - further entries, which follow those of the files.
@@ -16,8 +20,11 @@ export function readDefinitionFiles(
   more: readonly unknown[],
 ): { readonly definitions: readonly InstanceDefinition[]; readonly notices: readonly string[] } {
   const { configs, faults, notices } = readConfigFiles(paths);
-  if (faults.length > 0) throw new Error(faults.join("\n"));
   const entries = configs.flatMap(({ config }) => config.services ?? []);
+  if (faults.length > 0) {
+    const hasNoServices = configs.length > 0 && entries.length === 0;
+    throw new Error([...faults, ...(hasNoServices ? [FORM_ADVICE] : [])].join("\n"));
+  }
   try {
     return { definitions: readDefinitions([...entries, ...more]), notices };
   } catch (error) {

@@ -82,7 +82,8 @@ export class LiveInstance {
     const { heldUntilMs } = this;
     if (heldUntilMs === undefined) return cutOutput(output);
     const until = new Date(heldUntilMs).toISOString().replace(/\.\d+/, "");
-    return cutOutput(`held until ${until}, since it changes too often; last result: ${output}`);
+    const last = output === "" ? "" : `; last result: ${output}`;
+    return cutOutput(`held until ${until}, since it changes too often${last}`);
   }
 
   /** With other checks than before, the past no longer counts towards a hold. */
