@@ -309,6 +309,8 @@ describe("findings about joins", () => {
       expect(diagnosis({ paths }, "db:7373")).toMatchObject({ findings: [], unchecked: [note] });
     }
     expect(diagnosis().unchecked).toEqual([]);
+    const failed = path({ ...b, status: "failed" }, { tcp: "refused", udp: "lost" });
+    expect(diagnosis({ paths: [failed] }).unchecked).toEqual([]);
     expect(diagnosis({ paths: [], joinAttempts: [attempt("refused")] }).unchecked).toEqual([]);
   });
 

@@ -1,7 +1,7 @@
 import { plainCatalogue, serviceJson, type ShownDetails } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import type { Examination, Path } from "../../src/doctor/facts/examination.ts";
-import { b, brief, c, d, find, NOW_MS, onlyB, path } from "../support/examinations.ts";
+import { b, brief, c, d, diagnosis, find, NOW_MS, onlyB, path } from "../support/examinations.ts";
 
 const HOUR_MS = 3_600_000;
 const SILENT = { udp: "lost", tcp: "unanswered" } as const;
@@ -73,8 +73,31 @@ describe("findings about services", () => {
     const dead = { status: "failed", way: SILENT };
     const first = (tags: Host["tags"]) => problems({ ...dead, tags }, ...users)[0];
 
-    expect(first({ "service.redis": "6379:passing" })).toMatch(/^b is down/);
+    expect(first({ "service.redis": "6379:passing" })).toMatch(
+      /^b is down: .* No instance of redis is usable.$/,
+    );
     expect(first({})).toMatch(/^The services cart/);
+  });
+
+  it("offer no force-leave for a member that still gets traffic, and say what is not known of it", () => {
+    const { services = [], paths } = cluster({
+      ...active,
+      status: "failed",
+      way: { ...SILENT, tcp: "refused" },
+    });
+    const { findings, unchecked } = diagnosis({
+      ...(paths && { paths }),
+      services: services.map((each) => ({
+        ...each,
+        instances: each.instances.map((it) => ({ ...it, serving: true })),
+      })),
+      missingDocuments: [{ hash: "abc", members: new Set(["b"]), refusal: undefined }],
+    });
+
+    expect(findings).toMatchObject([
+      { fix: expect.stringMatching(/^serf agent \.\.\. +# on b: it still/) },
+    ]);
+    expect(unchecked).toEqual([expect.stringMatching(/^Further services of b: /)]);
   });
 
   it("do not join services whose outputs did not come", () => {

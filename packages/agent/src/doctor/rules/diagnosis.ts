@@ -11,7 +11,7 @@ import { memberFindings } from "./member-findings.ts";
 import { healthFindings, networkFindings, ownNetworkFindings } from "./network-findings.ts";
 import { aloneNotes, clockFindings, joinFindings, ownFault } from "./own-findings.ts";
 import { type AgentCommand, agentCommand } from "./remedies.ts";
-import { serviceFindings } from "./service-findings.ts";
+import { documentNotes, serviceFindings } from "./service-findings.ts";
 import { symptomsOf } from "./symptom.ts";
 
 const HOST_UNCHECKED =
@@ -41,6 +41,7 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
     unchecked: [
       // A finding about a failed join says more.
       ...(cluster.some(({ member }) => member === self.name) ? [] : aloneNotes(examination, serf)),
+      ...documentNotes(examination),
       ...examination.unchecked,
       ...(host?.unchecked ?? [HOST_UNCHECKED]),
     ],

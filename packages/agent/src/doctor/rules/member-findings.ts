@@ -1,7 +1,8 @@
 /** Findings about members that are not there, or not as members of this cluster. */
+import type { InstanceJson } from "@x/serf/services";
 import type { Examination, Path } from "../facts/examination.ts";
 import { ownNetworkOf } from "../facts/own-networks.ts";
-import { at, shown, someNames } from "../facts/wording.ts";
+import { at, someNames } from "../facts/wording.ts";
 import type { Finding } from "./finding.ts";
 import { type AgentCommand, giveKey, giveLabel, remedy, restartWith } from "./remedies.ts";
 import type { Symptom } from "./symptom.ts";
@@ -68,7 +69,7 @@ export function memberFindings(
       return [{ kind: "not-responding", member, problem, evidence, fix }];
     }
     return symptom === "stopped"
-      ? [addressFinding(examination, group) ?? downFinding(group, serf)]
+      ? [addressFinding(examination, group) ?? downFinding(examination, group, serf)]
       : [];
   });
 }
@@ -98,7 +99,7 @@ function goneFindings(
   const others = examination.paths.filter(({ member }) => member.status !== "left");
   const found = misplaced.filter((finding) => finding !== undefined).slice(0, COMMAND_LIMIT);
   if (gone.length < 2 || gone.length < others.length * SPLIT_SHARE) {
-    return [...found, ...groupsOf(gone).map((group) => downFinding(group, serf))];
+    return [...found, ...groupsOf(gone).map((group) => downFinding(examination, group, serf))];
   }
   const addresses = gone.slice(0, COMMAND_LIMIT).map(({ member }) => at(member));
   const problem =
@@ -145,21 +146,25 @@ function addressFinding(
   };
 }
 
-function downFinding({ paths, member, names, places }: Group, serf: AgentCommand): Finding {
+function downFinding({ services }: Examination, group: Group, serf: AgentCommand): Finding {
+  const { paths, member, names, places } = group;
   const isStopped = paths.every(({ tcp }) => tcp === "refused");
   const isMissing = paths.every((path) => path.member.status === "missing");
-  const verb = paths.length === 1 ? "is" : "are";
+  const isTheirs = ({ name }: InstanceJson): boolean => paths.some((it) => it.member.name === name);
+  const lost = services.filter(({ usable, instances }) => usable === 0 && instances.some(isTheirs));
+  const none =
+    lost.length === 0
+      ? ""
+      : ` No instance of ${someNames(lost.map(({ name }) => name))} is usable.`;
+  const problem = `${names} ${paths.length === 1 ? "is" : "are"} ${isMissing ? "missing" : "down"}: ${isStopped ? "the machine runs, but no agent" : "the machine is off, or cannot be reached"}.${none}`;
   const since = isMissing ? "It is in the snapshot, and was not seen since the start. " : "";
+  const evidence = `${since}${isStopped ? "Connections are refused" : "Nothing answers"} at ${places}.`;
   const listed = paths.slice(0, COMMAND_LIMIT);
-  const commands = listed.map((path) => serf("force-leave", [], path.member.name));
-  return {
-    kind: "unreachable-address",
-    member,
-    problem: `${names} ${verb} ${isMissing ? "missing" : "down"}: ${isStopped ? "the machine runs, but no agent" : "the machine is off, or cannot be reached"}.`,
-    evidence: `${since}${isStopped ? "Connections are refused" : "Nothing answers"} at ${places}.`,
-    fix: remedy(
-      commands,
-      `here, if it is gone for good; otherwise start ${isStopped ? "the agent" : "the machine"} of ${shown(paths[0]?.member.name ?? "")}${paths.length > 1 ? " and the others" : ""}`,
-    ),
-  };
+  const fix = lost.some(({ instances }) => instances.some((each) => each.serving && isTheirs(each)))
+    ? remedy(restartWith(), `on ${names}: it still gets traffic, which force-leave would end`)
+    : remedy(
+        listed.map((path) => serf("force-leave", [], path.member.name)),
+        `here, if it is gone for good; otherwise start the ${isStopped ? "agent" : "machine"} of ${names}`,
+      );
+  return { kind: "unreachable-address", member, problem, evidence, fix };
 }

@@ -117,7 +117,7 @@ const JOIN_FAULTS: readonly (readonly [JoinAttempt["kind"], what: string, first:
 
 /** The agent was told where to join, and has not. Addresses of known members have their own findings. */
 export function joinFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
-  const { answeringAddresses, joinAttempts, paths, readiness, self } = examination;
+  const { answeringAddresses, joinAttempts, members, paths, readiness, self } = examination;
   const present = paths.filter(({ member }) => member.status !== "left");
   const known = new Set(present.map(({ member }) => at(member)));
   const attempts = joinAttempts.filter(({ address }) => !known.has(address));
@@ -140,7 +140,7 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
       "; if that times out, long TCP messages are lost on the way: correct the MTU",
     );
   }
-  if (!isAlone(examination)) return [];
+  if (members.some((member) => isLiving(member) && member.name !== self.name)) return [];
   const notReady = readiness?.isReady === false ? ", so it is not ready" : "";
   for (const [kind, what, first] of JOIN_FAULTS) {
     const failed = attempts.filter((each) => each.kind === kind);
@@ -182,16 +182,12 @@ export function clockFindings({ lamportTime, self }: Examination): readonly Find
 }
 
 /** An agent without others may be the first of a new cluster, or a seed that has forgotten its own. */
-export function aloneNotes(examination: Examination, serf: AgentCommand): readonly string[] {
-  if (!isAlone(examination)) return [];
+export function aloneNotes({ paths }: Examination, serf: AgentCommand): readonly string[] {
+  if (paths.some(({ member }) => member.status !== "left")) return [];
   return [
     "The network and other members: this agent is alone. If it belongs to a cluster, run " +
       `'${serf("join", [], "ADDRESS")}' with the address of a member, and give it -retry-join for its next start.`,
   ];
-}
-
-function isAlone({ members, self }: Examination): boolean {
-  return !members.some((member) => isLiving(member) && member.name !== self.name);
 }
 
 function placeOf(attempt: JoinAttempt): string {
