@@ -27,7 +27,10 @@ export interface LossEvent {
 }
 
 /** An event as the agent delivers it: after coalescing, and without internal queries. */
-export type AgentEvent = SerfEvent | PartitionEvent | SuspicionEvent | LossEvent;
+export type AgentEvent = SerfEvent | PartitionEvent | SuspicionEvent;
+
+/** What scripts and streams may get. Listeners get a loss only if they ask, since `AgentEvent` is a closed list. */
+export type EventOrLoss = AgentEvent | LossEvent;
 
 /**
  * Receives the events of an agent. It is declared as a method, so that a function that takes only a

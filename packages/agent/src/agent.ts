@@ -21,7 +21,7 @@ import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts"
 import { reloadedConfig } from "./config/running-config.ts";
 import { parsePort, splitHostPort } from "./go-text/host-port.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
-import { reportedEvent, type AgentEvent } from "./agent-event.ts";
+import { reportedEvent, type EventOrLoss } from "./agent-event.ts";
 import { EventFanout } from "./event-fanout.ts";
 import { HandlerRunner } from "./handler/handler-runner.ts";
 import { parseHandlerSpec } from "./handler/handler-spec.ts";
@@ -91,6 +91,7 @@ export class Agent {
       nowMs: () => performance.now(),
     });
     events.subscribe((event) => this.#handlers.handle(event));
+    events.subscribeLosses((event) => this.#handlers.handle(event));
     this.#readiness = new ReadinessWatch({
       serf,
       config,
@@ -140,8 +141,8 @@ export class Agent {
     log.log("INFO", "agent", "Serf agent starting");
     const events = new EventFanout((level, text) => log.log(level, "agent", text));
     // Events may come before the agent's constructor has run. They wait for its listeners.
-    const early: AgentEvent[] = [];
-    let deliver = (event: AgentEvent): void => void early.push(event);
+    const early: EventOrLoss[] = [];
+    let deliver = (event: EventOrLoss): void => void early.push(event);
     let serf: RunningSerf;
     let readiness: ReadinessWatch | undefined;
     try {
@@ -176,8 +177,8 @@ export class Agent {
     const agent: Agent = new Agent(parts, serf, events, own);
     readiness = agent.#readiness;
     deliver = (event) => {
-      if (answersVersionQuery(event, parts)) return;
-      if (event.kind !== "query" || !own.answers(event)) events.handle(event);
+      if (event.kind !== "query") return events.handle(event);
+      if (!answersVersionQuery(event, parts) && !own.answers(event)) events.handle(event);
     };
     for (const event of early.splice(0)) deliver(event);
     return agent;

@@ -3,7 +3,7 @@
  *
  * Source: agent specification §4 (`Received event`), §5.
  */
-import type { AgentEvent, AgentEventHandler } from "./agent-event.ts";
+import type { AgentEventHandler, EventOrLoss, LossEvent } from "./agent-event.ts";
 import type { LogLevel } from "./log/log-level.ts";
 import { LineLimit } from "./log/line-limit.ts";
 import { shownName } from "./log/log-line.ts";
@@ -17,14 +17,15 @@ export const EVENT_LINE_LIMIT = 500;
 export const EVENT_WINDOW_MS = 10_000;
 
 /** `member-join`, `user-event: deploy`, `query: load`. */
-export function eventText(event: AgentEvent): string {
+export function eventText(event: EventOrLoss): string {
   if (event.kind === "user") return `user-event: ${shownName(event.name)}`;
   return event.kind === "query" ? `query: ${shownName(event.name)}` : event.kind;
 }
 
 /** Listeners are called synchronously, in the order of their subscription, and must not throw. */
 export class EventFanout {
-  readonly #handlers = new Set<(event: AgentEvent) => void>();
+  readonly #handlers = new Set<AgentEventHandler>();
+  readonly #lossHandlers = new Set<(event: LossEvent) => void>();
   readonly #log: (level: LogLevel, text: () => string) => void;
   readonly #nowMs: () => number;
   readonly #limit = new LineLimit(EVENT_LINE_LIMIT, EVENT_WINDOW_MS);
@@ -48,18 +49,28 @@ export class EventFanout {
     };
   }
 
+  /** As `subscribe`, for user events that have not reached this member. */
+  subscribeLosses(handler: (event: LossEvent) => void): () => void {
+    this.#lossHandlers.add(handler);
+    return () => void this.#lossHandlers.delete(handler);
+  }
+
   /** Events that come later are ignored. */
   close(): void {
     this.#isClosed = true;
     this.#handlers.clear();
   }
 
-  handle(event: AgentEvent): void {
+  handle(event: EventOrLoss): void {
     if (this.#isClosed) return;
+    // A loss has a log line of its own.
+    if (event.kind === "user-events-lost") {
+      for (const handler of this.#lossHandlers) handler(event);
+      return;
+    }
     // On a network that loses packets every member hears of many suspicions, and most are wrong.
     const isSuspicion = event.kind === "member-suspected" || event.kind === "suspicion-refuted";
-    // A loss has a line of its own.
-    const level = isSuspicion || event.kind === "user-events-lost" ? "DEBUG" : "INFO";
+    const level = isSuspicion ? "DEBUG" : "INFO";
     if (this.#mayLog(event)) this.#log(level, () => `Received event: ${eventText(event)}`);
     for (const handler of this.#handlers) handler(event);
   }
@@ -68,7 +79,7 @@ export class EventFanout {
    * Members may send user events and queries at any rate, so their lines are limited. Member events
    * are always logged.
    */
-  #mayLog(event: AgentEvent): boolean {
+  #mayLog(event: EventOrLoss): boolean {
     if (event.kind !== "user" && event.kind !== "query") return true;
     return this.#limit.allows("event", this.#nowMs(), (count) => {
       this.#log("INFO", () => `Received ${count} more events and queries`);

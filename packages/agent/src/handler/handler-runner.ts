@@ -8,7 +8,7 @@
  * events (agent specification §14).
  */
 import { eventBytes, type Member } from "@x/serf";
-import type { AgentEvent } from "../agent-event.ts";
+import type { EventOrLoss } from "../agent-event.ts";
 import { matchesFilter } from "../event-filter.ts";
 import { shownName } from "../log/log-line.ts";
 import type { LogLevel } from "../log/log-level.ts";
@@ -44,7 +44,7 @@ const ANSWER_PATIENCE_MS = 60_000;
 
 /** An event for one script; queries have a turn for their answer. */
 interface WaitingEvent {
-  readonly event: AgentEvent;
+  readonly event: EventOrLoss;
   readonly turn: AnswerTurn | undefined;
 }
 
@@ -76,7 +76,7 @@ export class HandlerRunner {
   }
 
   /** Queues the event for every matching handler. A script with two matching filters runs twice. */
-  handle(event: AgentEvent): void {
+  handle(event: EventOrLoss): void {
     if (this.#closed) return;
     const name = event.kind === "user" || event.kind === "query" ? event.name : "";
     const order = event.kind === "query" ? new AnswerOrder() : undefined;
@@ -190,7 +190,7 @@ export class HandlerRunner {
     }
   }
 
-  #respond(event: AgentEvent & { readonly kind: "query" }, output: Uint8Array): void {
+  #respond(event: EventOrLoss & { readonly kind: "query" }, output: Uint8Array): void {
     try {
       event.respond(output);
     } catch (error) {

@@ -4,7 +4,7 @@
  * Source: agent specification §6.
  */
 import type { Member } from "@x/serf";
-import type { AgentEvent } from "../agent-event.ts";
+import type { EventOrLoss } from "../agent-event.ts";
 
 /** A variable ends at a NUL, so all NULs are removed. */
 function withoutNul(text: string): string {
@@ -23,7 +23,7 @@ export function tagVariable(name: string): string {
  *
  * @param self - the current record of this member.
  */
-export function scriptEnvironment(event: AgentEvent, self: Member): Record<string, string> {
+export function scriptEnvironment(event: EventOrLoss, self: Member): Record<string, string> {
   const variables: Record<string, string> = {
     SERF_EVENT: event.kind,
     SERF_SELF_NAME: withoutNul(self.name),

@@ -3,7 +3,7 @@
  *
  * Source: agent specification §6.
  */
-import type { AgentEvent } from "../agent-event.ts";
+import type { EventOrLoss } from "../agent-event.ts";
 import { encodeName } from "@x/swim/wire";
 
 /**
@@ -30,7 +30,7 @@ function memberLine(member: {
  * For member events, one line for each member: `name TAB address TAB role TAB k=v,k=v`. For user
  * events and queries, the payload. A newline is added unless the payload is empty or ends with one.
  */
-export function scriptInput(event: AgentEvent): Uint8Array {
+export function scriptInput(event: EventOrLoss): Uint8Array {
   if (event.kind === "user" || event.kind === "query") {
     const { payload } = event;
     if (payload.length === 0 || payload.at(-1) === 0x0a) return payload;

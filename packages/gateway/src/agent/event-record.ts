@@ -3,11 +3,14 @@ import { memberJson, type RpcEvent } from "@x/agent/rpc-client";
 import { payloadFields } from "../records/payload-text.ts";
 import type { RecordBody } from "../records/record-feed.ts";
 
-/** Creates a record with the fields that `serf monitor -format=json` shows. @param lost - for a loss. */
-export function eventRecord(event: RpcEvent, lost: number | null = null): RecordBody {
-  if (event.kind === "user-events-lost") {
-    return { event: "gap", name: "", fields: { lost, reason: "missed" } };
-  }
+/** The gap for user events that have not reached the agent. @param lost - `null` if their number is not known. */
+export function lossRecord(lost: number | null): RecordBody {
+  return { event: "gap", name: "", fields: { lost, reason: "missed" } };
+}
+
+/** Creates a record with the fields that `serf monitor -format=json` shows. */
+export function eventRecord(event: RpcEvent): RecordBody {
+  if (event.kind === "user-events-lost") return lossRecord(null);
   if (event.kind === "user" || event.kind === "query") {
     const { kind, name, lamportTime, payload } = event;
     const fields = { name, ltime: String(lamportTime), ...payloadFields(payload) };

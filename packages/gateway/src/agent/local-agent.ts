@@ -16,7 +16,7 @@ import type { MemberNews } from "@x/serf/services";
 import { MemberNewsFeed, tryTcp } from "@x/serf/services/node";
 import { systemClock } from "@x/swim/internal";
 import { RecordFeed } from "../records/record-feed.ts";
-import { eventRecord } from "./event-record.ts";
+import { eventRecord, lossRecord } from "./event-record.ts";
 import {
   type AgentLink,
   type ClusterAnswers,
@@ -48,6 +48,7 @@ export class LocalAgent implements GatewayAgent {
   readonly events: RecordFeed = new RecordFeed(Date.now() * 1_000);
   readonly #parts: LocalAgentParts;
   readonly #logs: LogFeeds;
+  readonly #unsubscribeLosses: (() => void) | undefined;
   readonly #unsubscribe: () => void;
   readonly #kept: AgentCatalogue<ClusterMember>;
   readonly #feed: MemberNewsFeed;
@@ -88,9 +89,11 @@ export class LocalAgent implements GatewayAgent {
       if (isFirst) parts.log.log?.("WARN", "agent", "Dropping events for a slow HTTP client");
     };
     this.#unsubscribe = parts.agent.backend.subscribeEvents((event) => {
-      const lost = "lostCount" in event ? event.lostCount : null;
-      this.events.push(eventRecord(toRpcEvent(event), lost));
+      this.events.push(eventRecord(toRpcEvent(event)));
     });
+    this.#unsubscribeLosses = parts.agent.backend.subscribeLosses?.(({ lostCount }) =>
+      this.events.push(lossRecord(lostCount)),
+    );
   }
 
   get services(): GatewayAgent["services"] {
@@ -163,6 +166,7 @@ export class LocalAgent implements GatewayAgent {
 
   async close(): Promise<void> {
     this.#unsubscribe();
+    this.#unsubscribeLosses?.();
     this.#feed.close();
     this.#kept.close();
     this.events.close();

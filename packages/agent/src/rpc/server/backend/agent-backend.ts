@@ -3,7 +3,7 @@
  *
  * Source: RPC specification §5.1 (rules and texts), agent specification §4 (log lines).
  */
-import type { AgentEventHandler } from "../../../agent-event.ts";
+import type { AgentEventHandler, LossEvent } from "../../../agent-event.ts";
 import { SerfError, type QueryEvent, type Tags } from "@x/serf";
 import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
@@ -307,6 +307,10 @@ export class AgentBackend implements RpcBackend {
 
   subscribeEvents(handler: AgentEventHandler): Unsubscribe {
     return this.#parts.events.subscribe(handler);
+  }
+
+  subscribeLosses(handler: (event: LossEvent) => void): Unsubscribe {
+    return this.#parts.events.subscribeLosses(handler);
   }
 
   subscribeLog(handler: (entry: { readonly line: string }) => void): Unsubscribe {

@@ -8,7 +8,7 @@
 import type { Member, QueryEvent, Tags } from "@x/serf";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
-import type { AgentEventHandler } from "../../../agent-event.ts";
+import type { AgentEventHandler, LossEvent } from "../../../agent-event.ts";
 import type { LogLevel } from "../../../log/log-level.ts";
 import type { Readiness } from "../../../readiness.ts";
 import type { ServiceCalls } from "../../service-calls.ts";
@@ -81,6 +81,8 @@ export interface RpcBackend {
   coordinate(name: string): Coordinate | undefined;
   /** Calls the handler synchronously, in the order of the events. The handler must not throw. */
   subscribeEvents(handler: AgentEventHandler): Unsubscribe;
+  /** The same for user events that have not reached the agent. */
+  subscribeLosses?(handler: (event: LossEvent) => void): Unsubscribe;
   /**
    * Calls the handler for log lines of all levels, without the newline at the end. A line is
    * formatted when it is first read, so do not read lines that nobody needs.

@@ -7,6 +7,7 @@
 import { createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
+import type { EventOrLoss } from "../../../agent-event.ts";
 import { AuthGate } from "./auth-gate.ts";
 import { ClientLink } from "./client-link.ts";
 import { StatsBody } from "../requests/stats-body.ts";
@@ -121,13 +122,15 @@ export class RpcServer implements AsyncDisposable {
     listener.on("error", (error) => {
       this.#backend.log("ERR", `agent.ipc: Failed to accept client: ${error.message}`);
     });
+    const publish = (event: EventOrLoss): void => {
+      const published = new PublishedEvent(event, performance.now());
+      let droppedCount = 0;
+      for (const link of this.#links) droppedCount += link.publishEvent(published);
+      if (droppedCount > 0) options.onDrop?.(droppedCount);
+    };
     this.#unsubscribes = [
-      this.#backend.subscribeEvents((event) => {
-        const published = new PublishedEvent(event, performance.now());
-        let droppedCount = 0;
-        for (const link of this.#links) droppedCount += link.publishEvent(published);
-        if (droppedCount > 0) options.onDrop?.(droppedCount);
-      }),
+      this.#backend.subscribeEvents(publish),
+      this.#backend.subscribeLosses?.(publish) ?? (() => undefined),
       this.#backend.subscribeLog((entry) => {
         for (const link of this.#links) link.publishLog(entry);
       }),

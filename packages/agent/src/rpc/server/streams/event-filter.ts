@@ -1,5 +1,5 @@
 /** Selects the events of a stream. Source: RPC specification §6. */
-import type { AgentEvent } from "../../../agent-event.ts";
+import type { EventOrLoss } from "../../../agent-event.ts";
 import { isValidFilter, matchesFilter, parseEventFilters } from "../../../event-filter.ts";
 
 /**
@@ -9,7 +9,7 @@ import { isValidFilter, matchesFilter, parseEventFilters } from "../../../event-
 export const FILTER_ITEM_LIMIT = 1024;
 
 /** @returns `undefined` if an item is unknown or there are too many. */
-export function parseEventFilter(text: string): ((event: AgentEvent) => boolean) | undefined {
+export function parseEventFilter(text: string): ((event: EventOrLoss) => boolean) | undefined {
   const filters = parseEventFilters(text);
   if (filters.length > FILTER_ITEM_LIMIT || !filters.every(isValidFilter)) return undefined;
   return (event) => {

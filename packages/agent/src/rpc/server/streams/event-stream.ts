@@ -13,7 +13,7 @@ import { RecordQueue } from "./record-queue.ts";
 import type { OfferOutcome } from "./record-queue.ts";
 import type { RecordSource } from "./record-source.ts";
 import type { PendingQueries } from "./pending-queries.ts";
-import type { AgentEvent } from "../../../agent-event.ts";
+import type { EventOrLoss } from "../../../agent-event.ts";
 import { toWireMember, toWirePayload } from "../requests/wire-records.ts";
 
 /** The most bytes of events that wait in one stream. It matters for queries, which may have 64 KiB each. */
@@ -21,12 +21,12 @@ export const STREAM_BYTES_LIMIT: number = 4 * 1_048_576;
 
 /** An event that is sent to any number of streams. */
 export class PublishedEvent {
-  readonly event: AgentEvent;
+  readonly event: EventOrLoss;
   /** When the agent delivered the event. The time limit for answering a query starts here. */
   readonly publishedAtMs: number;
   #sharedBody: Uint8Array | undefined;
 
-  constructor(event: AgentEvent, publishedAtMs: number) {
+  constructor(event: EventOrLoss, publishedAtMs: number) {
     this.event = event;
     this.publishedAtMs = publishedAtMs;
   }
@@ -47,7 +47,7 @@ export class PublishedEvent {
   }
 }
 
-function encodeSharedBody(event: Exclude<AgentEvent, { kind: "query" }>): Uint8Array {
+function encodeSharedBody(event: Exclude<EventOrLoss, { kind: "query" }>): Uint8Array {
   if (event.kind === "user") {
     return encodeValue(recordCodecs.userEvent, {
       Event: "user",
@@ -66,13 +66,13 @@ function encodeSharedBody(event: Exclude<AgentEvent, { kind: "query" }>): Uint8A
 export class EventStream implements RecordSource {
   readonly seq: bigint;
   readonly hasEnded = false;
-  readonly #matches: (event: AgentEvent) => boolean;
+  readonly #matches: (event: EventOrLoss) => boolean;
   readonly #pendingQueries: PendingQueries;
   readonly #queue: RecordQueue<PublishedEvent>;
 
   constructor(options: {
     readonly seq: bigint;
-    readonly matches: (event: AgentEvent) => boolean;
+    readonly matches: (event: EventOrLoss) => boolean;
     readonly pendingQueries: PendingQueries;
     readonly recordLimit: number;
   }) {
