@@ -15,6 +15,7 @@ import { MEETING_MS } from "../core/first-meeting.ts";
 import type { Meeting } from "../core/lineage.ts";
 import type { SerfContext } from "../serf-context.ts";
 import {
+  ANSWER_BYTES,
   encodeRepairMessage,
   RANGE_LIMIT,
   REPAIR_EVENT_LIMIT,
@@ -36,8 +37,6 @@ import { BUCKET_COUNT, type Run, type Runs } from "./runs.ts";
 /** Gossip gets this long to close a gap. Then we ask this often, and less often about a gap that stays. */
 export const ROUND_MS = 200;
 const SLOW_ROUNDS = 5;
-/** The most bytes of events in one answer. */
-const ANSWER_BYTES = 1_048_576;
 /** The budgets of answers in bytes per second: for one member, and for all together. */
 export const MEMBER_BYTES_PER_SECOND: number = 2 * 1_048_576;
 const BYTES_PER_SECOND = 8 * 1_048_576;
@@ -147,7 +146,10 @@ export class EventRepair {
   watch(nowMs: number): void {
     if (this.#isWatching || this.#order.incomplete.size === 0) return;
     this.#isWatching = true;
-    const gaps = [...this.#order.incomplete].map((run) => {
+    const { incomplete } = this.#order;
+    // A run may have been pushed out of the table.
+    for (const run of incomplete) if (this.#runs.find(run.id) !== run) incomplete.delete(run);
+    const gaps = [...incomplete].map((run) => {
       const gap = this.#gaps.get(run);
       const { goal, rounds } = gap && run.next < gap.goal ? gap : { goal: run.end, rounds: 0 };
       return [run, { lastEnd: run.end, goal, rounds: rounds + 1 }] as const;

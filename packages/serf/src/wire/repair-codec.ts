@@ -13,6 +13,7 @@ import {
   record,
   text,
   unsigned,
+  WireError,
   type Format,
 } from "@x/swim/wire";
 import type { UserEventMessage } from "./message.ts";
@@ -34,6 +35,10 @@ import {
 /** The most wanted ranges, and the most events, in one message. */
 export const RANGE_LIMIT = 256;
 export const REPAIR_EVENT_LIMIT = 4_096;
+/** An answer takes no further event once it has so many bytes of them. */
+export const ANSWER_BYTES = 1_048_576;
+/** That leaves room for the longest list of runs. */
+const MESSAGE_BYTES_LIMIT = 2 * ANSWER_BYTES;
 
 /** The events of a run from `first` to before `end`. */
 export interface NumberRange {
@@ -107,8 +112,11 @@ export function encodeRepairMessage(message: RepairMessage): Uint8Array {
   return writer.finish();
 }
 
-/** @returns `undefined` for a message of another type. @throws {WireError} an error of the record. */
+/** @returns `undefined` for a message of another type. @throws {WireError} `too-large`, or an error of the record. */
 export function decodeRepairMessage(encoded: Uint8Array): RepairMessage | undefined {
   const kind = KINDS.find((each) => TYPES[each] === encoded[0]);
+  if (kind !== undefined && encoded.length > MESSAGE_BYTES_LIMIT) {
+    throw new WireError("too-large", `a message of a repair has ${encoded.length} bytes`);
+  }
   return kind && FORMATS[kind].read(new MsgpackReader(encoded, 1));
 }

@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { MEMBER_BYTES_PER_SECOND } from "../../src/events/event-repair.ts";
-import { decodeRepairMessage } from "../../src/wire/repair-codec.ts";
+import { ANSWER_BYTES, decodeRepairMessage } from "../../src/wire/repair-codec.ts";
 import { RUN_LIMIT } from "../../src/wire/run-codec.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
@@ -108,6 +108,14 @@ describe("a comparison of events", () => {
     expect(bytesOfTenSeconds() / MEMBER_BYTES_PER_SECOND).toBeCloseTo(10.5, 0);
     b.departed("a");
     expect(bytesOfTenSeconds()).toBe(0);
+  });
+
+  it("refuses a message that is longer than any answer", () => {
+    const [a] = pair();
+
+    a.intake.handle(new Uint8Array(3 * ANSWER_BYTES).fill(0xe4), a.nowMs);
+
+    expect(a.settle().reported("message-rejected")).toMatchObject([{ code: "too-large" }]);
   });
 
   it("law: with a changed byte its messages make no member throw", () => {

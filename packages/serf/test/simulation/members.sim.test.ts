@@ -79,7 +79,7 @@ describe("a cluster of whole members", () => {
     cluster.simulation.runFor(10_000);
 
     expect(cluster.agreesOn(["m0", "m1", "m2", "m3"])).toBe(true);
-    expect(cluster.story("m1", "m2")).toEqual(["member-join"]);
+    expect(cluster.story("m1", "m2")).toEqual(["member-join", "member-update"]);
   });
 
   it("tells new tags to everybody, as an update", () => {
