@@ -36,9 +36,16 @@ it("a program that was blocked does not get the queries that have expired meanwh
       void (event.kind === "query" && names.push(JSON.parse(JSON.stringify(event)).name)),
   });
 
+  // Each query tells the program more exactly how the two clocks differ.
+  for (let count = 1; count <= 5; count += 1) {
+    serf.query("prompt", "", { timeoutMs: 30_000 });
+    await expect.poll(() => names.length, { timeout: 30_000, interval: 5 }).toBe(count);
+  }
+  names.length = 0;
+
   serf.query("expired", "", { timeoutMs: 20 });
   serf.query("patient", "", { timeoutMs: 30_000 });
-  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 100);
+  Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0, 300);
 
   await expect.poll(() => names, { timeout: 30_000 }).toEqual(["patient"]);
 });

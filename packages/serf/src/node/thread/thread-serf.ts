@@ -54,7 +54,7 @@ export class ThreadSerf implements LocalSerf {
   readonly #events: EventBuffer<SerfEvent | Overflow>;
   #list: MemberList | undefined;
   /** The thread's time minus the program's: they need not count from the same moment. */
-  #offsetMs: number | undefined;
+  #offsetMs = -Infinity;
   #ready: Promise<void> | undefined;
   #markClosed: () => void = () => undefined;
   /** Why a file or socket could not be closed. */
@@ -226,13 +226,14 @@ export class ThreadSerf implements LocalSerf {
   eventOf(sent: SentEvent): SerfEvent | undefined {
     if (sent.kind !== "query") return sent;
     const { key, sentMs, ...query } = sent;
-    const timeoutMs = query.timeoutMs - (this.#threadNowMs() - sentMs);
+    const timeoutMs = query.timeoutMs - this.#ageMs(sentMs);
     if (timeoutMs < 0) return undefined;
     return { ...query, timeoutMs, respond: this.#responder(key) };
   }
 
-  /** Reads what must stay readable after the end of the thread. */
+  /** Reads what must stay readable after the end of the thread, and compares the two clocks. */
   readAll(): void {
+    this.#ageMs(this.#thread.read("nowMs"));
     this.#currentList();
     for (const name of FINAL_VALUES) this.#thread.read(`member.${name}`);
   }
@@ -247,10 +248,11 @@ export class ThreadSerf implements LocalSerf {
     this.#markClosed();
   }
 
-  #threadNowMs(): number {
-    if (this.#thread.isEnded) return Infinity;
-    this.#offsetMs ??= this.#thread.call<number>("nowMs") - this.clock.nowMs();
-    return this.clock.nowMs() + this.#offsetMs;
+  /** How long ago the thread read this time. The quickest message so far counts as having taken none. */
+  #ageMs(threadMs: number): number {
+    const offsetMs = threadMs - this.clock.nowMs();
+    this.#offsetMs = Math.max(this.#offsetMs, offsetMs);
+    return this.#offsetMs - offsetMs;
   }
 
   /** It stands apart from `eventOf`, so that the function keeps nothing of the query in memory. */
