@@ -84,7 +84,8 @@ async function start(
   const { warnings } = await client.services.drain({ ...target, reason, forMs, account });
   const until = forMs && new Date(Date.now() + forMs).toISOString().replace(/\.\d+/, "");
   terminal.writeOut(`Draining ${harmless(targetText(target))}${until ? ` until ${until}` : ""}\n`);
-  warn(terminal, [...warnings, ...(await lastInstanceWarnings(client, target))]);
+  warn(terminal, warnings);
+  warn(terminal, await lastInstanceWarnings(client, target));
   return 0;
 }
 
@@ -102,8 +103,8 @@ async function lastInstanceWarnings(client: RpcClient, target: DrainTarget): Pro
     waitMs: DOCUMENT_WAIT_MS,
     makesTries: false,
   });
-  const { self = "" } = services;
-  if (services.missingDocuments().some(({ members }) => members.includes(self))) {
+  const { self } = services;
+  if ([...services.missingDocuments()].some(({ members }) => members.has(self))) {
     return ["this member's instances are not all known yet: see 'serf services' for what is left."];
   }
   const names = services
