@@ -171,19 +171,20 @@ describe("in our agent", () => {
     const [operator, reader] = [new ConsulApi(address, "all"), new ConsulApi(address, "reads")];
     const path = `catalog/services?index=${(await reader.get("catalog/services")).index}`;
     const answers: Promise<unknown>[] = [];
-    for (let count = 0; count < 4_096; count += 1) {
+    for (let count = 0; count <= 4_096; count += 1) {
       const socket = connect(Number(address.split(":")[1]), "127.0.0.1");
       await once(socket, "connect");
       socket.write(`GET /v1/${path}&token=reads HTTP/1.0\r\n\r\n`);
       answers.push(readText(socket).then((text) => text.split("\r\n").at(-1)));
     }
 
-    // Requests are taken up in the order of their arrival, so all wait when this one is answered.
+    const refusal = await Promise.race(answers);
+    expect(refusal).toContain("4096 requests wait for a change");
     expect((await reader.get("catalog/nodes")).status).toBe(200);
-    expect((await reader.get(`${path}&wait=1ms`)).status).toBe(503);
     await operator.put("agent/service/register", { Name: "web" });
 
-    expect(new Set(await Promise.all(answers))).toEqual(new Set(['{"web":[]}']));
+    const others = (await Promise.all(answers)).filter((text) => text !== '{"web":[]}');
+    expect(others).toEqual([refusal]);
   });
 
   it("follows the redirects of a registered check, and refuses a script", async () => {
