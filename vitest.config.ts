@@ -54,6 +54,7 @@ const needsPosix = [
   "packages/agent/test/node/agent.test.ts",
   "packages/agent/test/node/rpc-unix-socket.test.ts",
   "packages/agent/test/services/own-instances.test.ts",
+  "packages/agent/test/services/definitions.test.ts",
   "packages/agent/test/services/own-tags.test.ts",
   "packages/agent/test/shell.test.ts",
   "packages/agent/test/state/tags-file.test.ts",
