@@ -157,14 +157,16 @@ it("servers whose agents are killed keep their traffic while they accept connect
   const [working, dying] = [await webServer(), await webServer()];
   const [other, ...agents] = await Promise.all([
     start(ours, "lb-02", [joining]),
-    ...[working, dying].map(({ port }, index) =>
-      start(ours, `web-0${index}`, [joining, `-tag=service.web=${port}:passing`]),
-    ),
+    ...[working, dying].map(({ port }, index) => {
+      const file = fileWith(`${port}.json`, { services: [{ name: "web", id: "blue", port }] });
+      return start(ours, `web-0${index}`, [joining, `-config-file=${file}`]);
+    }),
   ]);
   const target = join(folder, "web.conf");
   const render = startBeside(other, "render", `-template=${template}:${target}`, "-wait=50ms");
   const file = (): string => (existsSync(target) ? readFileSync(target, "utf8") : "");
   await expect.poll(file, soon).toBe(`${working.port} ${dying.port} by lb-02`);
+  await expect.poll(() => portsAt(lb.dnsPort), soon).toHaveLength(2);
 
   dying.close();
   await Promise.all(agents.map((agent) => agent.kill()));
@@ -186,6 +188,9 @@ it("servers whose agents are killed keep their traffic while they accept connect
   expect(await lb.get("/metrics")).toContain('last_resort{service="web",rule="failed-member"} 1');
   expect(await lb.get("/v1/prometheus-targets?service=web")).toContain("_last_resort");
   expect((await lb.agent.command(ours, ["services"])).stdout).toMatch(/^web +0\/2 +last resort: /);
+  // Only an agent with a gateway has kept the documents.
+  expect((await lb.agent.command(ours, ["services", "web"])).stdout).toMatch(/^web-00 +blue /);
+  expect((await other.command(ours, ["services"])).stderr).toContain("a member that has failed");
 });
 
 it("an agent that has not met its cluster lists its own instances", async () => {

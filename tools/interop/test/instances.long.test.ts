@@ -98,11 +98,11 @@ describe("our agent, with a key and a token", () => {
       /^0 Registered blue\nWarning: a restart of the agent will forget this/,
     );
     expect(await serf(agent, "register", fileWith("green.json", { service }))).toMatch(/^0 Reg/);
-    await sees(`green ${atGreen} passing`, `blue ${atBlue} passing`);
+    await sees(`blue ${atBlue} passing`, `green ${atGreen} passing`);
 
     const drained = await serf(agent, "drain", "-id=blue", "-reason=release 2", "-wait=0s");
     expect(drained).toMatch(/^0 Draining the instance blue\n(?![^]*no usable)/);
-    await sees(`green ${atGreen} passing`, `blue ${atBlue} draining`);
+    await sees(`blue ${atBlue} draining`, `green ${atGreen} passing`);
     await watcher.sees(
       /Drain started: the instance at position 0 on ip-10-\S+, reason "release 2"/,
     );

@@ -147,7 +147,11 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
       expect(performance.now() - startMs).toBeGreaterThan(1_000);
       expect(said.includes("Warning: the drain will not last")).toBe(program !== ours);
       await sees("serf.drain.web", "new disk");
-      expect(await serf(watcher, "services", "web")).toMatch(/ {2}draining {2}new disk\n$/);
+      expect(await serf(watcher, "services", "web")).toMatch(
+        program === ours
+          ? / {2}draining {2}new disk; since \S+ by \S+\n$/
+          : / {2}draining {2}new disk\n$/,
+      );
 
       await serf(agent, "drain", "-wait=0s");
       expect(await serf(agent, "drain", "-off", "-service=web")).toContain("is still drained");

@@ -4,13 +4,22 @@
  * A wrong empty list takes a site down, so it is worse than an old one. A list is wrong while a
  * restarted agent has not found its cluster. The catalogue then stays as it was.
  */
-import type { CatalogueView, MemberNews, TaggedMember } from "@x/serf/services";
+import type { QueryEvent } from "@x/serf";
+import {
+  type CatalogueView,
+  DOCUMENT_QUERY,
+  type MemberNews,
+  type TaggedMember,
+} from "@x/serf/services";
 import { CatalogueDriver, type CatalogueDriverOptions, START_WAIT_MS } from "@x/serf/services/node";
 import { harmless } from "../log/log-line.ts";
 import type { Readiness } from "../readiness.ts";
 
 /** How long an agent with unknown settings has to find its cluster again, in milliseconds. */
 export const REJOIN_MS = 60_000;
+
+/** What the answer to a direct query has room for. */
+const PAGE_BYTES = 65_536;
 
 const NO_LIST = "the agent has not listed its members yet";
 const NO_DOCUMENTS = "the services of some members are still being fetched or tried";
@@ -94,6 +103,18 @@ export class AgentCatalogue<Member extends TaggedMember> {
   /** Resolves when `catalogue` has its documents, whether it is trusted or not, or after `waitMs`. */
   whenComplete(): Promise<void> {
     return this.starting ?? this.#driver.whenComplete(this.#waitMs);
+  }
+
+  /** Answers a query of the own member for a document of another one. */
+  answer(query: QueryEvent): void {
+    if (query.name !== DOCUMENT_QUERY || query.sourceNode !== this.catalogue.self) return;
+    const answer =
+      query.isDirect === true ? this.#driver.answer(query.payload, PAGE_BYTES) : undefined;
+    try {
+      if (answer !== undefined) query.respond(answer);
+    } catch {
+      // Its time is over. The asker goes on, as it does beside an agent without the document.
+    }
   }
 
   close(): void {

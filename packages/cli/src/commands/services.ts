@@ -52,12 +52,16 @@ async function readCatalogue(
 ): Promise<CatalogueView<RpcMember>> {
   const catalogue = await followServices(client, { waitMs: DOCUMENTS_MS });
   await catalogue.close();
+  const statusOf = (name: string): string => catalogue.member(name)?.status ?? "";
   for (const { members, refusal } of catalogue.missingDocuments()) {
-    const living = [...members].filter((name) => catalogue.member(name)?.status === "alive");
-    if (living.length === 0) continue;
-    const others = living.length > 1 ? ` and ${living.length - 1} more` : "";
-    const fault = refusal === undefined ? "does not arrive" : `is refused: ${refusal}`;
-    const text = `the services of ${living[0]}${others} may be incomplete: their document ${fault}`;
+    const names = [...members].filter((name) => /^(alive|failed)$/.test(statusOf(name)));
+    if (names.length === 0) continue;
+    const others = names.length > 1 ? ` and ${names.length - 1} more` : "";
+    const absence = names.some((name) => statusOf(name) === "alive")
+      ? "does not arrive"
+      : "cannot be fetched from a member that has failed";
+    const fault = refusal === undefined ? absence : `is refused: ${refusal}`;
+    const text = `the services of ${names[0]}${others} may be incomplete: their document ${fault}`;
     terminal.writeErr(`Warning: ${lineText(text)}\n`);
   }
   return catalogue;

@@ -89,6 +89,7 @@ export class LocalAgent implements GatewayAgent {
       if (isFirst) parts.log.log?.("WARN", "agent", "Dropping events for a slow HTTP client");
     };
     this.#unsubscribe = parts.agent.backend.subscribeEvents((event) => {
+      if (event.kind === "query") this.#kept.answer(event);
       this.events.push(eventRecord(toRpcEvent(event)));
     });
     this.#unsubscribeLosses = parts.agent.backend.subscribeLosses?.(({ lostCount }) =>

@@ -62,7 +62,9 @@ export function prometheusTargets(
       const { member, host, port } = instance;
       const lastResort = serving.has(instance) ? service?.lastResort : undefined;
       const labels = {
-        ...instanceLabels(asServed(instance)),
+        __meta_serf_service: service?.name ?? name,
+        // To an agent that is cut off, the last trusted list has the true states.
+        ...instanceLabels(catalogue.isAlone ? asServed(instance) : instance),
         ...(lastResort !== undefined && { __meta_serf_service_last_resort: lastResort }),
       };
       return targetGroup(member, { host, port: portOf(member, choice, port) }, labels);
@@ -71,9 +73,8 @@ export function prometheusTargets(
 
 /** The tags have a comma at both ends too, so that an expression can look for `,TAG,`, as with Consul. */
 function instanceLabels(instance: ClusterInstance): Readonly<Record<string, string>> {
-  const { service, state, id, weight, serviceTags, meta } = instance;
+  const { state, id, weight, serviceTags, meta } = instance;
   return {
-    __meta_serf_service: service,
     __meta_serf_service_state: state,
     __meta_serf_service_id: id,
     __meta_serf_service_weight: String(weight),

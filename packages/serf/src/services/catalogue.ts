@@ -159,6 +159,11 @@ export class Catalogue<
     return this.#services.get(name.toLowerCase())?.lastResort;
   }
 
+  /** The bytes of a document that a member announces; empty if they are not here. */
+  documentBytes(hash: string): Uint8Array {
+    return this.#shelf.bytesOf(hash);
+  }
+
   /** The instances to which the driver should try a TCP connection, now and then again. */
   wantedTries(): Iterable<Instance<Member>> {
     return this.#tries.wanted;
@@ -194,7 +199,7 @@ export class Catalogue<
   addDocument(hash: string, bytes: Uint8Array, nowMs: number): string | undefined {
     let members: Iterable<string>;
     try {
-      members = this.#shelf.add(hash, decodeDocument(bytes), bytes.length);
+      members = this.#shelf.add(hash, decodeDocument(bytes), bytes);
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
       this.giveUpOn(hash, error.message, nowMs);

@@ -33,6 +33,11 @@ export function documentQuestion(hash: string, offset: number): Uint8Array {
   return encodeName(`${hash} ${offset}`);
 }
 
+/** The hash that a question asks for. */
+export function askedHash(question: Uint8Array): string {
+  return decodeName(question.subarray(0, LINE_LIMIT)).split(" ")[0] ?? "";
+}
+
 /**
  * The answer to a question, with as much of the document as fits into `byteLimit`.
  *

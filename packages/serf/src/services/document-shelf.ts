@@ -16,7 +16,8 @@ interface Slot extends MissingDocument {
   /** Whether it was waited for in vain, so that the plain tags of its members count meanwhile. */
   isOverdue: boolean;
   document: ServiceDocument | undefined;
-  byteCount: number;
+  /** Empty while there is no document. */
+  bytes: Uint8Array;
 }
 
 /** How much a reader keeps of all documents together, in bytes. Other members decide their sizes. */
@@ -32,12 +33,17 @@ export class DocumentShelf {
     return this.#missing;
   }
 
+  /** Empty if it does not have the document. */
+  bytesOf(hash: string): Uint8Array {
+    return this.#slots.get(hash)?.bytes ?? new Uint8Array();
+  }
+
   /** Notes that a member announces a hash. */
   hold(hash: string, member: string): Readonly<Pick<Slot, "document" | "refusal" | "isOverdue">> {
     let slot = this.#slots.get(hash);
     if (slot === undefined) {
-      const empty = { refusal: undefined, isOverdue: false, document: undefined, byteCount: 0 };
-      slot = { hash, members: new Set(), ...empty };
+      const empty = { refusal: undefined, isOverdue: false, document: undefined };
+      slot = { hash, members: new Set(), bytes: new Uint8Array(), ...empty };
       this.#slots.set(hash, slot);
       this.#missing.add(slot);
     }
@@ -51,19 +57,19 @@ export class DocumentShelf {
     if (slot?.members.size !== 0) return;
     this.#slots.delete(hash);
     this.#missing.delete(slot);
-    this.#byteCount -= slot.byteCount;
+    this.#byteCount -= slot.bytes.length;
   }
 
   /** @returns the members that announce it. @throws {RangeError} if there is no room for it. */
-  add(hash: string, document: ServiceDocument, byteCount: number): Iterable<string> {
+  add(hash: string, document: ServiceDocument, bytes: Uint8Array): Iterable<string> {
     const slot = this.#slots.get(hash);
     if (slot === undefined || slot.document !== undefined) return [];
-    if (this.#byteCount + byteCount > SHELF_BYTES_LIMIT) {
+    if (this.#byteCount + bytes.length > SHELF_BYTES_LIMIT) {
       throw new RangeError(`all documents together may have ${SHELF_BYTES_LIMIT} bytes`);
     }
-    this.#byteCount += byteCount;
+    this.#byteCount += bytes.length;
     this.#missing.delete(slot);
-    return Object.assign(slot, { document, byteCount, refusal: undefined }).members;
+    return Object.assign(slot, { document, bytes, refusal: undefined }).members;
   }
 
   /** @returns the members that announce it. */

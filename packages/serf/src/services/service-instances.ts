@@ -65,7 +65,11 @@ export function listedInstances<Member extends TaggedMember>(
   );
   return [...listed, ...shown]
     .map((announced) => instanceOn(member, announced))
-    .sort((left, right) => compare(left.service, right.service) || compare(left.id, right.id));
+    .sort(
+      (left, right) =>
+        compare(left.service.toLowerCase(), right.service.toLowerCase()) ||
+        compare(left.id, right.id),
+    );
 }
 
 /**

@@ -136,8 +136,13 @@ export class ServiceEntry<Member extends TaggedMember> {
   #decide(): CatalogueService<Member> {
     const members = [...this.#byMember.keys()].sort(compare);
     const instances = members.flatMap((member) => this.#byMember.get(member) ?? []);
-    const name = instances[0]?.service ?? this.key;
-    const service = { name, instances, usableCount: this.#usableCount };
+    // One instance must not rename a service that the others spell differently.
+    const [name = this.key, other] = new Set(instances.map(({ service }) => service));
+    const service = {
+      name: other === undefined ? name : this.key,
+      instances,
+      usableCount: this.#usableCount,
+    };
     const isStranded = (instance: Instance<Member>): boolean =>
       this.#stranded.has(instance.member.name) &&
       wouldBeUsable(instance) &&

@@ -114,12 +114,23 @@ describe("documents", () => {
     expect(reader.ids("m0")).toEqual(["web"]);
   });
 
-  it("are not asked of failed members, and nobody waits for those", () => {
-    const reader = start(answerer([]));
+  it.each([
+    [true, ["job"]],
+    [false, []],
+  ])("of failed members are asked once of the own agent, which has them: %s", async (has, ids) => {
+    const job = offering([{ service: "job" }]);
+    const answer = answerer(has ? [job.document] : []);
+    const reader = start((question, member) =>
+      member === "own" ? answer(question, member) : undefined,
+    );
 
-    reader.enter([offering([{ service: "job" }])], "failed");
+    reader.driver.update({ self: "own" });
+    reader.enter([job], "failed");
+    await reader.network.until(reader.driver.whenComplete(9_000), { withinMs: 500 });
+    await reader.network.advance(60_000);
 
-    expect([reader.askedMs, reader.driver.isComplete]).toEqual([[], true]);
+    expect([reader.ids("m0"), reader.askedMs.length]).toEqual([ids, 1]);
+    expect(reader.warnings.some((text) => text.includes('"m0" may be incomplete'))).toBe(!has);
   });
 });
 

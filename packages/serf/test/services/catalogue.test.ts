@@ -252,6 +252,20 @@ describe("a member whose document has not arrived", () => {
   });
 });
 
+it("spells a service as its instances do, or in lower case if they disagree", () => {
+  enter("a", [{ ...web, service: "Web", id: "green" }]);
+  expect(catalogue.service("web")?.name).toBe("Web");
+
+  enter("a", [
+    { ...web, service: "Web", id: "green" },
+    { ...web, id: "blue" },
+  ]);
+  expect([catalogue.service("WEB")?.name, states("a")]).toEqual([
+    "web",
+    "blue passing,green passing",
+  ]);
+});
+
 it("tells of the services that a change touches, and leaves the others as they are", () => {
   enter("a", [web]);
   enter("b", [{ service: "DB", port: 1 }]);

@@ -11,7 +11,9 @@ import {
   LAST_RESORT_MS,
   type MemberNews,
 } from "../../services/catalogue.ts";
+import { askedHash, documentAnswer } from "../../services/document-query.ts";
 import type { TaggedMember } from "../../services/instance.ts";
+import { readDocumentTag } from "../../services/state-tags.ts";
 import { type LastResort, lastResortText } from "../../services/traffic-rule.ts";
 import { Alarm } from "./alarm.ts";
 import { ConnectionTrier, type TryConnection } from "./connection-trier.ts";
@@ -51,12 +53,17 @@ export class CatalogueDriver<Member extends TaggedMember> {
       fetchesDocuments: true,
       makesTries: tryConnection !== undefined,
     });
-    const onFirstSuccess = (): void => this.#wakeIfComplete();
+    const wake = (): void => this.#wakeIfComplete();
     this.#catalogue = catalogue;
     this.#options = options;
-    this.#fetcher = new DocumentFetcher(catalogue, { ...options, warn: this.#warn });
+    this.#fetcher = new DocumentFetcher(catalogue, {
+      ...options,
+      warn: this.#warn,
+      onAttemptEnd: wake,
+    });
     this.#trier =
-      tryConnection && new ConnectionTrier(catalogue, { clock, tryConnection, onFirstSuccess });
+      tryConnection &&
+      new ConnectionTrier(catalogue, { clock, tryConnection, onFirstSuccess: wake });
     this.#expiry = new Alarm(clock, () => {
       catalogue.handleTimeout(clock.nowMs());
       this.#expiry.set(catalogue.nextDeadlineMs());
@@ -75,6 +82,18 @@ export class CatalogueDriver<Member extends TaggedMember> {
 
   update(news: MemberNews<Member>): void {
     this.#catalogue.update(news, this.#options.clock.nowMs());
+  }
+
+  /**
+   * Answers a reader on the own member, which has started too late to ask a member that has failed.
+   * For the own member's document it is silent: that answer shows that its checks still run.
+   */
+  answer(question: Uint8Array, byteLimit: number): Uint8Array | undefined {
+    const hash = askedHash(question);
+    const own = this.#catalogue.member(this.#catalogue.self);
+    if (hash === readDocumentTag(own?.tags ?? {})?.hash) return undefined;
+    const bytes = this.#catalogue.documentBytes(hash);
+    return documentAnswer(question, { hash, bytes }, byteLimit);
   }
 
   /** Resolves when it `isComplete`, when it is closed, or after `limitMs`: then with plain tags. */

@@ -1,7 +1,8 @@
 /**
  * Fetches the documents that a catalogue misses, each from one of the living members that announce it.
  *
- * It never gives up on a document that nobody sends, but asks less and less often.
+ * It never gives up on a document that nobody sends, but asks less and less often. If all its members
+ * have failed, it asks the own agent once, whose gateway may have kept the document.
  */
 import { TokenBucket } from "@x/swim";
 import type { Clock } from "@x/swim/node";
@@ -12,6 +13,10 @@ import type { TaggedMember } from "../../services/instance.ts";
 import { Alarm } from "./alarm.ts";
 import { type AskMember, fetchDocument } from "./fetch-document.ts";
 
+/** How long a member has to answer, in milliseconds. */
+const ANSWER_MS = 2_000;
+/** The own agent answers at once, or never. */
+const OWN_ANSWER_MS = 300;
 /** How many documents are fetched at a time. */
 const RUNNING_LIMIT = 32;
 /** A query that is gossiped reaches every member, so there must be few. */
@@ -34,6 +39,8 @@ export interface DocumentSource {
 export interface DocumentFetcherOptions extends DocumentSource {
   readonly clock: Clock;
   readonly warn: (text: string) => void;
+  /** `isWaiting` may have changed, also without a change of the catalogue. */
+  readonly onAttemptEnd: () => void;
 }
 
 interface Attempts {
@@ -41,6 +48,7 @@ interface Attempts {
   /** `Infinity` while one runs, and for a document that has arrived and cannot be used. */
   dueMs: number;
   hasWarned: boolean;
+  hasAskedOwnAgent: boolean;
 }
 
 /** See the top of the file. */
@@ -60,10 +68,10 @@ export class DocumentFetcher<Member extends TaggedMember> {
     this.#alarm = new Alarm(options.clock, () => this.look());
   }
 
-  /** Whether a living member announces a document that may still arrive. */
+  /** Whether a document may still arrive. */
   get isWaiting(): boolean {
     for (const missing of this.#catalogue.missingDocuments()) {
-      if (missing.refusal === undefined && this.#livingOf(missing).length > 0) return true;
+      if (missing.refusal === undefined && this.#sourceOf(missing) !== undefined) return true;
     }
     return false;
   }
@@ -79,8 +87,7 @@ export class DocumentFetcher<Member extends TaggedMember> {
     for (const { missing, attempts } of waiting) {
       if (attempts.dueMs > nowMs) return this.#alarm.set(attempts.dueMs);
       if (this.#runningCount === RUNNING_LIMIT) return;
-      const living = this.#livingOf(missing);
-      const member = living[(this.#firstChoice() + attempts.failureCount) % living.length];
+      const member = this.#sourceOf(missing);
       if (member !== undefined) void this.#attempt(missing, member, attempts);
     }
   }
@@ -90,12 +97,16 @@ export class DocumentFetcher<Member extends TaggedMember> {
     this.#alarm.cancel();
   }
 
-  async #attempt({ hash }: MissingDocument, member: string, attempts: Attempts): Promise<void> {
+  async #attempt(missing: MissingDocument, member: string, attempts: Attempts): Promise<void> {
     const { clock } = this.#options;
+    const { hash } = missing;
+    const isAnnouncer = missing.members.has(member);
+    const [named = member] = isAnnouncer ? [member] : missing.members;
+    const timeoutMs = isAnnouncer ? ANSWER_MS : OWN_ANSWER_MS;
     const warn = (fault: string): void => {
       if (attempts.hasWarned || this.#isClosed) return;
       attempts.hasWarned = true;
-      this.#options.warn(`The services of the member ${JSON.stringify(member)} ${fault}`);
+      this.#options.warn(`The services of the member ${JSON.stringify(named)} ${fault}`);
     };
     const warnOfRefusal = (refusal: string): void =>
       warn(`are read from its plain tags, since its document is refused: ${refusal}`);
@@ -103,7 +114,7 @@ export class DocumentFetcher<Member extends TaggedMember> {
     this.#runningCount += 1;
     let bytes: Uint8Array | undefined;
     try {
-      bytes = await fetchDocument({ hash, member }, this.#ask);
+      bytes = await fetchDocument({ hash, member, timeoutMs }, this.#ask);
     } catch (error) {
       // Any other error is that of the reader's own agent or connection, which has its own report.
       if (error instanceof RangeError) {
@@ -112,7 +123,11 @@ export class DocumentFetcher<Member extends TaggedMember> {
       }
     }
     this.#runningCount -= 1;
-    if (bytes === undefined) {
+    attempts.hasAskedOwnAgent ||= !isAnnouncer;
+    if (bytes === undefined && !isAnnouncer) {
+      attempts.dueMs = 0;
+      warn("may be incomplete: it has failed before its document could be fetched");
+    } else if (bytes === undefined) {
       const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** attempts.failureCount, LONGEST_PAUSE_MS);
       attempts.failureCount += 1;
       attempts.dueMs = clock.nowMs() + pauseMs;
@@ -126,6 +141,7 @@ export class DocumentFetcher<Member extends TaggedMember> {
       if (refusal !== undefined) warnOfRefusal(refusal);
     }
     this.look();
+    this.#options.onAttemptEnd();
   }
 
   readonly #ask: Parameters<typeof fetchDocument>[1] = async (query, { isLater }) => {
@@ -143,12 +159,24 @@ export class DocumentFetcher<Member extends TaggedMember> {
   }
 
   #attemptsOf(missing: MissingDocument): Attempts {
-    const attempts = this.#attempts.get(missing) ?? { failureCount: 0, dueMs: 0, hasWarned: false };
+    const attempts = this.#attempts.get(missing) ?? {
+      failureCount: 0,
+      dueMs: 0,
+      hasWarned: false,
+      hasAskedOwnAgent: false,
+    };
     this.#attempts.set(missing, attempts);
     return attempts;
   }
 
-  #livingOf({ members }: MissingDocument): readonly string[] {
-    return [...members].filter((name) => this.#catalogue.member(name)?.status === "alive");
+  /** The member to ask next; `undefined` if there is none. */
+  #sourceOf(missing: MissingDocument): string | undefined {
+    const { failureCount, hasAskedOwnAgent } = this.#attemptsOf(missing);
+    const having = (status: string): readonly string[] =>
+      [...missing.members].filter((name) => this.#catalogue.member(name)?.status === status);
+    const living = having("alive");
+    if (living.length > 0) return living[(this.#firstChoice() + failureCount) % living.length];
+    const { self } = this.#catalogue;
+    return self === "" || hasAskedOwnAgent || having("failed").length === 0 ? undefined : self;
   }
 }

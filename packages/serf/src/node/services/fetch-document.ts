@@ -9,8 +9,6 @@ import { checkDocumentSize } from "../../services/service-document.ts";
 import type { QueryAnswer } from "../running-serf.ts";
 import { documentHash } from "../hashed-document.ts";
 
-/** How long a member has to answer, in milliseconds. */
-const ANSWER_MS = 2_000;
 /** How many pages are asked for at a time. */
 const WINDOW = 10;
 /** A member that has begun to answer is given up after this many rounds without a further page. */
@@ -40,12 +38,16 @@ export type AskMember = (query: MemberQuery) => Promise<MemberAnswers | undefine
  * @throws {RangeError} if it sends too much, or other bytes; else what `ask` or its answers throw.
  */
 export async function fetchDocument(
-  { hash, member }: { readonly hash: string; readonly member: string },
+  {
+    hash,
+    member,
+    timeoutMs,
+  }: { readonly hash: string; readonly member: string; readonly timeoutMs: number },
   ask: (query: MemberQuery, page: { readonly isLater: boolean }) => ReturnType<AskMember>,
 ): Promise<Uint8Array | undefined> {
   const fetchPage = async (offset: number): Promise<DocumentPage | undefined> => {
     const payload = documentQuestion(hash, offset);
-    const query = { name: DOCUMENT_QUERY, payload, filterNodes: [member], timeoutMs: ANSWER_MS };
+    const query = { name: DOCUMENT_QUERY, payload, filterNodes: [member], timeoutMs };
     const response = await firstResponse(await ask(query, { isLater: offset > 0 }), member);
     return response && readDocumentAnswer(response, hash, offset);
   };
