@@ -37,7 +37,7 @@ export interface QueryEvent {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly sourceNode: string;
-  /** `true` if the query names a few members and came straight to this one. Its answer may have 64 KiB. */
+  /** `true` if the query names a few members and came straight to this one. Its answer may have 96 KiB. */
   readonly isDirect?: boolean;
   /** Milliseconds from delivery until answers are refused. */
   readonly timeoutMs: number;

@@ -9,7 +9,7 @@ import { SerfError, type SerfErrorCode } from "../errors.ts";
 const REMEDIES: Partial<Record<SerfErrorCode, string>> = {
   "event-too-large": "send less, or raise the option userEventSizeLimit (at most 9216)",
   "query-too-large":
-    "send less. A query for up to 8 living members in filterNodes may have 64 KiB; the option querySizeLimit limits others",
+    "send less. A query for up to 8 living members in filterNodes may have 96 KiB with its headers; the option querySizeLimit limits others",
 };
 
 /** @returns the error to throw for an event or a query that was refused. */

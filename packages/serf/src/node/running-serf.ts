@@ -39,7 +39,7 @@ export interface LeaveOptions extends Cancellable {
 
 /** Which members to ask, for how long, and how the answers travel. */
 export interface QueryOptions extends Cancellable {
-  /** Up to 8 living members are asked directly. The query and each answer may then have 64 KiB. */
+  /** Up to 8 living members are asked directly. The query and each answer may then have 96 KiB. */
   readonly filterNodes?: readonly string[];
   /** Tag name → RE2 expression that must match somewhere in the tag's value. */
   readonly filterTags?: Tags;

@@ -45,7 +45,7 @@ export interface TypedQuery<Question, Answer> {
 /** What `defineQuery` returns. */
 export interface DefinedQuery<Question, Answer> extends TypedQuery<Question, Answer> {
   /**
-   * Asks one member, directly. Question and answer may have 64 KiB each. The handler runs once at most,
+   * Asks one member, directly. Question and answer may have 96 KiB each, headers included. The handler runs once at most,
    * unless the member restarts during the call.
    *
    * @throws {SerfError} `answer-failed` for the handler's error, `query-too-large`, `response-too-large`,

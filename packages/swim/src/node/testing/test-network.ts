@@ -123,7 +123,10 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     return host.transport;
   }
 
-  /** Starts a member on a host of its name. Others join it by that name. */
+  /**
+   * Starts a member on a host of its name. Others join it by that name. What takes no time has happened when
+   * this returns: without latency also its join, and the events that came with it.
+   */
   async start(options: Options & { readonly name: string }): Promise<Member> {
     const { name } = options;
     const transport = this.transport(name);
