@@ -36,7 +36,7 @@ const ownProcess = [
 
 /**
  * Files that Windows leaves out. They need `/bin/sh` and its programs, signals, file modes, links or
- * socket files, or expect the paths and errors of POSIX. `npm run test:windows` tests these parts there.
+ * socket files, or expect the paths and errors of POSIX. `npm run test:windows` covers some of this.
  */
 const needsPosix = [
   "apps/agent/test/operating.test.ts",
