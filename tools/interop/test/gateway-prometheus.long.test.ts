@@ -123,7 +123,8 @@ scrape_configs:
       await becomes(failures.replace("rate(", "max_over_time("), 1);
       await becomes('ALERTS{alertname="SerfMemberFailed"}', 1, 1);
       await becomes('ALERTS{alertname="SerfAgentDown",job="listed"}', 1);
-      await becomes('ALERTS{alertname!~"SerfMemberFailed|SerfAgentDown"}');
+      await becomes('ALERTS{alertname="SerfInstanceCritical",service="web"}', 1, 1);
+      await becomes('ALERTS{alertname!~"SerfMemberFailed|SerfAgentDown|SerfInstanceCritical"}');
 
       const { body } = await curl(`${gateway}/metrics`, "-H", "Authorization: Bearer read");
       const { stderr } = spawnSync("promtool", ["check", "metrics"], { input: body });
