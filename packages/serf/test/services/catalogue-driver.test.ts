@@ -72,6 +72,17 @@ describe("documents", () => {
     expect(reader.askedMs.filter((atMs) => atMs < 1_000).length).toBeLessThanOrEqual(41);
   });
 
+  it("are not fetched a few bytes at a time", async () => {
+    const large = offering([{ service: "web", id: "large", serviceTags: ["x".repeat(60_000)] }]);
+    const reader = start(answerer([large.document], 40));
+
+    reader.enter([large]);
+    await reader.network.advance(60_000);
+
+    expect(reader.ids("m0")).toEqual([]);
+    expect(reader.askedMs.length).toBeLessThan(20);
+  });
+
   it("are asked for again while nobody answers, with one warning", async () => {
     const documents: HashedDocument[] = [];
     const reader = start(answerer(documents));

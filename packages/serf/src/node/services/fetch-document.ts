@@ -15,6 +15,8 @@ const WINDOW = 10;
 const STALL_LIMIT = 3;
 /** An answer names its offset, so later pages are shorter than the first, by at most this many bytes. */
 const OFFSET_BYTES = 5;
+/** Shorter pages count as no answer, or one member could use up the rate of queries for hours. */
+const SHORTEST_PAGE = 256;
 
 /** A query to the members that it names. */
 export interface MemberQuery {
@@ -49,7 +51,9 @@ export async function fetchDocument(
     const payload = documentQuestion(hash, offset);
     const query = { name: DOCUMENT_QUERY, payload, filterNodes: [member], timeoutMs };
     const response = await firstResponse(await ask(query, { isLater: offset > 0 }), member);
-    return response && readDocumentAnswer(response, hash, offset);
+    const page = response && readDocumentAnswer(response, hash, offset);
+    const isTiny = page && page.bytes.length < Math.min(SHORTEST_PAGE, page.totalBytes - offset);
+    return isTiny === true ? undefined : page;
   };
   const first = await fetchPage(0);
   if (first === undefined) return undefined;
@@ -57,7 +61,7 @@ export async function fetchDocument(
   checkDocumentSize(totalBytes);
   const bytes = new Uint8Array(totalBytes);
   bytes.set(first.bytes.subarray(0, totalBytes));
-  const stride = Math.max(1, first.bytes.length - OFFSET_BYTES);
+  const stride = first.bytes.length - OFFSET_BYTES;
   for (let end = first.bytes.length, stallCount = 0; end < totalBytes;) {
     const offsets = Array.from({ length: WINDOW }, (_, index) => end + index * stride);
     const pages = await Promise.all(offsets.filter((each) => each < totalBytes).map(fetchPage));
