@@ -78,9 +78,17 @@ export class SnapshotLog {
     return this.#pendingLength;
   }
 
+  /**
+   * Whether delivered events and queries are recorded. Deviation: the reference stops at the leave,
+   * also if the next start ignores it. Those of the last moment then come twice.
+   */
+  get #recordsDeliveries(): boolean {
+    return !this.#hasLeft || this.#state.hasIgnoredLeave;
+  }
+
   /** Records an event until the leave. `memberTime` is the current member clock. */
   record(event: SnapshotEvent, memberTime: LamportTime, nowMs: number): void {
-    if (this.#hasLeft) return;
+    if ("members" in event ? this.#hasLeft : !this.#recordsDeliveries) return;
     switch (event.kind) {
       case "user":
         if (replaces(event.lamportTime, this.#state.eventLamportTime)) {
@@ -116,9 +124,9 @@ export class SnapshotLog {
     if (!this.#hasLeft) this.#append({ kind: "not-alive", name }, nowMs);
   }
 
-  /** Records how far this member has got in a run, until the leave. */
+  /** Records how far this member has got in a run. */
   recordRun(position: RunPosition, nowMs: number): void {
-    if (this.#hasLeft) return;
+    if (!this.#recordsDeliveries) return;
     this.#append({ kind: "run", ...position }, nowMs);
     this.#vouchFor(this.#state.eventLamportTime, nowMs);
   }

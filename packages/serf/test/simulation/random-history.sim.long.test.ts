@@ -8,7 +8,6 @@ import { tellHistory } from "./random-history.ts";
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/random-history.sim.nightly.test.ts",
   seedCount: 30,
-  keptSeeds: [76, 78],
 });
 
 function tellAll(): void {

@@ -100,15 +100,22 @@ class History {
       this.#burst(life);
       if (mayGo || one.joinedMs < Infinity) this.#leave(life);
     } else if (action === "leave" && mayGo) {
-      this.#burst(one);
+      this.#burst(random.pick([one, random.pick(living)]));
       this.#leave(one);
+      if (random.chance(0.5)) this.#restartLater(one, 6_000);
     } else if (mayGo) {
       this.#stop(one, "crashes");
-      if (action === "crash") return;
-      const downMs = random.between(0, random.pick([100, 10_000, 100_000]));
-      const previous = one.joinedMs < Infinity && random.chance(0.7) ? one : undefined;
-      this.#cluster.simulation.after(downMs, () => this.#start(one.name, previous));
+      if (action === "restart") this.#restartLater(one, 0);
     }
+  }
+
+  #restartLater(life: Life, leastMs: number): void {
+    const random = this.#random;
+    const downMs = leastMs + random.between(0, random.pick([100, 10_000, 100_000]));
+    const hasSnapshot = life.joinedMs < Infinity && random.chance(0.7);
+    this.#cluster.simulation.after(downMs, () =>
+      this.#start(life.name, hasSnapshot ? life : undefined),
+    );
   }
 
   #startNew(): Life {
@@ -125,7 +132,8 @@ class History {
     this.#note(`${life.title} starts${previous ? " from its snapshot" : ""}`);
     this.#lives.set(name, life);
     this.#lists.restarted(name);
-    const snapshot = (previous && this.#snapshots.get(name)) ?? new MemorySnapshot();
+    const snapshot =
+      (previous && this.#snapshots.get(name)) ?? new MemorySnapshot({ rejoinAfterLeave: true });
     this.#snapshots.set(name, snapshot);
     const setup = { recovered: snapshot.recover(), environment: { snapshot: snapshot.open() } };
     if (isRestart) cluster.restart(name, setup);

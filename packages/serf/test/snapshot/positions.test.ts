@@ -48,6 +48,22 @@ describe("the positions in a snapshot", () => {
   );
 });
 
+it.each([true, false])(
+  "events after a leave are recorded if it is ignored: %s",
+  (rejoinAfterLeave) => {
+    const state = new SnapshotState({ rejoinAfterLeave });
+    const log = new SnapshotLog(state);
+    log.recordLeave(0);
+
+    log.recordRun({ id: 5, next: 3, lastTime: 8n }, 0);
+    log.record({ kind: "user", lamportTime: 8n }, 1n, 0);
+
+    expect([state.positions.size, state.eventLamportTime]).toEqual(
+      rejoinAfterLeave ? [1, 8n] : [0, 0n],
+    );
+  },
+);
+
 it("a clock that no start believes is replaced by the next time", () => {
   const state = replay(`event-clock: ${2n ** 64n - 1n}\n`);
 
