@@ -11,6 +11,8 @@ import type { ClusterInstance } from "./served-instances.ts";
 
 /** How long details are used again while no state changes, in milliseconds. */
 const KEPT_MS = 1_000;
+/** Each instance may take a query, so the details of many are kept longer, up to five times as long. */
+const KEPT_PER_INSTANCE_MS = 50;
 
 /** In the order of the instances that were asked for. */
 type Details = Promise<readonly (InstanceDetails | undefined)[]>;
@@ -42,9 +44,8 @@ export async function instanceDetails(
   fetched.set(agent.events, known);
   let asking = known.get(key);
   if (asking === undefined) {
-    asking = ask(agent, notable).finally(() =>
-      setTimeout(() => known.delete(key), KEPT_MS).unref(),
-    );
+    const keptMs = Math.min(Math.max(KEPT_MS, notable.length * KEPT_PER_INSTANCE_MS), 5 * KEPT_MS);
+    asking = ask(agent, notable).finally(() => setTimeout(() => known.delete(key), keptMs).unref());
     known.set(key, asking);
   }
   const answers = await asking;
