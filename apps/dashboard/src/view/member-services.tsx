@@ -83,13 +83,15 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
       return "The drain has ended.";
     });
   };
-  const isDrained = drainReason(member.tags) !== undefined;
+  // The list of services may be newer than the member, or older. Its own tags fit its states.
+  const tags = instances[0]?.tags ?? member.tags;
+  const isDrained = drainReason(tags) !== undefined;
   // Without a tag for its name, a drained instance is drained by its id.
   const otherDrains = new Map(
     instances
       .filter(({ state }) => state === "draining")
       .flatMap(({ id, service }): (readonly [string, Parameters<typeof end>[0]])[] => {
-        if (drainTagName(service) in member.tags) return [[service, { service }]];
+        if (drainTagName(service) in tags) return [[service, { service }]];
         return isDrained ? [] : [[id, { id }]];
       }),
   );
