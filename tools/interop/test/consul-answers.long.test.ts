@@ -275,6 +275,7 @@ describe.skipIf(consul === "")("beside Consul", () => {
     await expectSameOutput("other", "catalog nodes -service=db", /DC\nip-10-0-1-185\S+ +ID/);
     await expectSameOutput("own", "maint -enable -service=db -reason=vacuum", /now enabled/);
     await expectSameOutput("own", "maint -enable -reason=disk", /now enabled/);
+    expect((await commandOutputs("own", "info"))[1]).toContain("members = 2");
     const [, listed] = await commandOutputs("own", "maint");
     expect(listed).toMatch(/Node:\n {2}Name: +ip-10-0-1-185\S+\n {2}Reason: disk/);
     expect(listed).toMatch(/Service:\n {2}ID: +db\n {2}Reason: vacuum/);

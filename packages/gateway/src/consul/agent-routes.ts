@@ -25,7 +25,7 @@ function write(path: string, change: (call: ConsulCall) => Promise<unknown>): Co
 }
 
 export const agentRoutes: readonly ConsulRoute[] = [
-  read("/v1/agent/self", async ({ ownServices, datacenter }) => {
+  read("/v1/agent/self", async ({ agent, ownServices, datacenter }) => {
     const member = await ownServices.member();
     const { name } = member;
     return {
@@ -38,6 +38,7 @@ export const agentRoutes: readonly ConsulRoute[] = [
         Version: CONSUL_VERSION,
       },
       Member: memberJson(member),
+      Stats: await agent.stats(),
       Meta: nodeMeta(member),
     };
   }),

@@ -40,6 +40,11 @@ import { checkScope, readWait } from "./parameters.ts";
  */
 const LIMITS = { streams: 4_096, connections: 5_120 } as const;
 
+/** The gate's own advice names a header, which users of Consul's tools do not set themselves. */
+const SEND_TOKEN =
+  "The token is missing or wrong. Give the tool the agent's http_read_token, or its rpc_auth for " +
+  "changes, as its Consul token (X-Consul-Token, CONSUL_HTTP_TOKEN)";
+
 /**
  * Starts to listen.
  *
@@ -80,7 +85,7 @@ class ConsulApp implements ServedApp {
         error instanceof ServiceError
           ? new HttpProblem(error.code === "not-found" ? 404 : 400, error.message)
           : this.gate.problemOf(error);
-      const answer = textAnswer(`${message}\n`);
+      const answer = textAnswer(`${status === 401 ? SEND_TOKEN : message}\n`);
       return { ...answer, status, headers: { ...answer.headers, ...headers } };
     }
   }
@@ -167,7 +172,7 @@ function asObject(value: unknown): object {
 
 function unknownPath(path: string): HttpProblem {
   const text =
-    `Serf does not support ${path}. It answers only those of Consul's requests that find and ` +
-    "register services: there are no sessions, locks, events, ACLs or mesh";
+    `Serf does not support ${path}. Find services with /v1/health/service/NAME, and register them ` +
+    "with /v1/agent/service/register. There are no sessions, locks, events, ACLs or mesh";
   return new HttpProblem(404, text);
 }

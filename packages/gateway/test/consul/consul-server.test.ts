@@ -202,7 +202,10 @@ describe("Consul's API", () => {
     expect(await status("?token=", { "x-consul-token": "all", authorization: "Basic x" })).toBe(
       200,
     );
-    expect(await status("", {})).toBe(401);
+    expect(await ask("catalog/nodes")).toMatchObject({
+      status: 401,
+      text: expect.stringMatching(/http_read_token.*X-Consul-Token/) as string,
+    });
     expect(await status("?token=all", { host: "other.example" })).toBe(403);
     expect(await status("?token=all", { origin: "https://other.example" })).toBe(403);
   });
