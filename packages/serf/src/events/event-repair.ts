@@ -42,7 +42,7 @@ export const MEMBER_BYTES_PER_SECOND: number = 2 * 1_048_576;
 const BYTES_PER_SECOND = 8 * 1_048_576;
 /** The most summaries written, and the most summaries and questions read, per second. Each reads all runs. */
 const COMPARISONS_PER_SECOND = 40;
-/** For so many members we remember that they are ours, and what their answers have cost. */
+/** How many partners are remembered. */
 const PARTNER_LIMIT = 64;
 
 /** This member's own run. */
@@ -56,16 +56,15 @@ interface OwnRun {
 /** See the head of this file. */
 export class EventRepair {
   own: OwnRun | undefined;
-  /** The names of the members of ours that have spoken to us lately, the latest last. */
-  readonly partners: Map<string, true> = new Map();
   readonly #context: SerfContext;
   readonly #runs: Runs;
   readonly #order: EventOrder;
+  /** The members of ours that have spoken to us lately, the latest last, and when our answers to each are paid for. */
+  readonly #partners = new Map<string, number>();
   readonly #writeTokens = new TokenBucket(COMPARISONS_PER_SECOND);
   readonly #readTokens = new TokenBucket(COMPARISONS_PER_SECOND);
-  /** When the answers so far are paid for: all together, and those to each member. */
+  /** When the answers to all together are paid for. */
   #paidMs = -Infinity;
-  readonly #memberPaidMs = new Map<string, number>();
   /** For each incomplete run: its `end` a round ago, and the `end` that it has tried to reach for `rounds`. */
   #gaps = new Map<Run, { lastEnd: number; goal: number; rounds: number }>();
   #isWatching = false;
@@ -111,8 +110,9 @@ export class EventRepair {
     const { cluster } = message.kind === "summary" ? message : message.lineage;
     if (partner === undefined || cluster === 0) return;
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
-    this.partners.delete(partner.name);
-    setBounded(this.partners, partner.name, true, PARTNER_LIMIT);
+    const paidMs = this.#partners.get(partner.name) ?? nowMs;
+    this.#partners.delete(partner.name);
+    setBounded(this.#partners, partner.name, paidMs, PARTNER_LIMIT);
     if (message.kind === "summary") return this.#compare(message, partner, nowMs);
     this.meet(message.lineage, nowMs);
     if (message.kind === "question") return this.#answer(message, partner, nowMs);
@@ -132,7 +132,7 @@ export class EventRepair {
 
   /** A living member of ours. Every other time it is the latest, which has probably told us what we lack. */
   choosePartner(): SwimMember | undefined {
-    const living = [...this.partners.keys()].flatMap((name) => this.#living(name) ?? []);
+    const living = [...this.#partners.keys()].flatMap((name) => this.#living(name) ?? []);
     return living[Math.floor(2 * this.#context.random() * living.length)] ?? living.at(-1);
   }
 
@@ -168,18 +168,12 @@ export class EventRepair {
     for (const [run, { goal, lastEnd, rounds }] of this.#gaps) {
       const isLasting = rounds > 2 * SLOW_ROUNDS;
       if (isLasting && rounds % SLOW_ROUNDS !== 0) continue;
+      if (rounds * ROUND_MS >= HISTORY_MS) this.#order.giveUp(run, goal, nowMs);
       // What is missing before an old event is older still.
-      const isOld = (one: number): boolean =>
-        nowMs - (run.events.get(one)?.receivedMs ?? nowMs) > HISTORY_MS;
-      const hopeless =
-        rounds * ROUND_MS >= HISTORY_MS
-          ? goal
-          : isLasting
-            ? run.waiting.findLast(isOld)
-            : undefined;
-      if (hopeless !== undefined || (run.home === undefined && this.#context.lineage.isNew)) {
-        this.#order.giveUp(run, hopeless ?? 0, nowMs);
-      }
+      const old = isLasting ? run.lastWaitingSince(nowMs - HISTORY_MS) : undefined;
+      if (old !== undefined) this.#order.giveUp(run, old, nowMs);
+      // A member that has met none of ours has nobody to ask where it begins.
+      if (run.home === undefined && this.#context.lineage.isNew) this.#order.giveUp(run, 0, nowMs);
       if (run.home === undefined) buckets |= 1 << (run.id % BUCKET_COUNT);
       else if (run.next < lastEnd) wanted.push(...gapsOf(run, lastEnd));
     }
@@ -213,7 +207,7 @@ export class EventRepair {
 
   #answer(question: QuestionMessage, partner: SwimMember, nowMs: number): void {
     const { lineage, name: from } = this.#context;
-    const paidMs = Math.max(nowMs, this.#memberPaidMs.get(partner.name) ?? nowMs);
+    const paidMs = Math.max(nowMs, this.#partners.get(partner.name) ?? nowMs);
     if (Math.max(paidMs, this.#paidMs) > nowMs + ROUND_MS) return;
     const answer: AnswerMessage = {
       kind: "answer",
@@ -224,8 +218,7 @@ export class EventRepair {
     };
     const costMs = 1_000 * this.#send(partner, answer, nowMs);
     this.#paidMs = Math.max(this.#paidMs, nowMs) + costMs / BYTES_PER_SECOND;
-    const memberPaidMs = paidMs + costMs / MEMBER_BYTES_PER_SECOND;
-    setBounded(this.#memberPaidMs, partner.name, memberPaidMs, PARTNER_LIMIT);
+    this.#partners.set(partner.name, paidMs + costMs / MEMBER_BYTES_PER_SECOND);
   }
 
   /** On the wanted runs, and on those of which the asker knows less. */
@@ -246,9 +239,8 @@ export class EventRepair {
       const sinceMs = nowMs - Math.min(unionAgeMs, question.entryAgeMs) - MEETING_MS;
       const report = run.report(sinceMs, nowMs);
       // Another member may still remember where the asker begins.
-      return report.isVague && report.begin > 1 && nowMs - run.unknownMs < HISTORY_MS
-        ? []
-        : [report];
+      const isUnsure = report.isVague && report.begin > 1 && nowMs - run.unknownMs < HISTORY_MS;
+      return isUnsure ? [] : [report];
     });
   }
 

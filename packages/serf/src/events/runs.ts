@@ -53,6 +53,13 @@ export class Run {
     return [...this.events.keys()].filter((number) => number >= this.next).sort((a, b) => a - b);
   }
 
+  /** The highest number that has waited since this moment or longer. */
+  lastWaitingSince(ms: number): number | undefined {
+    return this.waiting.findLast(
+      (number) => (this.events.get(number)?.receivedMs ?? Infinity) <= ms,
+    );
+  }
+
   /** @param sinceMs - from when on the receiver gets this run's events, if it does not know the run yet. */
   report(sinceMs: number, nowMs: number): RunReport {
     const { end, events, first, gone, home = 0, id, lastTime, next } = this;

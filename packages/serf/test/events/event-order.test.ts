@@ -36,7 +36,7 @@ describe("numbered events", () => {
     parts.advance(4_000).receive(event(A, 2));
 
     expect(parts.story()).toEqual(["user a1", "user a4", "user a6"]);
-    expect(parts.reported("events-lost")).toMatchObject([{ count: 2 }, { count: 1 }]);
+    expect(parts.reported("events-lost")).toMatchObject([{ cause: "missed", count: 3 }]);
   });
 
   it("are accepted whatever their Lamport time", () => {
