@@ -3,7 +3,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { PodNetwork, type Family, type Pod, type PodProcess } from "./pod-network.ts";
 import type { Program } from "./programs.ts";
-import { until } from "./running-program.ts";
+import { patienceMs, until } from "./running-program.ts";
 
 const NAME = "ip-10-0-1-185.eu-west-1.compute.internal";
 const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
@@ -63,11 +63,11 @@ export async function replaceInTurn(
   const words = ["agent", "-node=lb", `-encrypt=${KEY}`, ...flags(host(1))];
   const neighbour = watcher.start(reference, words);
   await hasStarted(neighbour);
-  const lists = (filter: string): Promise<void> =>
+  const lists = (filter: string, withinMs = AT_ONCE_MS): Promise<void> =>
     until(
       `the neighbour lists ${filter}`,
       async () => (await ask(watcher, `members -name=${NAME} ${filter}`)).includes(NAME),
-      AT_ONCE_MS,
+      withinMs,
     );
 
   for (const [step, program] of programs.entries()) {
@@ -93,7 +93,7 @@ export async function replaceInTurn(
     // Paused, the neighbour cannot notice the gap between the two programs.
     if (!awaitsFailure) neighbour.child.kill("SIGSTOP");
     await pod.stop("SIGTERM");
-    if (awaitsFailure) await lists("-status=failed");
+    if (awaitsFailure) await lists("-status=failed", patienceMs);
   }
   return { handled: handled(), neighbourLog: neighbour.output() };
 }

@@ -11,7 +11,7 @@ import { recipes, root } from "../src/recipe-cluster.ts";
 import { until } from "../src/running-program.ts";
 
 const ours = ourProgram();
-const reference = referenceProgram()!;
+const reference = referenceProgram() as Program;
 const needed = [reference, programOnPath("redis-sentinel"), programOnPath("jq")];
 const canRun = !needed.includes(undefined) && (await canRunPods());
 
@@ -128,7 +128,7 @@ describe.skipIf(!canRun)("the Redis recipe", { timeout: 2 * FAILOVER_MS }, () =>
       );
     };
     const areHealthy = async (): Promise<boolean> => {
-      primary = (await machines[0]!.resolve("redis-primary")).join();
+      primary = (await (machines[0] as Machine).resolve("redis-primary")).join();
       for (const machine of machines) if (!(await isHealthy(machine))) return false;
       return true;
     };
@@ -138,11 +138,11 @@ describe.skipIf(!canRun)("the Redis recipe", { timeout: 2 * FAILOVER_MS }, () =>
       const fresh = acknowledged().filter((value) => !before.has(value));
       return new Set(fresh.map((value) => value.replace(/:\d+$/, ""))).size === 6;
     });
-    return machines.find(({ address }) => address === primary)!;
+    return machines.find(({ address }) => address === primary) as Machine;
   }
 
   async function hasMovedFrom(old: Machine): Promise<void> {
-    const other = machines.find((machine) => machine !== old)!;
+    const other = machines.find((machine) => machine !== old) as Machine;
     const hasMoved = async (): Promise<boolean> =>
       (await other.resolve("redis-primary")).some((address) => address !== old.address);
     await expect.poll(hasMoved, { timeout: FAILOVER_MS, interval: 500 }).toBe(true);

@@ -216,7 +216,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
       const broken = join(folder, "broken.liquid");
       writeFileSync(broken, "backend web\n  no such word {{ members.size }}\n");
 
-      const { exitCode } = await agents[0]!.command(ours, [
+      const { exitCode } = await (agents[0] as AgentProcess).command(ours, [
         "render",
         "-once",
         `-template=${broken}:${target}`,

@@ -1,14 +1,14 @@
 /** docs/migration.md: among HashiCorp's agents, any agent is replaced by today's and back. */
 import { describe, it } from "vitest";
 import { canRunPods } from "../src/pod-network.ts";
-import { ourProgram, referenceProgram } from "../src/programs.ts";
+import { ourProgram, referenceProgram, type Program } from "../src/programs.ts";
 import { releasedProgram } from "../src/released-program.ts";
-import { ADDRESSINGS, replaceInTurn } from "../src/replacement.ts";
+import { ADDRESSINGS, replaceInTurn, type Addressing } from "../src/replacement.ts";
 
-const reference = referenceProgram()!;
+const reference = referenceProgram() as Program;
 const canRun = reference !== undefined && (await canRunPods());
 const EACH_EVENT_ONCE = ["event-0 0", "event-1 1", "event-2 2"];
-const byDefault = ADDRESSINGS["no flag"]!;
+const byDefault = ADDRESSINGS["no flag"] as Addressing;
 
 describe.skipIf(!canRun).concurrent("a replaced agent", { timeout: 240_000 }, () => {
   it.for(Object.entries(ADDRESSINGS))(

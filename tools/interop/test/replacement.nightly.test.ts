@@ -5,7 +5,7 @@ import { ourProgram, referenceProgram, type Program } from "../src/programs.ts";
 import { releasedProgram } from "../src/released-program.ts";
 import { ADDRESSINGS, replaceInTurn } from "../src/replacement.ts";
 
-const reference = referenceProgram()!;
+const reference = referenceProgram() as Program;
 const canRun = reference !== undefined && (await canRunPods());
 
 describe.skipIf(!canRun).each(["38cab67", "c1e7e54", "e206de5"])("%s and today's", (commit) => {
