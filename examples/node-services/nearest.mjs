@@ -32,4 +32,4 @@ const server = createServer((request, response) => {
   void ask(request.url).then(({ status, body }) => response.writeHead(status).end(body));
 }).listen(Number(port), serf.localMember.endpoint.address);
 const stop = await announceService(serf, { name: "nearest", server });
-process.once("SIGTERM", stop).once("SIGINT", stop);
+for (const signal of ["SIGTERM", "SIGINT"]) process.once(signal, () => void stop());

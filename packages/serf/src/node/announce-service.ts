@@ -67,7 +67,7 @@ const KINDS = {
  *
  * @example
  * const stop = await announceService(serf, { name: "web", server: createServer(serve).listen(8080) });
- * process.once("SIGTERM", stop);
+ * process.once("SIGTERM", () => void stop());
  */
 export async function announceService(
   serf: StartedSerf,
