@@ -3,7 +3,7 @@
 /** How much may wait for the reader. Further lines are dropped and counted. */
 export const OUTPUT_BYTES_LIMIT: number = 4 * 1024 * 1024;
 
-/** What the one-file program's replacement for standard output has too. */
+/** The part of `process.stdout` and `process.stderr` that is used here. */
 export interface OutputStream {
   write(text: string, written: () => void): unknown;
   on(event: "error", listener: () => void): unknown;

@@ -182,7 +182,7 @@ export class BroadcastQueues {
     if (this.#options.isOverhearing) this.#queues.intent.overhear(intentKey(intent), 1, 1);
   }
 
-  /** Fills one packet. The head of this file describes the order. */
+  /** Fills one packet: first with what this member waits for, then from the queues, which take turns to lead. */
   take(overheadBytes: number, limitBytes: number): Uint8Array[] {
     const taken = this.#urgent.take(overheadBytes, limitBytes);
     let freeBytes = limitBytes - bytesWith(taken, overheadBytes);

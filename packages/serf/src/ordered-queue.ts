@@ -21,7 +21,7 @@ const BACKLOG_MS = 2_000;
 /** To repeat more is useless: members of the reference refuse what is more than 512 Lamport times old. */
 const REPEAT_LIMIT = 512;
 
-/** See the head of this file. */
+/** A queue of news in which each message is first sent in the order in which it came. */
 export class OrderedQueue {
   /** By key, oldest first. */
   readonly #unsent = new Map<string, Uint8Array>();

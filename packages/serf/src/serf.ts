@@ -63,7 +63,7 @@ import { swimHooks, type HookParts } from "./inbound/swim-hooks.ts";
 import { UserEvents } from "./events/user-event.ts";
 import { Upkeep } from "./upkeep.ts";
 
-/** One member of a cluster. The head of this file describes it. */
+/** One member of a Serf cluster, as a state machine without a clock or a socket. */
 export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   readonly #context: SerfContext;
   readonly #swim: Swim;

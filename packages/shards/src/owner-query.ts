@@ -55,7 +55,7 @@ const SUCCESSOR_LIMIT = 8;
 
 const { callback, number, signal: signalKind, text } = argumentKinds;
 
-/** See the head of this file. `shards.query(name)` makes one. */
+/** Asks the owner of a key, and answers for the keys that this member owns. `shards.query(name)` makes one. */
 export class OwnerQuery<Question, Answer> {
   readonly #shards: QueriedShards;
   readonly #query: DefinedQuery<readonly [string, Question], Reply<Answer>>;

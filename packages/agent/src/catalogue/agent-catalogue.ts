@@ -31,7 +31,7 @@ export interface AgentView<Member extends TaggedMember> extends MemberNews<Membe
   readonly knowledge: Pick<Readiness, "isReady" | "isInDoubt" | "reason" | "suspects"> | undefined;
 }
 
-/** See the top of the file. @internal */
+/** Keeps the catalogue as it was while the agent's list cannot be trusted. @internal */
 export class AgentCatalogue<Member extends TaggedMember> {
   readonly #options: CatalogueDriverOptions;
   readonly #driver: CatalogueDriver<Member>;

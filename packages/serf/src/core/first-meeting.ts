@@ -13,7 +13,7 @@ export const HOLD_MS = 5_000;
 /** News of a member needs a moment to reach all others. An event of that moment counts as sent after they met. */
 export const MEETING_MS = 2_000;
 
-/** See the head of this file. */
+/** Knows whether this member has met its cluster, and until when its messages wait for that. */
 export class FirstMeeting {
   readonly #timers: TimerTable;
   readonly #waiters = new Set<() => void>();

@@ -12,7 +12,7 @@ import { UNION_LIMIT, type LineageReport } from "../wire/run-codec.ts";
 /** What a meeting has changed. `adopted`: this member was new. `united`: the other one's cluster was unknown. */
 export type Meeting = "adopted" | "united" | "renamed" | "nothing";
 
-/** See the head of this file. */
+/** The id of this member's cluster, and the moments at which it became one with others. */
 export class Lineage {
   cluster: number;
   /** Whether this member has met none of ours, so that nobody else has its id. */

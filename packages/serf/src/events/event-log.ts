@@ -38,7 +38,7 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload"> 
   isForwarded: boolean;
 }
 
-/** See the head of this file. */
+/** The remembered user events, within a limit of time and of bytes. */
 export class EventLog {
   /** Plain events with earlier times are from before this member. */
   minimumTime: LamportTime = 0n;

@@ -18,7 +18,7 @@ const SLICE_MS = 10;
 /** Losses are reported together, at most this often. */
 const REPORT_INTERVAL_MS = 1_000;
 
-/** See the head of this file. */
+/** Holds each event back until the one before it in its run is delivered or given up. */
 export class EventOrder {
   /** The runs that wait for an event, or to learn where they begin. */
   readonly incomplete: Set<Run> = new Set();

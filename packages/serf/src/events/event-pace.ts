@@ -48,7 +48,7 @@ export interface EventOutlet {
   send(event: OwnEvent, nowMs: number): void;
 }
 
-/** See the head of this file. */
+/** Lets this member's user events leave at a rate that the cluster can carry. */
 export class EventPace {
   /** How many own events have left. */
   sentCount = 0;

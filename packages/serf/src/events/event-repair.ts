@@ -53,7 +53,7 @@ interface OwnRun {
   laterCount: number;
 }
 
-/** See the head of this file. */
+/** Asks other members for the user events that this one lacks, and answers their questions. */
 export class EventRepair {
   own: OwnRun | undefined;
   readonly #context: SerfContext;

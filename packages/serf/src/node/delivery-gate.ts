@@ -41,7 +41,7 @@ const DEFAULT_HELD_LIMIT = 8_192;
 const HELD_BYTES_LIMIT = 8 * 1_048_576;
 const DEFAULT_HOLD_MS = 1_000;
 
-/** See the head of this file. */
+/** Holds events back until the snapshot's lines about them are written. */
 export class DeliveryGate<Event> {
   readonly #record: DeliveryRecord;
   readonly #deliver: (event: Event) => void;

@@ -66,7 +66,7 @@ export interface LiveSerfParts {
   resolve(text: string, signal: AbortSignal | undefined): Promise<readonly JoinTarget[]>;
 }
 
-/** See the head of this file. */
+/** A member that runs in this thread. */
 export class LiveSerf implements LocalSerf {
   readonly #core: Serf;
   readonly #driver: LiveSerfParts["driver"];

@@ -14,7 +14,7 @@ const SHORTEST_PAUSE_MS = 1_000;
 /** How long it takes to read what has waited in the sockets. */
 const BACKLOG_MS = 150;
 
-/** See the head of this file. */
+/** Says whether a query may have waited too long because this member was paused. */
 export class PauseWatch {
   #lastCallMs = -Infinity;
   #pauseMs = 0;

@@ -70,7 +70,7 @@ interface MemberEntry<Member extends TaggedMember> {
   readonly instances: readonly Instance<Member>[];
 }
 
-/** See the top of the file. Every `nowMs` is monotonic milliseconds. */
+/** All services of a cluster, and which instances get traffic. Every `nowMs` is monotonic milliseconds. */
 export class Catalogue<
   Member extends TaggedMember = TaggedMember,
 > implements CatalogueView<Member> {

@@ -11,7 +11,7 @@ import type { ServiceEntry } from "./traffic-rule.ts";
 /** How many instances a reader tries at most. */
 export const TRIED_LIMIT = 64;
 
-/** See the top of the file. */
+/** Which instances of failed members are being tried, and what the tries have shown. */
 export class ConnectionTries<Member extends TaggedMember> {
   /** The services that have nothing better. */
   readonly #needy = new Set<ServiceEntry<Member>>();

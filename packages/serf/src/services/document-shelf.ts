@@ -23,7 +23,7 @@ interface Slot extends MissingDocument {
 /** How much a reader keeps of all documents together, in bytes. Other members decide their sizes. */
 export const SHELF_BYTES_LIMIT = 67_108_864;
 
-/** See the top of the file. */
+/** The announced documents by their hash, within a limit of bytes. */
 export class DocumentShelf {
   readonly #slots = new Map<string, Slot>();
   readonly #missing = new Set<Slot>();

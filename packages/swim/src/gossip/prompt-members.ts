@@ -9,7 +9,7 @@
  * reference counts its pings from 1 and would need decades to reach that bit. If we are wrong about a member,
  * some news is sent twice or waits for a regular round.
  *
- * Benefit: a leave is known to all 8 members after 19 ms instead of 470.
+ * Benefit: among prompt members a leave does not wait. docs/bench/cluster.md has the figures.
  */
 import type { CoreContext } from "../core-context.ts";
 import { chooseRows } from "../core/random-choice.ts";

@@ -21,7 +21,7 @@ export interface ClusterWaitOptions {
   readonly onTimeout?: () => void;
 }
 
-/** See the head of this file. */
+/** Waits until a member has met another one, or has waited long enough. */
 export class ClusterWait {
   /** Rejects if the member is closed before it is ready. Nobody has to wait for it. */
   readonly ready: Promise<void>;

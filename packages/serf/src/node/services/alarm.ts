@@ -1,7 +1,7 @@
 /** A timer that is set to a time, again and again. */
 import type { Clock } from "@x/swim/node";
 
-/** See the top of the file. */
+/** Calls one function at the time to which it was last set. */
 export class Alarm {
   readonly #clock: Clock;
   readonly #ring: () => void;

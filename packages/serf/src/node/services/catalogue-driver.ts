@@ -33,7 +33,7 @@ export interface CatalogueDriverOptions extends DocumentSource {
   readonly warn: (text: string) => void;
 }
 
-/** See the top of the file. @internal */
+/** Gives a catalogue its documents, the results of its tries, and the time. @internal */
 export class CatalogueDriver<Member extends TaggedMember> {
   readonly #catalogue: Catalogue<Member>;
   readonly #options: CatalogueDriverOptions;

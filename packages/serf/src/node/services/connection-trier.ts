@@ -38,7 +38,7 @@ export interface ConnectionTrierOptions {
   readonly onFirstSuccess: () => void;
 }
 
-/** See the top of the file. */
+/** Tries the instances that a catalogue asks for, and tells it the results. */
 export class ConnectionTrier<Member extends TaggedMember> {
   readonly #catalogue: Catalogue<Member>;
   readonly #options: ConnectionTrierOptions;

@@ -51,7 +51,7 @@ interface Attempts {
   hasAskedOwnAgent: boolean;
 }
 
-/** See the top of the file. */
+/** Asks members for the documents that a catalogue misses, at a limited rate. */
 export class DocumentFetcher<Member extends TaggedMember> {
   readonly #catalogue: Catalogue<Member>;
   readonly #options: DocumentFetcherOptions;

@@ -17,7 +17,7 @@ const LOOK_MS = 100;
 type WatchedSerf = Pick<RunningSerf, "localMember" | "members" | "memberRevision"> &
   Partial<Pick<Serf, "watchMembers">>;
 
-/** See the top of the file. @internal */
+/** Watches a running member's list, and hands on the members that have changed. @internal */
 export class MemberNewsFeed {
   readonly #serf: WatchedSerf;
   readonly #onNews: (news: MemberNews<Member>) => void;

@@ -45,7 +45,7 @@ const FINAL_VALUES = [
   "stats",
 ];
 
-/** See the head of this file. */
+/** Passes each call to the thread in which the member runs. */
 export class ThreadSerf implements LocalSerf {
   readonly clock: Clock = systemClock;
   readonly keys: KeyManager;

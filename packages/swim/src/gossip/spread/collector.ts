@@ -2,15 +2,14 @@
  * The *collector*: one member that sends the events of all, while there are many.
  *
  * A single event goes along the ring at once, which takes one datagram for each member. At a hundred events
- * per second that would be five times the traffic of the plain protocol. So from about sixteen a second on,
+ * per second that would be several times the traffic of rounds alone. So from about sixteen a second on,
  * each member sends its events only to the first member in the ring. That one gathers them for a moment and
  * sends them along the ring together. The more there are, the longer it gathers, up to a limit.
  *
- * If the collector crashes or stalls, no events come along the ring. Then regular rounds bring them, as in the
- * plain protocol, until the collector is suspected and the next member in the ring takes over.
+ * If the collector crashes or stalls, no events come along the ring. Then regular rounds and the repair bring
+ * them, until the collector is suspected and the next member in the ring takes over.
  *
- * Benefit, in a simulation with 16 members that send 100 events per second together: 983 datagrams per member
- * and minute instead of 4,936, and 1,020 in the plain protocol. All have received an event after 67 ms (median).
+ * Benefit: many events share each datagram. docs/bench/cluster.md has the figures.
  */
 import { NewsRate } from "./news-rate.ts";
 

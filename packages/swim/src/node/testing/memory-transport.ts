@@ -36,7 +36,7 @@ interface Backlog {
   readonly timers: (() => void)[];
 }
 
-/** See the head of this file. */
+/** A transport whose datagrams and streams stay in memory. */
 export class MemoryTransport implements Transport {
   readonly localEndpoint: Endpoint;
   readonly simulation: TransportSimulation;

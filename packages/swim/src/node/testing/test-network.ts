@@ -50,7 +50,7 @@ const DEFAULT_WAIT_MS = 600_000;
 /** How long a new cluster runs before a test gets it, so that news of its joins has spread. */
 const SETTLE_MS = 2_000;
 
-/** See the head of this file. `createTestNetwork` makes one. */
+/** Runs members on a network in memory, in virtual time. `createTestNetwork` makes one. */
 export class TestNetwork<Member extends TestMember, Options> implements AsyncDisposable {
   readonly #start: (
     options: Options,

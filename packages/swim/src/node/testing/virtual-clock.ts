@@ -9,7 +9,7 @@ const { setImmediate, setTimeout } = timers;
 
 const FILE_REQUEST = /^(FSReq|CloseReq)/;
 
-/** See the head of this file. */
+/** A clock whose timers fire when a test advances it. */
 export class VirtualClock implements Clock {
   readonly #timers = new TimerTable();
   #nowMs = 0;

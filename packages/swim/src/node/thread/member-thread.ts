@@ -63,7 +63,7 @@ const BEATS_PER_LIMIT = 8;
 const ANSWER_WAIT_LIMIT = 30;
 const ANSWER_WAIT_MS = 1_000;
 
-/** See the head of this file. */
+/** Starts the thread of a member, and carries calls to it and their results back. */
 export class MemberThread {
   readonly #parts: MemberThreadParts;
   readonly #worker: Worker;
