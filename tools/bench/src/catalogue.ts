@@ -1,6 +1,6 @@
 /**
  * `npm run bench:catalogue`: measures what DNS and `/v1/services` cost one real agent in a large cluster
- * whose members change, and writes the table of `docs/gateway.md`.
+ * whose members change, and writes the table of `docs/bench/gateway.md`.
  *
  * With a commit as its argument it measures that release instead, and writes nothing.
  */
@@ -43,7 +43,7 @@ const catalogue = `${table([["", ...MEMBER_COUNTS.map((count) => `${shown(count)
 
 \`npm run bench:catalogue\` measured this on ${today()} on ${machine()}: one real agent with HTTP and DNS, and members that exist only as messages to it. Each has ${SERVICES_PER_MEMBER} services, and a service has ${INSTANCES_PER_SERVICE} instances. The share is that of the whole agent. ${spread}`;
 console.log(catalogue);
-if (commit === undefined) await writeBlocks("docs/gateway.md", { catalogue });
+if (commit === undefined) await writeBlocks("docs/bench/gateway.md", { catalogue });
 
 async function measure(memberCount: number): Promise<readonly string[]> {
   const [httpPort, dnsPort] = [await freePort(), await freePort()];

@@ -1,6 +1,6 @@
 /**
  * `npm run bench:gateway`: measures HTTP and DNS of an installed agent, in turns with RPC calls to the
- * same agent and with dnsmasq, and writes the table of `docs/gateway.md`.
+ * same agent and with dnsmasq, and writes the table of `docs/bench/gateway.md`.
  *
  * Needs Debian's `dnsperf` and `dnsmasq-base`.
  */
@@ -43,11 +43,11 @@ try {
   ];
   const gateway = `${table(rows)}
 
-An idle agent needs ${moreMib.toFixed(0)} MiB more memory with HTTP and DNS than [without them](bench/cluster.md#start-and-memory).
+An idle agent needs ${moreMib.toFixed(0)} MiB more memory with HTTP and DNS than [without them](cluster.md#start-and-memory).
 
 \`npm run bench:gateway\` measured this on ${today()} on ${machine()}: the installed package on loopback, medians of ${ROUND_COUNT} rounds in turns. \`dnsperf\` asks for one address. HTTP and RPC each have ${CLIENT_COUNT} connections, with one request at a time on each.`;
   console.log(gateway);
-  await writeBlocks("docs/gateway.md", { gateway });
+  await writeBlocks("docs/bench/gateway.md", { gateway });
 } finally {
   await agent.kill();
 }

@@ -7,7 +7,7 @@
  *
  * `--table services`: the requests that a site loses on a bad day, with our agents, with the
  * reference's and `serf check`, and with Consul if it is installed (tools/interop/conda-forge.yml).
- * `--write` puts this table into docs/services.md.
+ * `--write` puts this table into docs/bench/bad-day.md.
  *
  *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
  *     npm run faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
@@ -93,7 +93,7 @@ if (chosenDisturbances.length > 0) {
   console.log(`${tables}\n\n${results.machine}\n`);
   if (consul !== undefined) {
     const source = `Measured on ${today()} on ${results.machine}, with ${consul}. The three sites ran at the same time.`;
-    await writeBlocks("docs/services.md", { "bad-day": `${tables}\n\n${source}` });
+    await writeBlocks("docs/bench/bad-day.md", { "bad-day": `${tables}\n\n${source}` });
   }
 }
 console.log(`Logs of all members: ${folder}`);

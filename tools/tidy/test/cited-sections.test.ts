@@ -72,14 +72,41 @@ describe("the reference pages", () => {
   });
 });
 
+/** A page without its blocks of code. */
+function proseOf(path: string): string {
+  return readFileSync(join(root, path), "utf8").replaceAll(/```[\s\S]*?```/g, "");
+}
+
+/** The anchors that GitHub gives the headings of a page. */
+function anchorsOf(path: string): string[] {
+  return [...proseOf(path).matchAll(/^#+ (.+)$/gm)].map(([, heading = ""]) =>
+    heading
+      .toLowerCase()
+      .replaceAll(/[^\p{L}\p{N}_ -]/gu, "")
+      .replaceAll(" ", "-"),
+  );
+}
+
 describe("links in the docs", () => {
   it("lead to files that exist", () => {
     const broken: string[] = [];
     for (const path of files("*.md")) {
-      const text = readFileSync(join(root, path), "utf8").replaceAll(/```[\s\S]*?```/g, "");
-      for (const [, target = ""] of text.matchAll(/\]\(([^)\s#]+)(?:#[^)]*)?\)/g)) {
+      for (const [, target = ""] of proseOf(path).matchAll(/\]\(([^)\s#]+)(?:#[^)]*)?\)/g)) {
         if (/^[a-z]+:/.test(target)) continue;
         if (!existsSync(join(root, dirname(path), target))) broken.push(`${path}: ${target}`);
+      }
+    }
+
+    expect(broken).toEqual([]);
+  });
+
+  it("lead to headings that exist", () => {
+    const broken: string[] = [];
+    for (const path of files("*.md")) {
+      const links = proseOf(path).matchAll(/\]\(([\w./-]+\.md)?#([^)]+)\)/g);
+      for (const [, target, anchor = ""] of links) {
+        const page = target === undefined ? path : join(dirname(path), target);
+        if (!anchorsOf(page).includes(anchor)) broken.push(`${path}: ${page}#${anchor}`);
       }
     }
 
