@@ -48,7 +48,7 @@ describe.skipIf(!has("bash"))("serf completion bash", () => {
   }
 
   it("completes the names of commands", () => {
-    expect(offers("re")).toEqual(["reachability", "reload", "render"]);
+    expect(offers("re")).toEqual(["reachability", "register", "reload", "render"]);
     expect(offers("k")).toEqual(["keygen", "keys"]);
     expect(offers("")).toEqual(expect.arrayContaining(["doctor", "event", "version"]));
   });

@@ -292,8 +292,8 @@ describe("NodeDriver on sockets", () => {
     await until(() => core.timeoutCount === 1);
 
     expect(timersWaiting).toBe(1);
-    // Its first, earlier deadline and the last one: at most two timers for a hundred calls.
-    expect(driver.loopDelay.sampleCount).toBeLessThanOrEqual(2);
+    // Its first, earlier deadline and the last one. A timer that Node fires a little early is set again.
+    expect(driver.loopDelay.sampleCount).toBeLessThanOrEqual(4);
   });
 
   it("reads received data before timeouts after the process was blocked", async () => {
