@@ -90,6 +90,15 @@ function linkSources(markdown: MarkdownIt): void {
   });
 }
 
+/** Keeps Vue from running a template's `{{ … }}` in inline code, which would leave the page empty. */
+function keepBraces(markdown: MarkdownIt): void {
+  markdown.core.ruler.push("keep-braces", ({ tokens }) => {
+    for (const token of tokens.flatMap(({ children }) => children ?? [])) {
+      if (token.type === "code_inline") token.attrSet("v-pre", "");
+    }
+  });
+}
+
 export default {
   title: "Serf in TypeScript",
   description: "Cluster membership, failure detection, events, queries and network coordinates.",
@@ -105,7 +114,12 @@ export default {
   cacheDir: "./.vitepress/cache",
   cleanUrls: true,
   rewrites: { "README.md": "index.md", ":folder(.*)/README.md": ":folder/index.md" },
-  markdown: { config: linkSources },
+  markdown: {
+    config(markdown: MarkdownIt): void {
+      linkSources(markdown);
+      keepBraces(markdown);
+    },
+  },
   themeConfig: {
     search: {
       provider: "local",
