@@ -2,7 +2,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, describe, it, onTestFinished } from "vitest";
+import { afterAll, describe, it, type onTestFinished } from "vitest";
 import { AgentGroup, type AgentProcess, allList, freePort, until } from "../src/agent-process.ts";
 import { EventRecorder } from "../src/event-recorder.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
@@ -125,7 +125,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
     writeFileSync(awayFile, "# cluster: 7 0\n");
     writeFileSync(otherFile, `# cluster: 7 0\n${runs.join("")}event-clock: 5\n`);
     const http = `127.0.0.1:${await freePort()}`;
-    const handler = "-event-handler=user-events-lost=echo reload after $SERF_EVENT";
+    const handler = "-event-handler=user-events-lost=echo reload after $SERF_LOST_COUNT";
     const flags = [`-snapshot=${awayFile}`, `-http-addr=${http}`, "-log-level=debug", handler];
     const away = await group.start(ours, { node: "away", flags });
     const beside = RunningProgram.serf(ours, [
@@ -150,7 +150,7 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
     });
 
     await away.sees("Lost user events: an unknown number did not arrive");
-    await away.sees("reload after user-events-lost");
+    await away.sees("reload after unknown");
     for (const stream of streams)
       await stream.sees(/event: gap\ndata: .*"lost":null,"reason":"missed"/);
     test

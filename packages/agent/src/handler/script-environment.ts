@@ -40,6 +40,8 @@ export function scriptEnvironment(event: EventOrLoss, self: Member): Record<stri
   } else if (event.kind === "query") {
     variables["SERF_QUERY_NAME"] = withoutNul(event.name);
     variables["SERF_QUERY_LTIME"] = String(event.lamportTime);
+  } else if (event.kind === "user-events-lost") {
+    variables["SERF_LOST_COUNT"] = String(event.lostCount ?? "unknown");
   }
   return variables;
 }

@@ -109,6 +109,8 @@ export class EventRepair {
     const partner = this.#living(message.from);
     const { cluster } = message.kind === "summary" ? message : message.lineage;
     if (partner === undefined || cluster === 0) return;
+    // A question may overtake the answer to our first join, before which our events do not count as sent.
+    if (message.kind === "question" && this.#context.firstMeeting.atMs === undefined) return;
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
     const paidMs = this.#partners.get(partner.name) ?? nowMs;
     this.#partners.delete(partner.name);

@@ -4,6 +4,7 @@
  *
  * Deviation: the reference leaves at once, and drops the events in its queue.
  */
+import { MEETING_MS } from "../core/first-meeting.ts";
 import { ROUND_MS } from "../events/event-repair.ts";
 import type { UserEvents } from "../events/user-event.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -31,7 +32,10 @@ export function handOver(
     const laterCount = pace.sentCount - acceptedCount;
     const openCount = Math.max(0, repair.unconfirmedCount - Math.max(0, laterCount));
     const partner = openCount > 0 ? repair.choosePartner() : undefined;
-    const isCutOff = queues.isAlone && (firstMeeting.isAwaited || registry.failed.size > 0);
+    const isLast = registry.presentCount - registry.leaving.size <= 1;
+    // A member that has just appeared may be one of ours, which has not spoken yet.
+    const mayFindPartner = isLast || nowMs - registry.lastMetMs < MEETING_MS;
+    const isCutOff = mayFindPartner && (firstMeeting.isAwaited || registry.failed.size > 0);
     const unconfirmedCount = partner !== undefined || isCutOff ? openCount : 0;
     const isSent = laterCount > 0 || (laterCount === 0 && !queues.hasFreshEvents);
     if (acceptedCount === 0 || (isSent && large.isDone && unconfirmedCount === 0)) {

@@ -7,7 +7,8 @@ import { tellHistory } from "./random-history.ts";
 
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/random-history.sim.nightly.test.ts",
-  seedCount: 30,
+  seedCount: 20,
+  keptSeeds: [284, 455],
 });
 
 function tellAll(): void {

@@ -190,7 +190,7 @@ export class FiveSentences {
     const nowhere = sent.filter(
       (one) =>
         one.name !== EQUAL &&
-        witnesses.some(({ reader }) => isMeantFor(reader, one)) &&
+        witnesses.some(({ joinedMs }) => joinedMs <= sentMs(one) && sentMs(one) < Infinity) &&
         [...one.holders.keys()].every((holder) => holder === life),
     );
     if (nowhere.length > unsentCount) {
