@@ -53,7 +53,11 @@ done
 redis config rewrite
 
 mkdir -p /etc/systemd/system/redis-server.service.d
-printf '[Service]\nExecStartPre=+%s/before-start.sh\n' "$folder" > /etc/systemd/system/redis-server.service.d/serf.conf
+cat > /etc/systemd/system/redis-server.service.d/serf.conf <<END
+[Service]
+ExecStartPre=+$folder/before-start.sh
+ExecStopPost=+$folder/after-stop.sh
+END
 systemctl daemon-reload
 
 systemctl stop redis-sentinel

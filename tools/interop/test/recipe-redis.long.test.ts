@@ -225,18 +225,19 @@ describe.skipIf(!canRun)("the Redis recipe", { timeout: 2 * FAILOVER_MS }, () =>
     const lost = await lostIn("crash", async (primary) => {
       await primary.crash();
       await hasMovedFrom(primary);
-      await primary.shell("systemctl start redis-server; systemctl start redis-sentinel");
+      await primary.shell("systemctl start redis-sentinel; systemctl start redis-server");
       await primary.startAgent();
     });
 
     expect(lost.dns).toBeLessThan(10);
   });
 
-  it("survives a primary that returns at once without its data", async () => {
-    const lost = await lostIn("empty return", (primary) =>
-      primary.shell(
-        "systemctl kill redis-server; rm -r /var/lib/redis/*; systemctl start redis-server",
-      ),
+  it.each([
+    ["empty return", "rm -r /var/lib/redis/*"],
+    ["return with less data", "truncate -s 0 /var/lib/redis/appendonlydir/*.incr.aof"],
+  ])("survives a primary that restarts at once: %s", async (fault, damage) => {
+    const lost = await lostIn(fault, (primary) =>
+      primary.shell(`systemctl kill redis-server; ${damage}; systemctl start redis-server`),
     );
 
     expect(lost.dns).toBeLessThan(10);

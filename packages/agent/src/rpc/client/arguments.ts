@@ -36,8 +36,9 @@ export function payloadOf(name: string, value: unknown): Uint8Array | null {
 export function tagsOf(name: string, value: unknown): Readonly<Record<string, string>> {
   const isObject = typeof value === "object" && value !== null && !Array.isArray(value);
   if (!isObject) throw fault(name, value, "an object or a Map");
-  const entries: readonly (readonly [unknown, unknown])[] =
-    types.isMap(value) ? [...value] : Object.entries(value);
+  const entries: readonly (readonly [unknown, unknown])[] = types.isMap(value)
+    ? [...value]
+    : Object.entries(value);
   return Object.fromEntries(
     entries.map(([tag, text]) => [String(tag), textOf(`${name}[${JSON.stringify(tag)}]`, text)]),
   );
