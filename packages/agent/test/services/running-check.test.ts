@@ -1,4 +1,4 @@
-import { mkdtempSync, readFileSync, rmSync } from "node:fs";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer, type RequestListener, type Server } from "node:http";
 import { type AddressInfo, createServer as createTcpServer } from "node:net";
 import { tmpdir } from "node:os";
@@ -196,6 +196,19 @@ describe.runIf(process.platform === "linux")("a script check", () => {
     ["kill -9 $$", "critical: signal: killed"],
   ])("takes `%s` for %s", async (script, result) => {
     expect(await firstResult({ script })).toBe(result);
+  });
+
+  it("dates the failure of a standby by that failure", async () => {
+    const file = join(folder, "role");
+    writeFileSync(file, "standby");
+    const check = start({ script: `cat ${file}; exit 2`, interval: "20ms" });
+    await check.firstResult;
+    const standbyMs = check.sinceMs;
+
+    writeFileSync(file, "refused");
+    await until(() => check.output.startsWith("refused"));
+
+    expect(check.sinceMs).toBeGreaterThan(standbyMs);
   });
 
   it("runs `args` without reading them as a command", async () => {

@@ -2,7 +2,13 @@
 import type { CheckState } from "@x/serf/services";
 import type { CheckSettings, Probe } from "../definitions/check-definition.ts";
 import { CheckRules } from "./check-rules.ts";
-import { failedResult, type ProbeResult, type ProbeRun, runProbe } from "./probes.ts";
+import {
+  failedResult,
+  isStandbyOutput,
+  type ProbeResult,
+  type ProbeRun,
+  runProbe,
+} from "./probes.ts";
 
 /** After a first failure, the next run comes after this share of the interval. */
 const CONFIRM_RATIO = 0.25;
@@ -72,11 +78,13 @@ export class RunningCheck {
     const result = await this.#probe();
     if (this.#isClosed) return;
     const { state } = this;
-    if (result.state !== this.#last.state) this.#lastSinceMs = Date.now();
+    // A standby is critical on purpose, so its failure begins only when it stops saying that.
+    const isOtherRole = isStandbyOutput(result.output) !== isStandbyOutput(this.#last.output);
+    if (result.state !== this.#last.state || isOtherRole) this.#lastSinceMs = Date.now();
     this.#last = result;
     this.#rules = rules;
     if (result.state !== undefined) rules.observe(result.state);
-    if (this.state !== state) this.#sinceMs = this.#lastSinceMs;
+    if (this.state !== state || isOtherRole) this.#sinceMs = this.#lastSinceMs;
     const nextMs = startMs + periodMs * (rules.hasFirstFailure ? CONFIRM_RATIO : 1);
     const next = (): void => void this.#runAndPlan(this.definition.intervalMs);
     this.#timer = setTimeout(next, Math.max(0, nextMs - performance.now()));
