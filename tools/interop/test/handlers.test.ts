@@ -32,7 +32,7 @@ const strangeTags = {
 /** One run of the script. */
 interface Run {
   readonly kind: string;
-  /** `SERF_…` variables, but for Lamport times and the two that are ours alone. */
+  /** `SERF_…` variables, but for Lamport times and those that are ours alone. */
   readonly variables: Readonly<Record<string, string>>;
   readonly input: string;
 }
@@ -58,7 +58,9 @@ function readRuns(file: string): Run[] {
     const kind = all["SERF_EVENT"] ?? "";
     expect(all[`SERF_${kind.toUpperCase()}_LTIME`] ?? "1").toMatch(/^[1-9]\d*$/);
     const variables = Object.fromEntries(
-      pairs.filter(([name]) => !/_LTIME$|^SERF_SELF_(IP|PORT)$|^SERF_EVENT$/.test(name)).sort(),
+      pairs
+        .filter(([name]) => !/_LTIME$|^SERF_SELF_(IP|PORT|RPC_ADDR)$|^SERF_EVENT$/.test(name))
+        .sort(),
     );
     return { kind, variables, input };
   });
