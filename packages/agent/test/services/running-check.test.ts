@@ -206,7 +206,7 @@ describe.runIf(process.platform === "linux")("a script check", () => {
     const standbyMs = check.sinceMs;
 
     writeFileSync(file, "refused");
-    await until(() => check.output.includes("refused"));
+    await until("it fails", () => check.output.includes("refused"));
 
     expect(check.sinceMs).toBeGreaterThan(standbyMs);
   });
