@@ -35,6 +35,10 @@ jobs:
             run: SIM_SEEDS=1000 npx vitest run packages/swim/test/simulation packages/serf/test/simulation tools/simulate/test/every-fault.sim.test.ts --testTimeout=3600000
           - what: the promise about events from 200 seeds
             run: npx vitest run event-promise.sim.nightly
+          - what: whole histories of events from 500 seeds
+            run: npx vitest run random-history.sim.nightly
+          - what: every earlier release replaced by this one, and back
+            run: apt-get update -qq && apt-get install -y -qq serf iproute2 dnsmasq-base && npx vitest run replacement.nightly
           - what: a day of churn
             run: npx vitest run day.nightly
           - what: plain joins from a hundred seeds
