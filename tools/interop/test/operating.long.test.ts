@@ -3,9 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { AgentGroup, freePort, runCommand } from "../src/agent-process.ts";
+import { AgentGroup, runCommand } from "../src/agent-process.ts";
 import { ourProgram, referenceProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
+import { WebService } from "../src/web-service.ts";
 
 const ours = ourProgram();
 const reference = referenceProgram();
@@ -81,7 +82,10 @@ describe("an operator", () => {
   });
 
   it("reads a warning of Node as JSON", async () => {
-    const check = { http: `https://127.0.0.1:${await freePort()}/` };
+    // Node warns when TLS begins, so something must accept the connection.
+    const web = await WebService.start("web");
+    onTestFinished(() => web.close());
+    const check = { http: `https://127.0.0.1:${web.port}/` };
     write({ log_format: "json", services: [{ name: "web", port: 443, check }] });
     const words = ["agent", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0", `-config-file=${path}`];
     const env = { NODE_TLS_REJECT_UNAUTHORIZED: "0" };
