@@ -171,7 +171,7 @@ describe("runAgentProgram", () => {
 
   it("can be ended while it still joins", async () => {
     // Takes connections and never says a word.
-    const silent = createServer();
+    const silent = createServer((socket) => socket.on("error", () => {}));
     await new Promise<void>((resolve) => silent.listen(0, "127.0.0.1", resolve));
     const { port } = silent.address() as AddressInfo;
     const world = new FakeWorld();

@@ -1,4 +1,4 @@
-import { execFileSync } from "node:child_process";
+import { execFileSync, spawnSync } from "node:child_process";
 import { join } from "node:path";
 
 /**
@@ -17,10 +17,19 @@ export function writeCertificate(
   const input = execFileSync("openssl", [...words, ...names, "-keyout", httpKeyFile], {
     stdio: "pipe",
   });
-  const signing = ["x509", "-req", "-copy_extensions", "copy", "-days", String(days)];
+  const signing = ["x509", "-req", "-copy_extensions", "copy", ...validity(days)];
   execFileSync("openssl", [...signing, "-key", httpKeyFile, "-out", httpCertFile], {
     input,
     stdio: "pipe",
   });
   return { httpCertFile, httpKeyFile };
+}
+
+/** Newer versions of OpenSSL refuse negative days, and older ones take no dates. */
+function validity(days: number): readonly string[] {
+  const { stderr, stdout } = spawnSync("openssl", ["x509", "-help"], { encoding: "utf8" });
+  if (days > 0 || !`${stdout}${stderr}`.includes("-not_after")) return ["-days", String(days)];
+  const date = (inDays: number): string =>
+    new Date(Date.now() + inDays * 86_400_000).toISOString().replaceAll(/[-:T]|\.\d+/g, "");
+  return ["-not_before", date(days - 1), "-not_after", date(days)];
 }
