@@ -40,14 +40,14 @@ export interface ReplacementOutcome {
  * Runs the programs one after the other as the same member, with the same flags and files. Each
  * changes a tag, which the neighbour must see at once, and gets one event from it.
  *
- * @param awaitsFailure - each program starts only when the neighbour has seen the last one fail.
+ * @param options.awaitsFailure - each program starts only when the neighbour has seen the last one fail.
  * @throws {Error} naming the step that the neighbour did not follow.
  */
 export async function replaceInTurn(
   reference: Program,
   programs: readonly Program[],
   { family, flags }: Addressing,
-  awaitsFailure = false,
+  { awaitsFailure = false, hasKeyringFile = true } = {},
 ): Promise<ReplacementOutcome> {
   await using network = await PodNetwork.start(family);
   const [watcher, pod] = [await network.addPod(1), await network.addPod(2)];
@@ -78,7 +78,7 @@ export async function replaceInTurn(
       `-join=${host(1)}:7946`,
       `-snapshot=${file("snapshot")}`,
       `-tags-file=${file("tags")}`,
-      `-keyring-file=${file("keyring")}`,
+      hasKeyringFile ? `-keyring-file=${file("keyring")}` : `-encrypt=${KEY}`,
       `-event-handler=user=echo "$SERF_USER_EVENT $SERF_TAG_STEP" >>${file("handled")}`,
     ]);
     if (step > 0 && !awaitsFailure) {
@@ -99,5 +99,8 @@ export async function replaceInTurn(
 }
 
 function hasStarted({ output }: PodProcess): Promise<void> {
-  return until("the agent has started", () => output().includes("Log data will now stream in"));
+  const isUp = (): boolean => output().includes("Log data will now stream in");
+  return until("the agent has started", isUp).catch((cause: unknown) => {
+    throw new Error(`the agent has not started: ${output()}`, { cause });
+  });
 }

@@ -26,7 +26,9 @@ describe.skipIf(!canRun).concurrent("a replaced agent", { timeout: 240_000 }, ()
   it("ours, HashiCorp's, ours, each after the last has failed", async ({ expect }) => {
     const programs = [ourProgram(), reference, ourProgram()];
 
-    const { handled, neighbourLog } = await replaceInTurn(reference, programs, byDefault, true);
+    const { handled, neighbourLog } = await replaceInTurn(reference, programs, byDefault, {
+      awaitsFailure: true,
+    });
 
     expect(handled).toEqual(EACH_EVENT_ONCE);
     expect(neighbourLog).not.toContain("Conflicting address");

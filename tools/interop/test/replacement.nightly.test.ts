@@ -15,8 +15,10 @@ describe.skipIf(!canRun).each(["38cab67", "c1e7e54", "e206de5"])("%s and today's
   describe.each([false, true])("after a failure: %s", { timeout: 240_000 }, (awaitsFailure) => {
     it.concurrent.for(Object.entries(ADDRESSINGS))("%s", async ([, addressing], { expect }) => {
       const programs = [earlier, ourProgram(), earlier];
+      // The agent of 38cab67 refuses every keyring file.
+      const options = { awaitsFailure, hasKeyringFile: commit !== "38cab67" };
 
-      const { handled } = await replaceInTurn(reference, programs, addressing, awaitsFailure);
+      const { handled } = await replaceInTurn(reference, programs, addressing, options);
 
       expect(handled).toEqual(["event-0 0", "event-1 1", "event-2 2"]);
     });
