@@ -184,6 +184,19 @@ describe("findings about addresses", () => {
     expect(brief({ network: moved })).toEqual([]);
   });
 
+  it("name a blocked port as a cause where nothing answers, but not where connections are refused", () => {
+    const about = (tcp: "unanswered" | "refused") =>
+      find({ paths: [path(b), path(c), path({ ...d, status: "failed" }, { udp: "lost", tcp })] });
+
+    expect(about("unanswered")).toMatchObject([
+      {
+        problem: "d is down or cut off: the machine is off, or port 7946 is blocked on the way.",
+        fix: expect.stringContaining("open port 7946 for TCP and UDP") as string,
+      },
+    ]);
+    expect(JSON.stringify(about("refused"))).not.toMatch(/blocked|open port/);
+  });
+
   it("show a member that only the snapshot knows as missing", () => {
     const paths = [path(b), path(member("db", 5, { status: "missing" }), { tcp: "refused" })];
 

@@ -74,7 +74,7 @@ describe("findings about services", () => {
     const first = (tags: Host["tags"]) => problems({ ...dead, tags }, ...users)[0];
 
     expect(first({ "service.redis": "6379:passing" })).toMatch(
-      /^b is down: .* No instance of redis is usable.$/,
+      /^b is down or cut off: .* No instance of redis is usable.$/,
     );
     expect(first({})).toMatch(/^The services cart/);
   });

@@ -156,15 +156,31 @@ function downFinding({ services }: Examination, group: Group, serf: AgentCommand
     lost.length === 0
       ? ""
       : ` No instance of ${someNames(lost.map(({ name }) => name))} is usable.`;
-  const problem = `${names} ${paths.length === 1 ? "is" : "are"} ${isMissing ? "missing" : "down"}: ${isStopped ? "the machine runs, but no agent" : "the machine is off, or cannot be reached"}.${none}`;
+  // From here, a machine that is off looks the same as one whose firewall drops the agent's port.
+  const port = paths[0]?.member.port;
+  const [state, cause, help] = isStopped
+    ? ["down", "the machine runs, but no agent", `start the agent of ${names}`]
+    : [
+        "down or cut off",
+        `the machine is off, or port ${port} is blocked on the way`,
+        `start the machine of ${names}, or open port ${port} for TCP and UDP`,
+      ];
+  const problem = `${names} ${paths.length === 1 ? "is" : "are"} ${isMissing ? "missing" : state}: ${cause}.${none}`;
   const since = isMissing ? "It is in the snapshot, and was not seen since the start. " : "";
   const evidence = `${since}${isStopped ? "Connections are refused" : "Nothing answers"} at ${places}.`;
   const listed = paths.slice(0, COMMAND_LIMIT);
-  const fix = lost.some(({ instances }) => instances.some((each) => each.serving && isTheirs(each)))
-    ? remedy(restartWith(), `on ${names}: it still gets traffic, which force-leave would end`)
+  const getsTraffic = lost.some(({ instances }) =>
+    instances.some((each) => each.serving && isTheirs(each)),
+  );
+  const unblock = isStopped ? "" : `; if its agent runs, open port ${port} for TCP and UDP`;
+  const fix = getsTraffic
+    ? remedy(
+        restartWith(),
+        `on ${names}: it still gets traffic, which force-leave would end${unblock}`,
+      )
     : remedy(
         listed.map((path) => serf("force-leave", [], path.member.name)),
-        `here, if it is gone for good; otherwise start the ${isStopped ? "agent" : "machine"} of ${names}`,
+        `here, if it is gone for good; otherwise ${help}`,
       );
   return { kind: "unreachable-address", member, problem, evidence, fix };
 }
