@@ -79,6 +79,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "rpc/server/session",
     ],
   },
+  "packages/cli": { folders: ["format", "commands"] },
   "apps/dashboard": { folders: ["style", "source", "source/http", "model", "map", "view"] },
 };
 
