@@ -12,7 +12,7 @@ import type { Outage } from "@x/simulator";
 import { Keyring } from "@x/swim";
 import type { Aead } from "@x/swim/wire";
 import type { Coordinate } from "@x/vivaldi";
-import type { Happening, MemberRecord } from "@x/dashboard/source";
+import type { Happening, SourceMember } from "@x/dashboard/source";
 import { knownTo, knowsAll } from "./known-members.ts";
 import { plannedMember, roundTrips } from "./network-plan.ts";
 import type { LabSetup } from "./worker-messages.ts";
@@ -241,7 +241,7 @@ export class LabCluster {
 }
 
 /** A member, as an agent would list it. */
-export function recordOf(member: Member): MemberRecord {
+export function recordOf(member: Member): SourceMember {
   const { endpoint, name, status, tags, versions } = member;
   return {
     name,

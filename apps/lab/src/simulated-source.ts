@@ -4,7 +4,7 @@ import type {
   ClusterSource,
   KeyChange,
   KeyResult,
-  MemberRecord,
+  SourceMember,
   Question,
   SourceObserver,
 } from "@x/dashboard/source";
@@ -159,7 +159,7 @@ export class SimulatedSource implements ClusterSource {
 }
 
 /** What a gateway would list. A record has its port in its address. */
-function servicesOn(members: readonly MemberRecord[]): readonly ServiceJson[] {
+function servicesOn(members: readonly SourceMember[]): readonly ServiceJson[] {
   const catalogue = plainCatalogue(
     members.map((member) => ({ ...member, address: member.address.replace(/:\d+$/, "") })),
   );

@@ -6,7 +6,7 @@ import type {
   Happening,
   KeyChange,
   KeyResult,
-  MemberRecord,
+  SourceMember,
   Question,
 } from "@x/dashboard/source";
 
@@ -53,7 +53,7 @@ export interface LabState {
 
 export type News =
   | { readonly kind: "state"; readonly state: LabState }
-  | { readonly kind: "members"; readonly members: readonly MemberRecord[]; readonly atMs: number }
+  | { readonly kind: "members"; readonly members: readonly SourceMember[]; readonly atMs: number }
   | { readonly kind: "happened"; readonly happening: Happening }
   | { readonly kind: "coordinates"; readonly coordinates: ReadonlyMap<string, Coordinate> }
   | { readonly kind: "figures"; readonly figures: AgentFigures; readonly atMs: number }

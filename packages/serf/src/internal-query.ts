@@ -14,7 +14,7 @@ import { INTERNAL_QUERY_PREFIX } from "./queries/query-parameters.ts";
 import type { DeliveredQuery } from "./queries/query-responder.ts";
 import type { SerfContext } from "./serf-context.ts";
 import type { QueryEvent } from "./serf-event.ts";
-import { type MemberRecord, WireStatus } from "./wire/message.ts";
+import { type ConflictMember, WireStatus } from "./wire/message.ts";
 import { encodeSerfMessage } from "./wire/message-codec.ts";
 
 const KEY_OPERATIONS = Object.keys(KEY_QUERIES) as KeyOperation[];
@@ -67,7 +67,7 @@ export class InternalQueries {
     if (disputed === this.#context.name) return;
     this.#context.report({ kind: "conflict-query-received", name: disputed });
     const entry = this.#context.registry.find(disputed);
-    const member = entry === undefined ? undefined : memberRecord(entry);
+    const member = entry === undefined ? undefined : conflictMember(entry);
     query.reply.answer(encodeSerfMessage({ kind: "conflict-response", member }), nowMs);
   }
 }
@@ -90,7 +90,7 @@ function eventOf({ message, payload, reply }: DeliveredQuery, nowMs: number): Qu
   };
 }
 
-function memberRecord(entry: RegistryEntry): MemberRecord {
+function conflictMember(entry: RegistryEntry): ConflictMember {
   const { name, swimMember, status, member } = entry;
   return {
     name,

@@ -13,7 +13,7 @@ import type {
   Happening,
   MemberHappening,
   MemberHappeningKind,
-  MemberRecord,
+  SourceMember,
   SourceObserver,
 } from "../source/cluster-source.ts";
 import { FigureHistory } from "./figure-history.ts";
@@ -35,8 +35,8 @@ const CONDITION_AFTER: Partial<Record<MemberHappeningKind, Condition>> = {
 const NO_PROTOCOL = { min: 0, max: 0, version: 0 };
 
 /** What a list says about a member, or the status about one that is missing. */
-type Listed = Omit<MemberRecord, "status"> & {
-  readonly status: MemberRecord["status"] | "missing";
+type Listed = Omit<SourceMember, "status"> & {
+  readonly status: SourceMember["status"] | "missing";
 };
 
 interface Change {
@@ -115,7 +115,7 @@ export class ClusterModel implements SourceObserver {
     this.#changed();
   }
 
-  membersListed(members: readonly MemberRecord[], atMs: number): void {
+  membersListed(members: readonly SourceMember[], atMs: number): void {
     const listed = new Set<string>();
     for (const record of members) {
       listed.add(record.name);

@@ -1,6 +1,6 @@
 /** A member as the page shows it. */
 import type { Coordinate } from "@x/vivaldi";
-import type { MemberRecord } from "../source/cluster-source.ts";
+import type { SourceMember } from "../source/cluster-source.ts";
 
 /** `missing`: the agent knew the member before its own restart, and has not heard of it since. */
 export type Condition = "failed" | "missing" | "suspect" | "leaving" | "alive" | "left";
@@ -20,7 +20,7 @@ export interface MemberView {
   readonly name: string;
   readonly address: string;
   readonly tags: Readonly<Record<string, string>>;
-  readonly protocol: MemberRecord["protocol"];
+  readonly protocol: SourceMember["protocol"];
   readonly condition: Condition;
   readonly sinceMs: number;
   /** False if the member was already in this condition when the page was opened. */

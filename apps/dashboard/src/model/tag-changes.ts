@@ -1,8 +1,8 @@
 /** Says what a change of tags means, above all for services. Its event has only the new tags. */
 import { instancesOf, readDocumentTag, shownState } from "@x/serf/services";
-import type { MemberHappening, MemberRecord } from "../source/cluster-source.ts";
+import type { MemberHappening, SourceMember } from "../source/cluster-source.ts";
 
-type Tags = MemberRecord["tags"];
+type Tags = SourceMember["tags"];
 
 export class TagChanges {
   /** The tags of each member at its last event. */
@@ -10,7 +10,7 @@ export class TagChanges {
   /** Its tags in the first list. Later lists may already show what the next event will tell. */
   readonly #listed = new Map<string, Tags>();
 
-  listed({ name, tags }: MemberRecord): void {
+  listed({ name, tags }: SourceMember): void {
     if (!this.#listed.has(name)) this.#listed.set(name, tags);
   }
 

@@ -12,7 +12,7 @@ import type { Coordinate } from "@x/vivaldi";
 export type MemberStatus = "alive" | "leaving" | "left" | "failed" | "none";
 
 /** A member, with the fields of `serf members -format=json`. */
-export interface MemberRecord {
+export interface SourceMember {
   readonly name: string;
   /** IP address and port, as in commands. */
   readonly address: string;
@@ -42,7 +42,7 @@ export interface MemberHappening {
   readonly atMs: number;
   readonly names: readonly string[];
   /** The members after the change, if the source knows them. */
-  readonly members?: readonly MemberRecord[];
+  readonly members?: readonly SourceMember[];
   /** What has changed, such as "web is critical". */
   readonly detail?: string | undefined;
 }
@@ -99,7 +99,7 @@ export type Connection =
 export interface SourceObserver {
   connectionChanged(connection: Connection): void;
   /** The complete list with members of every status. It replaces the list before. */
-  membersListed(members: readonly MemberRecord[], atMs: number): void;
+  membersListed(members: readonly SourceMember[], atMs: number): void;
   /** All services, without the outputs of checks. It replaces the list before. */
   servicesListed(services: readonly ServiceJson[]): void;
   /** `isPast`: the event is older than the list, so it does not change a status. */

@@ -4,7 +4,7 @@ import { entryText } from "../../src/model/entry-text.ts";
 import { memberFilter } from "../../src/model/member-filter.ts";
 import { troublesOf } from "../../src/model/services.ts";
 import { caveatsOf, serviceSummaryOf } from "../../src/model/summary.ts";
-import type { MemberRecord } from "../../src/source/cluster-source.ts";
+import type { SourceMember } from "../../src/source/cluster-source.ts";
 import { record, servicesJson } from "../support/member-records.ts";
 
 const passing = { tags: { "service.web": "80:passing" } };
@@ -14,7 +14,7 @@ const standby = { tags: { ...critical.tags, "serf.withheld": "web:standby" } };
 const held = { tags: { ...critical.tags, "serf.withheld": "web:held" } };
 const database = { tags: { role: "db" } };
 
-function modelOf(...members: readonly Partial<MemberRecord>[]): ClusterModel {
+function modelOf(...members: readonly Partial<SourceMember>[]): ClusterModel {
   const model = new ClusterModel();
   const listed = members.map((more, index) => record(`m${index}`, more));
   model.membersListed(listed, 1_000);
@@ -23,7 +23,7 @@ function modelOf(...members: readonly Partial<MemberRecord>[]): ClusterModel {
 }
 
 describe("the services of the page", () => {
-  it.each<[string | undefined, Partial<MemberRecord>[]]>([
+  it.each<[string | undefined, Partial<SourceMember>[]]>([
     [undefined, [{}]],
     ["web is up.", [passing, drained, { ...passing, status: "left" }]],
     ["Both services are up.", [passing, database]],
@@ -40,7 +40,7 @@ describe("the services of the page", () => {
   });
 
   const failed = { ...passing, status: "failed" } as const;
-  it.each<[Partial<MemberRecord>[], string[]]>([
+  it.each<[Partial<SourceMember>[], string[]]>([
     [
       [drained, failed, critical, passing],
       ["m2 critical", "m1 failed", "m0 draining"],

@@ -1,7 +1,7 @@
 import { Catalogue, type ServiceJson, serviceJson, type TaggedMember } from "@x/serf/services";
-import type { MemberRecord } from "../../src/source/cluster-source.ts";
+import type { SourceMember } from "../../src/source/cluster-source.ts";
 
-export function record(name: string, more: Partial<MemberRecord> = {}): MemberRecord {
+export function record(name: string, more: Partial<SourceMember> = {}): SourceMember {
   return {
     name,
     address: "10.0.0.1:7946",
@@ -13,7 +13,7 @@ export function record(name: string, more: Partial<MemberRecord> = {}): MemberRe
 }
 
 /** `m0`, `m1`, … */
-export function records(count: number): readonly MemberRecord[] {
+export function records(count: number): readonly SourceMember[] {
   return Array.from({ length: count }, (_, index) => record(`m${index}`));
 }
 

@@ -34,7 +34,7 @@ import type {
   KeyRequestMessage,
   KeyResponseMessage,
   LeaveIntentMessage,
-  MemberRecord,
+  ConflictMember,
   QueryMessage,
   QueryResponseMessage,
   RelayMessage,
@@ -63,7 +63,7 @@ const uint32 = unsigned(0xffff_ffff);
 const optionalBytes = optional(bytes);
 
 const member = optional(
-  record<MemberRecord>({
+  record<ConflictMember>({
     name: ["Name", text],
     address: ["Addr", optionalBytes],
     port: ["Port", uint16],

@@ -112,8 +112,8 @@ export interface QueryResponseMessage {
 /** Wire values of a member's status. Source: Serf specification §3.8. */
 export const WireStatus = { none: 0, alive: 1, leaving: 2, left: 3, failed: 4 } as const;
 
-/** A member as the answering member knows it. */
-export interface MemberRecord {
+/** The holder of a disputed name, as the answering member knows it. */
+export interface ConflictMember {
   readonly name: string;
   /** Raw IP as known to the answering member; `undefined` = nil. */
   readonly address: Uint8Array | undefined;
@@ -133,7 +133,7 @@ export interface MemberRecord {
 export interface ConflictResponseMessage {
   readonly kind: "conflict-response";
   /** `undefined`: the answering member does not know the name. */
-  readonly member: MemberRecord | undefined;
+  readonly member: ConflictMember | undefined;
 }
 
 /** Payload of the key queries. */

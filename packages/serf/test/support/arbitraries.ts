@@ -1,7 +1,7 @@
 /** Random values of every shape the codecs know. */
 import { decodeName } from "@x/swim/wire";
 import fc from "fast-check";
-import type { MemberRecord, SerfMessage } from "../../src/wire/message.ts";
+import type { ConflictMember, SerfMessage } from "../../src/wire/message.ts";
 
 export const lamportTime = fc.bigInt({ min: 0n, max: 2n ** 64n - 1n });
 
@@ -25,7 +25,7 @@ const mapOf = <Value>(value: fc.Arbitrary<Value>): fc.Arbitrary<Map<string, Valu
 const optional = <Value>(value: fc.Arbitrary<Value>): fc.Arbitrary<Value | undefined> =>
   fc.option(value, { nil: undefined });
 
-const memberRecord: fc.Arbitrary<MemberRecord> = fc.record({
+const conflictMember: fc.Arbitrary<ConflictMember> = fc.record({
   name,
   address: optionalBytes,
   port: uint16,
@@ -86,7 +86,7 @@ export const simpleMessage: fc.Arbitrary<SerfMessage> = fc.oneof(
     flags: uint32,
     payload: optionalBytes,
   }),
-  fc.record({ kind: fc.constant("conflict-response"), member: optional(memberRecord) }),
+  fc.record({ kind: fc.constant("conflict-response"), member: optional(conflictMember) }),
   fc.record({ kind: fc.constant("key-request"), key: optionalBytes }),
   fc.record({
     kind: fc.constant("key-response"),

@@ -1,7 +1,7 @@
 /** The vectors recorded from the reference, and their values in our shapes. */
 import { readFileSync } from "node:fs";
 import type { QueryFilter } from "../../src/wire/filter-codec.ts";
-import type { MemberRecord, RecentUserEvents, SerfMessage } from "../../src/wire/message.ts";
+import type { ConflictMember, RecentUserEvents, SerfMessage } from "../../src/wire/message.ts";
 import { decodeSerfMessage } from "../../src/wire/message-codec.ts";
 
 type Json = null | boolean | number | string | readonly Json[] | { readonly [key: string]: Json };
@@ -175,7 +175,7 @@ function slotOf(value: Json): RecentUserEvents | undefined {
   return { lamportTime: time(slot["LTime"]), events };
 }
 
-function memberOf(body: JsonRecord): MemberRecord {
+function memberOf(body: JsonRecord): ConflictMember {
   return {
     name: textOf(body["Name"]),
     address: bytesOf(body["Addr"]),

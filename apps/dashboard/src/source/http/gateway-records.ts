@@ -14,7 +14,7 @@ import type {
   Happening,
   KeyResult,
   MemberHappeningKind,
-  MemberRecord,
+  SourceMember,
   MemberStatus,
 } from "../cluster-source.ts";
 
@@ -33,7 +33,7 @@ const MEMBER_EVENTS: readonly string[] = [
   "member-partition-healed",
 ];
 
-export function readMembers(answer: unknown): readonly MemberRecord[] {
+export function readMembers(answer: unknown): readonly SourceMember[] {
   return listOf(fieldsOf(answer)["members"]).map(readMember);
 }
 
@@ -152,7 +152,7 @@ export function readKeyResult(answer: unknown): KeyResult {
   };
 }
 
-function readMember(item: unknown): MemberRecord {
+function readMember(item: unknown): SourceMember {
   const fields = fieldsOf(item);
   const protocol = fieldsOf(fields["protocol"]);
   const status = textOf(fields["status"]);

@@ -4,17 +4,11 @@ import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import type { CertificateDates } from "../../config/certificate-dates.ts";
 import type { WriteFault } from "../../config/written-file.ts";
 import type { Readiness } from "../../readiness.ts";
+import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { LogLine } from "./log-lines.ts";
 
-/** A member, as far as the doctor needs it. */
-export interface SeenMember {
-  readonly name: string;
-  readonly address: string;
-  readonly port: number;
-  /** As in `serf members`, or `missing` for a member that only the snapshot knows. */
-  readonly status: string;
-  readonly tags: Readonly<Record<string, string>>;
-}
+/** What the doctor needs of a member. One that only the snapshot knows has the status `missing`. */
+export type SeenMember = Pick<RpcMember, "name" | "address" | "port" | "status" | "tags">;
 
 /**
  * What became of a TCP connection.
