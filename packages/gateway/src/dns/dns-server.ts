@@ -2,6 +2,7 @@
 import { isIP } from "node:net";
 import { joinHostPort } from "@x/agent/flags";
 import { RpcError } from "@x/agent/rpc-client";
+import { TokenBucket } from "@x/swim";
 import { addressBytes } from "@x/swim/wire";
 import type { ClusterCatalogue, GatewayAgent } from "../agent/gateway-agent.ts";
 import { trustedCatalogue } from "../agent/trusted-list.ts";
@@ -151,10 +152,8 @@ class Answers {
 }
 
 function seldom(say: (text: string) => void): (text: string) => void {
-  let saidMs = Number.NEGATIVE_INFINITY;
+  const lines = new TokenBucket(1_000 / LINE_PAUSE_MS, { burst: 1 });
   return (text) => {
-    if (performance.now() - saidMs < LINE_PAUSE_MS) return;
-    saidMs = performance.now();
-    say(text);
+    if (lines.take(performance.now())) say(text);
   };
 }

@@ -1,6 +1,9 @@
 /**
  * Limits the answers over UDP to other networks. Anybody can forge the sender of a datagram, and
  * so direct long answers at somebody else.
+ *
+ * It counts per second instead of using a `TokenBucket` for each network. So it can forget all
+ * networks each second: forged senders can neither fill its memory, nor push out a victim's count.
  */
 import { addressBytes, canonicalAddress } from "@x/swim/wire";
 import { dnsLimits } from "./dns-limits.ts";

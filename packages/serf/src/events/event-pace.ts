@@ -10,9 +10,8 @@
  * An event that is held back gets its Lamport time only when it leaves, and is delivered here only then.
  *
  * Deviation: the reference accepts events at any rate, and drops what it cannot send.
- *
- * Source: the virtual scheduling of the generic cell rate algorithm, ITU-T I.371.
  */
+import { TokenBucket } from "@x/swim";
 import { eventBytes } from "../core/event-bytes.ts";
 import { SerfError } from "../errors.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -58,8 +57,11 @@ export class EventPace {
   readonly #backlog = new Set<OwnEvent>();
   #backlogBytes = 0;
   readonly #waiters: (() => void)[] = [];
-  /** When the events of all members are paid for. */
-  #clusterPaidMs = -Infinity;
+  /** Pays for the events of all members. A token is a millisecond of cost. */
+  readonly #cluster = new TokenBucket(1_000, {
+    burst: BURST_MS,
+    debtLimit: LONGEST_DEBT_MS - BURST_MS,
+  });
   /** When our last event is paid for from our own part of the rate. */
   #ownPaidMs = -Infinity;
 
@@ -96,8 +98,7 @@ export class EventPace {
 
   /** Another member has sent an event. */
   note(event: OwnEvent, nowMs: number): void {
-    const paidMs = Math.max(this.#clusterPaidMs, nowMs) + this.#costMs(event);
-    this.#clusterPaidMs = Math.min(paidMs, nowMs + LONGEST_DEBT_MS);
+    this.#cluster.charge(this.#costMs(event), nowMs);
   }
 
   /** Drops what waits. @returns how many events that were. */
@@ -113,7 +114,7 @@ export class EventPace {
     const { firstMeeting, queues, registry } = this.#context;
     if (nowMs < firstMeeting.holdsUntilMs) return false;
     if (!queues.isAlone) {
-      const isInTime = this.#clusterPaidMs - nowMs < BURST_MS || this.#ownPaidMs <= nowMs;
+      const isInTime = this.#cluster.left(nowMs) > 0 || this.#ownPaidMs <= nowMs;
       if (!isInTime || !this.#outlet.accepts(event)) return false;
       this.note(event, nowMs);
       this.#ownPaidMs = nowMs + this.#costMs(event) * registry.presentCount;

@@ -59,12 +59,11 @@ export class EventRepair {
   readonly #context: SerfContext;
   readonly #runs: Runs;
   readonly #order: EventOrder;
-  /** The members of ours that have spoken to us lately, the latest last, and when our answers to each are paid for. */
-  readonly #partners = new Map<string, number>();
+  /** The members of ours that have spoken to us lately, the latest last, each with its budget of answers. */
+  readonly #partners = new Map<string, TokenBucket>();
+  readonly #sharedBudget = answerBudget(BYTES_PER_SECOND);
   readonly #writeTokens = new TokenBucket(COMPARISONS_PER_SECOND);
   readonly #readTokens = new TokenBucket(COMPARISONS_PER_SECOND);
-  /** When the answers to all together are paid for. */
-  #paidMs = -Infinity;
   /** For each incomplete run: its `end` a round ago, and the `end` that it has tried to reach for `rounds`. */
   #gaps = new Map<Run, { lastEnd: number; goal: number; rounds: number }>();
   #isWatching = false;
@@ -112,12 +111,17 @@ export class EventRepair {
     // A question may overtake the answer to our first join, before which our events do not count as sent.
     if (message.kind === "question" && this.#context.firstMeeting.atMs === undefined) return;
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
-    const paidMs = this.#partners.get(partner.name) ?? nowMs;
+    const budget = this.#partners.get(partner.name) ?? answerBudget(MEMBER_BYTES_PER_SECOND);
     this.#partners.delete(partner.name);
-    setBounded(this.#partners, partner.name, paidMs, PARTNER_LIMIT);
+    setBounded(this.#partners, partner.name, budget, PARTNER_LIMIT);
     if (message.kind === "summary") return this.#compare(message, partner, nowMs);
     this.meet(message.lineage, nowMs);
-    if (message.kind === "question") return this.#answer(message, partner, nowMs);
+    if (message.kind === "question") {
+      if (nowMs < Math.max(budget.paidMs, this.#sharedBudget.paidMs)) return;
+      const bytes = this.#send(partner, this.#answerTo(message, nowMs), nowMs);
+      budget.charge(bytes, nowMs);
+      return this.#sharedBudget.charge(bytes, nowMs);
+    }
     for (const report of message.runs) {
       this.#order.learn(report, nowMs);
       if (report.id === this.own?.run.id) this.#confirm(this.own, report, nowMs);
@@ -207,20 +211,15 @@ export class EventRepair {
     this.#send(partner, question, nowMs);
   }
 
-  #answer(question: QuestionMessage, partner: SwimMember, nowMs: number): void {
+  #answerTo(question: QuestionMessage, nowMs: number): AnswerMessage {
     const { lineage, name: from } = this.#context;
-    const paidMs = Math.max(nowMs, this.#partners.get(partner.name) ?? nowMs);
-    if (Math.max(paidMs, this.#paidMs) > nowMs + ROUND_MS) return;
-    const answer: AnswerMessage = {
+    return {
       kind: "answer",
       from,
       lineage: lineage.report("answer", nowMs),
       runs: this.#reportsFor(question, nowMs).slice(0, RUN_LIMIT),
       events: this.#eventsIn(question.wanted, nowMs),
     };
-    const costMs = 1_000 * this.#send(partner, answer, nowMs);
-    this.#paidMs = Math.max(this.#paidMs, nowMs) + costMs / BYTES_PER_SECOND;
-    this.#partners.set(partner.name, paidMs + costMs / MEMBER_BYTES_PER_SECOND);
   }
 
   /** On the wanted runs, and on those of which the asker knows less. */
@@ -286,6 +285,11 @@ export class EventRepair {
     else swim.sendReliable(partner, encoded, nowMs, () => {});
     return encoded.length;
   }
+}
+
+/** Saves up the bytes of one round at most. */
+function answerBudget(bytesPerSecond: number): TokenBucket {
+  return new TokenBucket(bytesPerSecond, { burst: (bytesPerSecond * ROUND_MS) / 1_000 });
 }
 
 /** The numbers before `end` that are missing. */

@@ -16,6 +16,7 @@
  *
  * Source: Serf specification §3.3, §8.5, §9.
  */
+import { TokenBucket } from "@x/swim";
 import type { SerfContext } from "../serf-context.ts";
 import type { RecentUserEvents, UserEventMessage } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
@@ -45,8 +46,9 @@ export class LargeEvents {
   #waitingBytes = 0;
   /** The round that the next one waits for. */
   #round: Round | undefined;
-  /** The next round may start at this time, so that the average stays below `BYTES_PER_SECOND`. */
-  #earliestStartMs = 0;
+  /** The next round waits until the last one is paid for. All its bytes count from its start. */
+  readonly #traffic = new TokenBucket(BYTES_PER_SECOND, { burst: 0 });
+  #roundStartMs = 0;
 
   constructor(context: SerfContext) {
     this.#context = context;
@@ -87,10 +89,10 @@ export class LargeEvents {
   }
 
   #planRound(nowMs: number): void {
-    const dueMs = Math.max(nowMs, this.#earliestStartMs);
+    const dueMs = Math.max(nowMs, this.#traffic.paidMs);
     this.#context.timers.set(dueMs, (atMs) => {
       // Answers that came meanwhile count as traffic too, and may have moved the start.
-      if (atMs < this.#earliestStartMs) this.#planRound(atMs);
+      if (atMs < this.#traffic.paidMs) this.#planRound(atMs);
       else if (this.#events.length > 0) this.#startRound(atMs);
     });
   }
@@ -114,7 +116,7 @@ export class LargeEvents {
       .filter(({ status }) => status === "alive" || status === "leaving")
       .map((entry) => entry.name)
       .filter((other) => other !== name);
-    this.#earliestStartMs = nowMs;
+    this.#roundStartMs = nowMs;
     this.#round = { state, targets, runningCount: 0 };
     this.#proceed(this.#round, nowMs);
   }
@@ -146,8 +148,7 @@ export class LargeEvents {
     round.runningCount += 1;
     this.#context.swim.sendState({ name, endpoint }, round.state, nowMs, ({ replyBytes }) => {
       round.runningCount -= 1;
-      const bytes = EXCHANGE_BYTES + round.state.length + replyBytes;
-      this.#earliestStartMs += (bytes / BYTES_PER_SECOND) * 1_000;
+      this.#traffic.charge(EXCHANGE_BYTES + round.state.length + replyBytes, this.#roundStartMs);
       // A shutdown ends every exchange, and no new one may start.
       if (this.#context.state !== "shutdown") this.#proceed(round, this.#context.nowMs);
     });

@@ -6,6 +6,7 @@
  * ordinary requests in a large cluster. Expensive requests also share one allowance, so that many of
  * them in a row do not keep the process from answering pings.
  */
+import { TokenBucket } from "@x/swim";
 import {
   compileRe2,
   DEFAULT_EXPRESSION_COST_LIMIT,
@@ -27,32 +28,12 @@ const MS_PER_COST_UNIT = 0.01;
 /** The clock is read after this much work at worst, about 10 ms: instructions times characters. */
 const WORK_BETWEEN_READINGS = 100_000;
 
-/** The processor time that expensive requests share. */
-export class FilterAllowance {
-  readonly #nowMs: () => number;
-  #leftMs = SHARED_MS;
-  #refilledMs = 0;
-
-  constructor(nowMs: () => number = () => performance.now()) {
-    this.#nowMs = nowMs;
-  }
-
-  /** Adds what the time since the last call has earned. */
-  refill(): void {
-    const nowMs = this.#nowMs();
-    this.#leftMs = Math.min(SHARED_MS, this.#leftMs + (nowMs - this.#refilledMs) * SHARED_RATIO);
-    this.#refilledMs = nowMs;
-  }
-
-  /** @returns whether that much was left. */
-  take(ms: number): boolean {
-    const isEnough = ms <= this.#leftMs;
-    this.#leftMs = Math.max(0, this.#leftMs - ms);
-    return isEnough;
-  }
+/** The milliseconds of processor time that expensive requests share. A refused one empties it, and leaves no debt. */
+export function filterAllowance(): TokenBucket {
+  return new TokenBucket(1_000 * SHARED_RATIO, { burst: SHARED_MS, debtLimit: 0 });
 }
 
-let allowanceOfProcess: FilterAllowance | undefined;
+let allowanceOfProcess: TokenBucket | undefined;
 
 /** Make one for each request, and use it without waiting in between. */
 export class RequestFilters {
@@ -61,12 +42,17 @@ export class RequestFilters {
   #workSinceReading = 0;
   #lastReading: NodeJS.CpuUsage | undefined;
   #freeMs = FREE_MS;
-  readonly #allowance: FilterAllowance;
+  readonly #allowance: TokenBucket;
+  /** A request earns nothing while it runs. */
+  readonly #startMs: number;
 
   /** @param allowance - default: one for the whole process. */
-  constructor(allowance: FilterAllowance = (allowanceOfProcess ??= new FilterAllowance())) {
+  constructor(
+    allowance: TokenBucket = (allowanceOfProcess ??= filterAllowance()),
+    nowMs: number = performance.now(),
+  ) {
     this.#allowance = allowance;
-    allowance.refill();
+    this.#startMs = nowMs;
   }
 
   /**
@@ -111,7 +97,10 @@ export class RequestFilters {
   #pay(ms: number): void {
     const sharedMs = ms - this.#freeMs;
     this.#freeMs = Math.max(0, -sharedMs);
-    if (sharedMs > 0 && !this.#allowance.take(sharedMs)) {
+    if (sharedMs <= 0) return;
+    const leftMs = this.#allowance.left(this.#startMs);
+    this.#allowance.charge(sharedMs, this.#startMs);
+    if (sharedMs > leftMs) {
       throw new Re2Error(
         "this filter and recent ones take too long: make it simpler, or try later",
       );

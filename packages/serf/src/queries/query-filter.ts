@@ -14,7 +14,7 @@
 import { WireError } from "@x/swim/wire";
 import { setBounded } from "../core/bounded-map.ts";
 import type { Tags } from "../member.ts";
-import type { FilterBudget } from "./filter-budget.ts";
+import type { PayForWork } from "./filter-budget.ts";
 import {
   compileRe2,
   DEFAULT_EXPRESSION_BYTES_LIMIT,
@@ -89,7 +89,7 @@ export class QueryFilterMatcher {
    * @param name - this member's name, compared byte for byte.
    * @param onUnreadable - called with the reason, in the reference's words, if a filter cannot be
    *   applied. The result is then `false`.
-   * @param budget - pays for the work that is really done.
+   * @param pay - pays for the work that is really done.
    * @throws {FilterBudgetSpent} if the budget does not allow a decision.
    */
   matches(
@@ -97,10 +97,10 @@ export class QueryFilterMatcher {
     name: string,
     tags: Tags,
     onUnreadable?: (problem: string) => void,
-    budget?: FilterBudget,
+    pay?: PayForWork,
   ): boolean {
     try {
-      return this.#passesAll(filters ?? [], name, tags, budget);
+      return this.#passesAll(filters ?? [], name, tags, pay);
     } catch (error) {
       if (!(error instanceof UnreadableFilter)) throw error;
       onUnreadable?.(error.message);
@@ -112,7 +112,7 @@ export class QueryFilterMatcher {
     filters: readonly Uint8Array[],
     name: string,
     tags: Tags,
-    budget: FilterBudget | undefined,
+    pay: PayForWork | undefined,
   ): boolean {
     let workLeft = this.#limits.work;
     for (const encoded of filters) {
@@ -123,7 +123,7 @@ export class QueryFilterMatcher {
       }
       const value = Object.hasOwn(tags, filter.tag) ? (tags[filter.tag] ?? "") : "";
       const pattern = filter.expression;
-      const payer = isPlainPattern(pattern) ? undefined : budget;
+      const payer = isPlainPattern(pattern) ? undefined : pay;
       const costLimit = workLeft / WORK_PER_COMPILE_UNIT;
       const cached = runExpression(pattern, () => this.#expression(pattern, costLimit, payer));
       const { expression } = cached;
@@ -138,36 +138,28 @@ export class QueryFilterMatcher {
   }
 
   /** @throws {Re2Error} if the pattern does not compile. Then nothing is cached. */
-  #expression(
-    pattern: string,
-    costLimit: number,
-    budget: FilterBudget | undefined,
-  ): CachedExpression {
+  #expression(pattern: string, costLimit: number, pay: PayForWork | undefined): CachedExpression {
     const known = this.#cache.get(pattern);
     this.#cache.delete(pattern);
     const isFresh = known !== undefined && known.charactersLeft > 0;
-    const cached = isFresh ? known : this.#compile(pattern, costLimit, budget);
+    const cached = isFresh ? known : this.#compile(pattern, costLimit, pay);
     setBounded(this.#cache, pattern, cached, this.#limits.cachedExpressions);
     return cached;
   }
 
-  #compile(pattern: string, costLimit: number, budget: FilterBudget | undefined): CachedExpression {
+  #compile(pattern: string, costLimit: number, pay: PayForWork | undefined): CachedExpression {
     const bytesLimit = this.#limits.expressionBytes;
-    budget?.spend(Math.min(pattern.length, bytesLimit) * WORK_PER_ESTIMATED_CHARACTER);
-    const beforeCompile = (cost: number): void => budget?.spend(cost * WORK_PER_COMPILE_UNIT);
+    pay?.(Math.min(pattern.length, bytesLimit) * WORK_PER_ESTIMATED_CHARACTER);
+    const beforeCompile = (cost: number): void => pay?.(cost * WORK_PER_COMPILE_UNIT);
     const expression = compileRe2(pattern, { bytesLimit, costLimit, beforeCompile });
     return { expression, charactersLeft: RETIRE_AFTER_CHARACTERS, results: new Map() };
   }
 }
 
-function testOnce(
-  cached: CachedExpression,
-  value: string,
-  budget: FilterBudget | undefined,
-): boolean {
+function testOnce(cached: CachedExpression, value: string, pay: PayForWork | undefined): boolean {
   let result = cached.results.get(value);
   if (result === undefined) {
-    budget?.spend(cached.expression.programSize * value.length);
+    pay?.(cached.expression.programSize * value.length);
     cached.charactersLeft -= value.length;
     result = cached.expression.test(value);
     cached.results.set(value, result);

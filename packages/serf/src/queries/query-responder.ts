@@ -7,7 +7,7 @@
  *
  * Source: Serf specification §10.2, §10.3; its weakness 16.
  */
-import type { NewsVerdict } from "@x/swim";
+import { TokenBucket, type NewsVerdict } from "@x/swim";
 import { type AnswerCourier, askerOf, type Asker } from "./answer-courier.ts";
 import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import { setBounded } from "../core/bounded-map.ts";
@@ -16,7 +16,7 @@ import { ownedBytes } from "../core/owned-bytes.ts";
 import { NAME_BYTES_LIMIT } from "../members/name-rules.ts";
 import { DeadlineMap } from "./deadline-map.ts";
 import { isDirect } from "./direct-query.ts";
-import { FILTER_WORK_PER_SECOND, FilterBudget, FilterBudgetSpent } from "./filter-budget.ts";
+import { FILTER_WORK_PER_SECOND, FilterBudgetSpent, payFrom } from "./filter-budget.ts";
 import { PauseWatch } from "./pause-watch.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
 import { timeoutMsOf } from "./query-parameters.ts";
@@ -66,7 +66,7 @@ export class QueryResponder {
   readonly #receiver: QueryReceiver;
   readonly #window: DedupWindow<number>;
   readonly #matcher = new QueryFilterMatcher();
-  readonly #budget = new FilterBudget(FILTER_WORK_PER_SECOND);
+  readonly #budget = new TokenBucket(FILTER_WORK_PER_SECOND);
   /** Queries that are handled as new when the asker sends them again, oldest first. */
   readonly #undecided = new Map<string, true>();
   /** The direct queries that were handled. They have no place in the window of times. */
@@ -178,9 +178,9 @@ export class QueryResponder {
         query: message.name,
         message: problem,
       });
-    this.#budget.refill(nowMs);
     try {
-      return this.#matcher.matches(message.filters, name, tags, report, this.#budget);
+      const pay = payFrom(this.#budget, nowMs);
+      return this.#matcher.matches(message.filters, name, tags, report, pay);
     } catch (error) {
       if (!(error instanceof FilterBudgetSpent)) throw error;
       // Without an ack the asker sees this member as missing, and asks it again.

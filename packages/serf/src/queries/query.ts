@@ -11,6 +11,7 @@
  * Source: Serf specification §10.1, §10.5; its weaknesses 16 to 18.
  */
 import { retransmitLimit } from "@x/gossip-broadcast";
+import { TokenBucket } from "@x/swim";
 import { SerfError } from "../errors.ts";
 import {
   argumentKinds,
@@ -27,7 +28,7 @@ import {
   isPresent,
   namesFewMembers,
 } from "./direct-query.ts";
-import { FilterBudget, FilterBudgetSpent } from "./filter-budget.ts";
+import { FilterBudgetSpent, payFrom, type PayForWork } from "./filter-budget.ts";
 import {
   isComplete,
   type OutstandingQuery,
@@ -331,7 +332,8 @@ export class Queries {
   #expected(query: string, parameters: QueryParameters): ReadonlySet<string> {
     if (parameters.probe !== undefined) return new Set(parameters.probe.names);
     try {
-      return this.#passing(query, parameters, new FilterBudget(EXPECTED_WORK_LIMIT));
+      const budget = new TokenBucket(0, { burst: EXPECTED_WORK_LIMIT });
+      return this.#passing(query, parameters, payFrom(budget, this.#context.nowMs));
     } catch (error) {
       if (!(error instanceof FilterBudgetSpent)) throw error;
       const message = "query filters need too much work to tell which members should answer";
@@ -340,7 +342,7 @@ export class Queries {
     }
   }
 
-  #passing(queryName: string, parameters: QueryParameters, budget: FilterBudget): Set<string> {
+  #passing(queryName: string, parameters: QueryParameters, pay: PayForWork): Set<string> {
     const { registry, name: self } = this.#context;
     const { filterNodes, filterTags } = parameters;
     const filters = filterTags === undefined ? undefined : encodeFilters({ tags: filterTags });
@@ -355,7 +357,7 @@ export class Queries {
       // The member that this query is about does not answer it.
       if (queryName === CONFLICT_QUERY && entry.name === self) continue;
       const { name, member } = entry;
-      if (this.#matcher.matches(filters, name, member.tags, undefined, budget)) expected.add(name);
+      if (this.#matcher.matches(filters, name, member.tags, undefined, pay)) expected.add(name);
     }
     return expected;
   }

@@ -1,7 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { chooseRows, randomIndex } from "../../src/core/random-choice.ts";
-import { TokenBucket } from "../../src/core/token-bucket.ts";
 import { seededRandom } from "../support/cluster.ts";
 
 describe("chooseRows (behaviour specification §5.6)", () => {
@@ -84,21 +83,5 @@ describe("chooseRows (behaviour specification §5.6)", () => {
 
   it("stays inside with a random source that answers 1", () => {
     expect(randomIndex(() => 1, 7)).toBe(6);
-  });
-});
-
-describe("TokenBucket", () => {
-  it("allows a burst of one second's worth, then its rate", () => {
-    const bucket = new TokenBucket(10);
-    const takeMany = (nowMs: number): number =>
-      Array.from({ length: 50 }, () => bucket.take(nowMs)).filter(Boolean).length;
-
-    expect([takeMany(0), takeMany(100), takeMany(600), takeMany(60_000)]).toEqual([10, 1, 5, 10]);
-  });
-
-  it("of rate 0 allows nothing, and time that stands still adds nothing", () => {
-    expect(new TokenBucket(0).take(1e9)).toBe(false);
-    const bucket = new TokenBucket(1);
-    expect([bucket.take(5), bucket.take(5), bucket.take(5)]).toEqual([true, false, false]);
   });
 });

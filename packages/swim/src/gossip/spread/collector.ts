@@ -11,9 +11,11 @@
  *
  * Benefit: many events share each datagram. docs/bench/cluster.md has the figures.
  */
-import { NewsRate } from "./news-rate.ts";
+import { RateMeter } from "../../core/rate-meter.ts";
 
-/** Members use the collector above this rate (`news-rate.ts`): about sixteen events per second. */
+/** The rates below are amounts of a `RateMeter` with this half-life. */
+const HALF_LIFE_MS = 500;
+/** Members use the collector above this rate: about sixteen events per second. */
 const MANY_EVENTS = 12;
 /** The collector itself begins a little earlier, because members do not see events at the same moment. */
 const COLLECTED_EVENTS = 9;
@@ -30,7 +32,7 @@ const SOME_EVENTS = 2;
 
 /** Measures the rate of events, and decides how they are sent. */
 export class Collector {
-  readonly #rate = new NewsRate(MANY_EVENTS);
+  readonly #rate = new RateMeter(HALF_LIFE_MS);
   #ringMs = -Infinity;
   #manyMs = -Infinity;
   #gatheredCount = 0;
@@ -67,7 +69,7 @@ export class Collector {
 
   /** Whether members leave their events to the collector. */
   isUsed(nowMs: number): boolean {
-    return this.#rate.isHigh(nowMs);
+    return this.#rate.amount(nowMs) > MANY_EVENTS;
   }
 
   /** Whether the collector gathers the events of all others. */

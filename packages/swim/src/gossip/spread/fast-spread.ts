@@ -136,7 +136,7 @@ export class FastSpread implements SpreadPolicy {
   }
 
   get manyChangesMs(): number {
-    return this.#changes.rate.highMs;
+    return this.#changes.lastMs;
   }
 
   /** Plans the fast round for events that must go to the whole ring: from us, or through the collector. */
@@ -202,7 +202,7 @@ export class FastSpread implements SpreadPolicy {
 
   /** New metadata goes only to our part of the ring. Other news goes to all targets: the ring may have changed. */
   #reachOf({ source, topic }: Announcement, nowMs: number): number {
-    if (topic !== "update" || source === undefined || this.#changes.rate.isHigh(nowMs)) {
+    if (topic !== "update" || source === undefined || this.#changes.areMany(nowMs)) {
       return Infinity;
     }
     return this.#ring.reachAfter(source, this.#transmissionLimit, nowMs);
@@ -224,7 +224,7 @@ export class FastSpread implements SpreadPolicy {
   #noteChange(nowMs: number): void {
     const couldLeaveGaps = this.#mayLeaveGaps;
     this.#changes.note(this.#context.table.size, nowMs);
-    this.#mayLeaveGaps = this.#context.table.size > GAP_MEMBERS && this.#changes.rate.isHigh(nowMs);
+    this.#mayLeaveGaps = this.#context.table.size > GAP_MEMBERS && this.#changes.areMany(nowMs);
     if (this.#mayLeaveGaps && !couldLeaveGaps) this.#manyChangesBegin(nowMs);
   }
 
@@ -251,7 +251,7 @@ export class FastSpread implements SpreadPolicy {
 
   /** Sends news to our targets in the ring, or events to the collector. */
   #sendRound(nowMs: number): void {
-    const hasManyChanges = this.#changes.rate.isHigh(nowMs);
+    const hasManyChanges = this.#changes.areMany(nowMs);
     // In a mass join members see different rings. So half of the transmissions are left to regular rounds.
     const limit = Math.ceil(this.#transmissionLimit / (hasManyChanges ? 2 : 1));
     // News about members gets no extra targets, because every member sends it to all of its own.

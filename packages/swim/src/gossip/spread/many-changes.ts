@@ -10,12 +10,13 @@
  *
  * Deviation: the reference always tries to compress.
  */
+import { RateMeter } from "../../core/rate-meter.ts";
 import type { TimerTable } from "../../core/timer-table.ts";
 import type { PacketSender } from "../packet-sender.ts";
-import { NewsRate } from "./news-rate.ts";
 
-/** There are many above this rate (`news-rate.ts`): about eight per second. */
+/** There are many above this amount of a `RateMeter` with this half-life: about eight per second. */
 const MANY_CHANGES = 6;
+const HALF_LIFE_MS = 500;
 /** The pause is this long for each recent piece of news. */
 const PAUSE_PER_CHANGE_MS = 2;
 /** The longest pause while the cluster does not grow, and the shortest while it does. */
@@ -28,7 +29,9 @@ const UNCOMPRESSED_MS = 1_000;
 
 /** Measures the rate of news about members. */
 export class ManyChanges {
-  readonly rate: NewsRate = new NewsRate(MANY_CHANGES);
+  /** When the last of many changes came. */
+  lastMs: number = -Infinity;
+  readonly #rate = new RateMeter(HALF_LIFE_MS);
   readonly #timers: TimerTable;
   readonly #sender: Pick<PacketSender, "mayCompress">;
   #memberCount = 0;
@@ -41,24 +44,29 @@ export class ManyChanges {
 
   /** Counts a piece of news. */
   note(memberCount: number, nowMs: number): void {
-    this.rate.note(nowMs);
+    this.#rate.note(nowMs);
+    if (this.areMany(nowMs)) this.lastMs = nowMs;
     if (memberCount > this.#memberCount) this.#grownMs = nowMs;
     this.#memberCount = memberCount;
     if (this.#sender.mayCompress) this.#switchCompression(nowMs);
   }
 
+  areMany(nowMs: number): boolean {
+    return this.#rate.amount(nowMs) > MANY_CHANGES;
+  }
+
   /** The pause between two fast rounds; 0 if there are few changes. */
   pauseMs(nowMs: number): number {
-    if (!this.rate.isHigh(nowMs)) return 0;
+    if (!this.areMany(nowMs)) return 0;
     if (nowMs - this.#grownMs > LONGEST_PAUSE_MS) {
-      return Math.min(PAUSE_PER_CHANGE_MS * this.rate.amount(nowMs), LONG_PAUSE_MS);
+      return Math.min(PAUSE_PER_CHANGE_MS * this.#rate.amount(nowMs), LONG_PAUSE_MS);
     }
     const pauseMs = Math.max(LONG_PAUSE_MS, PAUSE_PER_MEMBER_MS * this.#memberCount);
     return Math.min(pauseMs, LONGEST_PAUSE_MS);
   }
 
   #switchCompression(nowMs: number): void {
-    const againMs = this.rate.highMs + UNCOMPRESSED_MS;
+    const againMs = this.lastMs + UNCOMPRESSED_MS;
     this.#sender.mayCompress = nowMs >= againMs;
     if (nowMs < againMs) this.#timers.set(againMs, (dueMs) => this.#switchCompression(dueMs));
   }

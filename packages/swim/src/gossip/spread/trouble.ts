@@ -13,8 +13,8 @@
  *
  * Deviation: in the reference the rate of rounds never changes.
  */
+import { RateMeter } from "../../core/rate-meter.ts";
 import type { Topic } from "../news-queue.ts";
-import { NewsRate } from "./news-rate.ts";
 
 /** One incident causes at most this much news: a suspicion, two confirmations and a refutation. */
 const FEW = 4;
@@ -25,9 +25,9 @@ const LEAST_TRANSMISSIONS = 8;
 /** Counts each topic separately, so that wrong suspicions do not delay the news of a crash, nor that of a restart. */
 export class Trouble {
   readonly #rates = {
-    suspicion: new NewsRate(FEW, HALF_LIFE_MS),
-    failure: new NewsRate(FEW, HALF_LIFE_MS),
-    return: new NewsRate(FEW, HALF_LIFE_MS),
+    suspicion: new RateMeter(HALF_LIFE_MS),
+    failure: new RateMeter(HALF_LIFE_MS),
+    return: new RateMeter(HALF_LIFE_MS),
   };
   #hasSkipped = false;
 
@@ -36,12 +36,13 @@ export class Trouble {
     if (topic !== "suspicion" && topic !== "failure" && topic !== "return") return false;
     if (transmissionLimit < LEAST_TRANSMISSIONS) return false;
     this.#rates[topic].note(nowMs);
-    return this.#rates[topic].isHigh(nowMs);
+    return this.#rates[topic].amount(nowMs) > FEW;
   }
 
   /** Whether to leave out this regular round. */
   skipsRound(transmissionLimit: number, nowMs: number): boolean {
-    const isHigh = this.#rates.suspicion.isHigh(nowMs) || this.#rates.failure.isHigh(nowMs);
+    const { failure, suspicion } = this.#rates;
+    const isHigh = suspicion.amount(nowMs) > FEW || failure.amount(nowMs) > FEW;
     this.#hasSkipped = isHigh && transmissionLimit >= LEAST_TRANSMISSIONS && !this.#hasSkipped;
     return this.#hasSkipped;
   }
