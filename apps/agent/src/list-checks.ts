@@ -4,13 +4,12 @@
  */
 import { existsSync } from "node:fs";
 import type { ExaminedConfig } from "@x/agent";
+import { parseJoinAddress } from "@x/swim";
 import { checkRetryJoin } from "@x/swim/internal";
 import { isMalformedIpv4, malformedIpv4Advice } from "@x/swim/node";
 
 /** An entry of `retry_join` that is read for addresses. `file:7946` is a host called `file`. */
 const SOURCE = /^(?:file|exec):(?!\d*$)/;
-/** The host of `[name/]host[:port]`, unless it is an IPv6 address. */
-const PLAIN_HOST = /^(?:[^/]+\/)?([^:]*)(?::\d+)?$/;
 /** The first word of a handler's script, if it is a path that the shell takes as it is. */
 const SCRIPT_PATH = /^(?:[^=]*=|(?!.*=))\s*([\w.@+-]*\/[\w./@+-]+)(?:\s|$)/s;
 
@@ -36,7 +35,7 @@ function addressAdvice(entry: string): string | undefined {
     if (!(error instanceof TypeError)) throw error;
     return "write one HOST, HOST:PORT or [IPV6]:PORT in each entry";
   }
-  return isMalformedIpv4(PLAIN_HOST.exec(entry)?.[1] ?? "") ? malformedIpv4Advice : undefined;
+  return isMalformedIpv4(parseJoinAddress(entry, 0).host) ? malformedIpv4Advice : undefined;
 }
 
 /** @returns a warning for each handler whose script is a path that this machine does not have. */

@@ -1,5 +1,6 @@
 /** Parses the address on which a server listens. */
 import { isIP } from "node:net";
+import { portNumber, splitAddress } from "@x/swim/address";
 
 /** A parsed `host:port`. */
 export interface ListenAddress {
@@ -19,20 +20,15 @@ export interface ListenAddress {
  */
 export function parseListenAddress(text: string, usualPort: number): ListenAddress {
   const given = text.trim();
-  const bracketed = /^\[([^\]]+)\](?::(\d+))?$/.exec(given);
-  const plain = isIP(given) === 6 ? undefined : /^([^:[\]]*)(?::(\d+))?$/.exec(given);
-  const parts = bracketed ?? plain;
-  const host = isIP(given) === 6 ? given : (parts?.[1] ?? "");
-  const port = Number(parts?.[2] ?? usualPort);
-  const isAddress = host === "" || isIP(host) !== 0 || /^[a-zA-Z0-9.-]+$/.test(host);
-  if (given === "" || !isAddress || (parts === null && isIP(given) !== 6) || port > 65_535) {
+  const { host, port: portText } = splitAddress(given);
+  const port = portNumber(portText, usualPort);
+  const isHost =
+    host === "" ? given.startsWith(":") : isIP(host) !== 0 || /^[a-zA-Z0-9.-]+$/.test(host);
+  if (!isHost || port === undefined) {
     throw new RangeError(
       `${JSON.stringify(text)} is no address to listen on: write HOST:PORT, such as 127.0.0.1:${usualPort}`,
     );
   }
-  return { text: given, host: host || "0.0.0.0", port, isLoopback: isLoopback(host) };
-}
-
-function isLoopback(host: string): boolean {
-  return /^(127\.[\d.]+|::1|localhost)$/i.test(host);
+  const isLoopback = /^(127\.[\d.]+|::1|localhost)$/i.test(host);
+  return { text: given, host: host || "0.0.0.0", port, isLoopback };
 }

@@ -28,8 +28,11 @@ function exportsOf(file: URL): Map<string, string> {
   return found;
 }
 
+/** Entries that are internal as a whole, and say so at their head. */
+const INTERNAL = new Set(["./internal", "./address"]);
+
 const entries = Object.entries(manifest.exports).flatMap(([entry, { "@x/source": source }]) =>
-  source === undefined || entry === "./internal" ? [] : [{ entry, source }],
+  source === undefined || INTERNAL.has(entry) ? [] : [{ entry, source }],
 );
 
 describe.each(entries)("the entry $entry", ({ source }) => {

@@ -10,10 +10,11 @@
  * Source: agent specification §10.
  */
 import type { MulticastDNS, QueryPacket, RemoteInfoOutgoing, ResponsePacket } from "multicast-dns";
+import { isLinkLocal } from "@x/swim/address";
+import { AttachedNetworks } from "@x/swim/internal";
 import { joinHostPort } from "../go-text/host-port.ts";
 import { limitLines } from "../log/line-limit.ts";
 import type { LogLevel } from "../log/log-level.ts";
-import { LocalNetworks } from "./local-networks.ts";
 import { type IpFamily, multicastGroups, openMulticast } from "./mdns-sockets.ts";
 import { type Announcer, announcedHost, answersToQuery, serviceName } from "./service-records.ts";
 
@@ -47,7 +48,7 @@ export class MdnsDiscovery {
   readonly #options: MdnsOptions;
   readonly #listeners: readonly MulticastDNS[];
   readonly #askers: readonly Asker[];
-  readonly #networks = new LocalNetworks(() => performance.now());
+  readonly #networks = new AttachedNetworks();
   readonly #known = new Set<string>();
   readonly #fresh = new Set<string>();
   readonly #poll: NodeJS.Timeout;
@@ -111,9 +112,17 @@ export class MdnsDiscovery {
     source: { readonly address: string; readonly port: number },
   ): void {
     const answers = answersToQuery(packet, this.#options);
-    if (answers.length === 0 || !this.#networks.includes(source.address)) return;
+    if (answers.length === 0 || !this.#isLocal(source.address)) return;
     const target: RemoteInfoOutgoing = { address: source.address, port: source.port };
     listener.respond({ id: 0, answers } as Parameters<typeof listener.respond>[0], target);
+  }
+
+  /**
+   * Packets from other networks are ignored. Link-local senders count even if this
+   * machine has no such address. Source: RFC 6762 §11.
+   */
+  #isLocal(address: string): boolean {
+    return isLinkLocal(address) || this.#networks.has(address);
   }
 
   #ask(): void {
@@ -131,7 +140,7 @@ export class MdnsDiscovery {
     if (host === undefined || this.#known.has(host) || this.#known.size >= DISCOVERED_HOST_LIMIT) {
       return;
     }
-    if (!this.#networks.includes(source.address)) return;
+    if (!this.#isLocal(source.address)) return;
     this.#known.add(host);
     this.#fresh.add(host);
     clearTimeout(this.#quiet);

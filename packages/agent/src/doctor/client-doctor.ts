@@ -1,11 +1,11 @@
 /** The doctor beside an agent that cannot examine itself: HashiCorp's, or an older one of ours. */
+import { isLoopback } from "@x/swim/address";
 import { followServices } from "../catalogue/follow-services.ts";
 import type { RpcClient } from "../rpc/client/rpc-client.ts";
 import { findAgentProcess } from "./collect/agent-process.ts";
 import { examine, ownAddresses } from "./collect/examine.ts";
 import type { Patient } from "./collect/patient.ts";
 import { queryPaths } from "./collect/queried-paths.ts";
-import { isLoopback } from "./facts/own-networks.ts";
 import { diagnosisOf } from "./rules/diagnosis.ts";
 import type { Diagnosis } from "./rules/finding.ts";
 

@@ -1,9 +1,10 @@
 /**
- * Splits `host:port` texts as the reference does, with its error texts.
+ * The reference's rules for `host:port`, with its error texts.
  *
  * Source: agent specification §1 (address forms) and §2 (error texts).
  */
-import { isIPv4, isIPv6 } from "node:net";
+import { isIPv6 } from "node:net";
+import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/address";
 import { servicePort } from "./service-port.ts";
 
 /** The text is not an address. `message` is the reference's. */
@@ -20,7 +21,9 @@ export interface HostPort {
 }
 
 /** The default port of members. */
-export const DEFAULT_BIND_PORT = 7946;
+const DEFAULT_BIND_PORT = 7946;
+
+const MISSING_PORT = "missing port in address";
 
 /**
  * @throws {AddressError} `address X: missing port in address`, `too many colons in address`,
@@ -30,21 +33,36 @@ export const DEFAULT_BIND_PORT = 7946;
  * splitHostPort("[::1]:7946"); // => { host: "::1", port: "7946" }
  */
 export function splitHostPort(text: string): HostPort {
-  const fault = (what: string): AddressError => new AddressError(`address ${text}: ${what}`);
-  const lastColon = text.lastIndexOf(":");
-  if (lastColon < 0) throw fault("missing port in address");
-  if (text.startsWith("[")) {
-    const end = text.indexOf("]");
-    if (end < 0) throw fault("missing ']' in address");
-    if (end + 1 === text.length) throw fault("missing port in address");
-    if (end + 1 !== lastColon) {
-      throw fault(text[end + 1] === ":" ? "too many colons in address" : "missing port in address");
-    }
-    return checkBrackets(text.slice(1, end), text.slice(lastColon + 1), fault);
+  const fault = syntaxFault(text);
+  if (fault !== undefined) throw new AddressError(`address ${text}: ${fault}`);
+  const { host, port = "" } = splitAddress(text);
+  if (isMalformedIpv4(host)) {
+    throw new AddressError(
+      `lookup ${host}: no such host: an IPv4 address has four decimal numbers without leading zeros`,
+    );
   }
-  const host = text.slice(0, lastColon);
-  if (host.includes(":")) throw fault(`too many colons in address${bracketAdvice(text)}`);
-  return checkBrackets(host, text.slice(lastColon + 1), fault);
+  return { host, port };
+}
+
+/**
+ * Splits a bind or advertise address, whose port is optional.
+ *
+ * @throws {AddressError} as `splitHostPort`.
+ */
+export function splitHostOptionalPort(text: string): HostPort {
+  return splitHostPort(syntaxFault(text) === MISSING_PORT ? `${text}:${DEFAULT_BIND_PORT}` : text);
+}
+
+/** Why the text is neither `host:port` nor `[host]:port`. The order of the checks is the reference's. */
+function syntaxFault(text: string): string | undefined {
+  if (!text.includes(":")) return MISSING_PORT;
+  const isBracketed = text.startsWith("[");
+  const hostEnd = isBracketed ? text.indexOf("]") + 1 : text.indexOf(":");
+  if (isBracketed && hostEnd === 0) return "missing ']' in address";
+  if (text[hostEnd] !== ":") return MISSING_PORT;
+  if (text.includes(":", hostEnd + 1)) return `too many colons in address${bracketAdvice(text)}`;
+  if (text.includes("[", 1)) return "unexpected '[' in address";
+  return text.includes("]", isBracketed ? hostEnd : 0) ? "unexpected ']' in address" : undefined;
 }
 
 /** Explains how to write an IPv6 address that has no brackets, with or without a port. */
@@ -56,42 +74,6 @@ function bracketAdvice(text: string): string {
     ...(isIPv6(text) ? [`[${text}]`] : []),
   ];
   return forms.length === 0 ? "" : `: write ${forms.join(" or ")}`;
-}
-
-function checkBrackets(host: string, port: string, fault: (what: string) => Error): HostPort {
-  for (const bracket of ["[", "]"]) {
-    if (host.includes(bracket) || port.includes(bracket)) {
-      throw fault(`unexpected '${bracket}' in address`);
-    }
-  }
-  if (IPV4_LOOKALIKE.test(host) && !isIPv4(host)) {
-    throw new AddressError(
-      `lookup ${host}: no such host: an IPv4 address has four decimal numbers without leading zeros`,
-    );
-  }
-  return { host, port };
-}
-
-/**
- * The C library reads `010.1.2.3` as octal and `10.1.2` as 10.1.0.2, which may be another machine.
- * A name with more than ten digits, as containers have, is a host name.
- */
-const IPV4_LOOKALIKE = /^(?:0x[\da-f]+|\d{1,10})(?:\.(?:0x[\da-f]+|\d+)){0,3}\.?$/i;
-
-/**
- * Splits a bind or advertise address, whose port is optional.
- *
- * @throws {AddressError} as `splitHostPort`.
- */
-export function splitHostOptionalPort(text: string): HostPort {
-  try {
-    return splitHostPort(text);
-  } catch (error) {
-    if (!(error instanceof AddressError) || !error.message.endsWith("missing port in address")) {
-      throw error;
-    }
-    return splitHostPort(`${text}:${DEFAULT_BIND_PORT}`);
-  }
 }
 
 /**
@@ -110,7 +92,4 @@ export function parsePort(port: string): number {
   return known;
 }
 
-/** The reverse of `splitHostPort`. */
-export function joinHostPort(host: string, port: number): string {
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
-}
+export { joinHostPort };

@@ -3,7 +3,6 @@ import { once } from "node:events";
 import { decode, encode, type Packet, type Question } from "dns-packet";
 import { afterEach, describe, expect, it } from "vitest";
 import type { ResponsePacket } from "multicast-dns";
-import { LocalNetworks } from "../../src/discovery/local-networks.ts";
 import {
   DISCOVERED_HOST_LIMIT,
   MdnsDiscovery,
@@ -238,19 +237,5 @@ describe("MdnsDiscovery", () => {
       holder.close();
       holder6.close();
     }
-  });
-});
-
-describe("LocalNetworks (RFC 6762 §11)", () => {
-  it("holds what this machine's interfaces reach without a router", () => {
-    const networks = new LocalNetworks(() => 0);
-
-    expect(
-      ["127.0.0.1", "::1", "169.254.3.4", "fe80::1%eth0"].map((a) => networks.includes(a)),
-    ).toEqual([true, true, true, true]);
-    expect(["8.8.8.8", "2001:4860:4860::8888"].map((a) => networks.includes(a))).toEqual([
-      false,
-      false,
-    ]);
   });
 });

@@ -9,7 +9,8 @@ import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { endianness } from "node:os";
-import { isLoopback, type OwnNetworks } from "./own-networks.ts";
+import { isLoopback, unmappedAddress } from "@x/swim/address";
+import type { AttachedNetworks } from "@x/swim/internal";
 
 /** How often the addresses of this machine are read, in milliseconds. */
 const SCAN_MS = 5_000;
@@ -22,7 +23,7 @@ export interface UdpOptions {
   /** An IP address; `0.0.0.0` and `::` stand for all. */
   readonly address: string;
   readonly port: number;
-  readonly networks: OwnNetworks;
+  readonly networks: AttachedNetworks;
   /** Must not reject. @returns `undefined` if the datagram gets no answer. */
   readonly answer: (packet: Buffer, client: string) => Promise<Buffer | undefined>;
   readonly onError: (error: Error) => void;
@@ -97,7 +98,7 @@ export class UdpSockets {
     if (answer === undefined) return;
     const asked = isForAll ? await this.#searchAsked(client) : undefined;
     if (this.#isClosed) return;
-    const address = asked === undefined ? client.address : unmapped(client.address);
+    const address = asked === undefined ? client.address : unmappedAddress(client.address);
     // If the client is gone, there is nothing to report.
     (asked ?? receiver).send(answer, client.port, address, () => {});
   }
@@ -110,7 +111,7 @@ export class UdpSockets {
       ? loopbackPeers(port, this.#options.port)
       : this.#scan());
     await this.#add(likely);
-    const isIp6 = unmapped(address).includes(":");
+    const isIp6 = unmappedAddress(address).includes(":");
     const [only, ...others] = likely.filter((each) => each.includes(":") === isIp6);
     return only === undefined || others.length > 0 ? undefined : this.#sockets.get(only);
   }
@@ -141,10 +142,6 @@ export class UdpSockets {
     }
     return added;
   }
-}
-
-function unmapped(address: string): string {
-  return address.replace(/^::ffff:(?=\d+\.)/, "");
 }
 
 /**

@@ -8,6 +8,7 @@
  * Source: https://www.w3.org/TR/fetch-metadata/; RFC 6454 for `Origin`.
  */
 import { isIP } from "node:net";
+import { splitAddress } from "@x/swim/address";
 import { headerText, type RequestHeaders } from "./exchange.ts";
 import { HttpProblem } from "./problem.ts";
 
@@ -73,7 +74,9 @@ export function opensPage(method: string, headers: RequestHeaders): boolean {
 /** Reads a URL or `NAME:PORT`. The name is in lower case, without brackets or a last dot. */
 function siteOf(text: string): Site {
   const [, authority = ""] = /^(?:https?:\/\/)?([^/?#]*)/.exec(text.toLowerCase()) ?? [];
-  // Several colons without brackets are an IPv6 address without a port.
-  const [, bracketed, plain, port = ""] = /^(?:\[(.*)\]|([^:]*))(?::(\d*))?$/.exec(authority) ?? [];
-  return { name: (bracketed ?? plain ?? authority).replace(/\.$/, ""), port };
+  const { host, port = "" } = splitAddress(authority);
+  // What has no number as its port stays whole, so that it is not taken for an allowed name.
+  return /^\d*$/.test(port)
+    ? { name: host.replace(/\.$/, ""), port }
+    : { name: authority, port: "" };
 }

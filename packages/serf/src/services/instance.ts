@@ -1,4 +1,5 @@
 /** What an instance of a service is: the fields that its member declares, and what readers add. */
+import { joinHostPort } from "@x/swim/address";
 import type { Tags } from "../member.ts";
 import { type CheckState, drainReason, drainTagOf } from "./service-tags.ts";
 
@@ -120,8 +121,7 @@ export function shownState({
 
 /** `host:port`, IPv6 in brackets; only the host if there is no port. */
 export function instanceAddress({ host, port }: Pick<Instance, "host" | "port">): string {
-  if (port === undefined) return host;
-  return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
+  return port === undefined ? host : joinHostPort(host, port);
 }
 
 /** The IP address in a record of the library or of the RPC client; empty if it has none. */

@@ -1,4 +1,5 @@
 /** The address syntax of `join`. Source: behaviour specification §9, "Address syntax". */
+import { portNumber, splitAddress } from "../address.ts";
 import { SwimError } from "../errors.ts";
 
 /** An address before name resolution. @internal */
@@ -16,9 +17,6 @@ export interface JoinAddress {
 /**
  * Parses `[name/]host[:port]`.
  *
- * An IPv6 address needs no brackets if there is no port. So if the text starts with `[`, a port follows
- * only a `:` after the last `]`. In any other text a port follows a `:` only if there is exactly one `:`.
- *
  * @internal
  * @param defaultPort - used if the text has no port; this member's own bind port, as in the reference.
  * @throws {SwimError} `invalid-address`.
@@ -30,32 +28,12 @@ export function parseJoinAddress(text: string, defaultPort: number): JoinAddress
   const slash = text.indexOf("/");
   if (slash === 0) throw invalid(text, "the name before the slash is empty");
   const name = slash > 0 ? text.slice(0, slash) : undefined;
-  const rest = slash > 0 ? text.slice(slash + 1) : text;
-  const { hostText, portText } = splitPort(rest);
-  const host = withoutBrackets(hostText);
+  const { host, port: portText } = splitAddress(text.slice(slash + 1));
   if (host === "") throw invalid(text, "the host is empty");
-  const port = portText === undefined ? defaultPort : parsePort(portText, text);
-  return name === undefined ? { host, port, text } : { name, host, port, text };
-}
-
-function splitPort(rest: string): { hostText: string; portText?: string } {
-  const lastColon = rest.lastIndexOf(":");
-  const hasPort = rest.startsWith("[")
-    ? lastColon > rest.lastIndexOf("]")
-    : lastColon >= 0 && rest.indexOf(":") === lastColon;
-  if (!hasPort) return { hostText: rest };
-  return { hostText: rest.slice(0, lastColon), portText: rest.slice(lastColon + 1) };
-}
-
-function withoutBrackets(host: string): string {
-  return host.startsWith("[") && host.endsWith("]") ? host.slice(1, -1) : host;
-}
-
-function parsePort(portText: string, text: string): number {
-  const port = /^[0-9]{1,5}$/.test(portText) ? Number(portText) : Number.NaN;
-  if (!(port <= 65_535))
+  const port = portNumber(portText, defaultPort);
+  if (port === undefined)
     throw invalid(text, `the port ${JSON.stringify(portText)} is not 0 to 65535`);
-  return port;
+  return name === undefined ? { host, port, text } : { name, host, port, text };
 }
 
 function invalid(text: string, why: string): SwimError {

@@ -8,11 +8,11 @@
  * Source: behaviour specification §17.
  */
 import { isIP } from "node:net";
+import { unmappedAddress, withoutZone } from "../address.ts";
 import { SwimError } from "../errors.ts";
 import type { Endpoint } from "../core/protocol-core.ts";
 import { parseBindAddress } from "./bind-address.ts";
 import { configuredAddresses } from "./idle-addresses.ts";
-import { plainAddress, withoutZone } from "./plain-address.ts";
 import {
   choosePrivateAddress,
   choosePublicAddress,
@@ -56,12 +56,12 @@ export function advertisedAddress(options: AdvertisedAddressOptions): Endpoint {
       );
     }
     return {
-      address: plainAddress(withoutZone(advertiseAddress)),
+      address: unmappedAddress(withoutZone(advertiseAddress)),
       port: options.advertisePort ?? boundPort,
     };
   }
   if (!isUnspecified(bindAddress)) {
-    return { address: plainAddress(withoutZone(bindAddress)), port: boundPort };
+    return { address: unmappedAddress(withoutZone(bindAddress)), port: boundPort };
   }
   const defaultInterface = options.defaultInterface ?? defaultInterfaceName();
   const choose = (addresses: readonly InterfaceAddress[]): string | undefined =>
@@ -132,5 +132,5 @@ export function whereFound(found: {
 }
 
 function isUnspecified(address: string): boolean {
-  return address === "0.0.0.0" || /^[0:]+$/.test(address) || plainAddress(address) === "0.0.0.0";
+  return address === "0.0.0.0" || /^[0:]+$/.test(address) || unmappedAddress(address) === "0.0.0.0";
 }

@@ -1,5 +1,6 @@
 /** Parses the address to listen on, as users write it. */
 import { isIPv4, isIPv6 } from "node:net";
+import { portNumber, splitAddress } from "../address.ts";
 
 /** An IP address and a port to bind. @internal */
 export interface BindAddress {
@@ -23,12 +24,9 @@ export const DEFAULT_PORT = 7_946;
  * parseBindAddress("[::1]:0"); // => { address: "::1", port: 0 }
  */
 export function parseBindAddress(text: string, defaultPort: number = DEFAULT_PORT): BindAddress {
-  if (isAddress(text)) return { address: text, port: defaultPort };
-  const match = /^(?:\[(?<v6>[^\]]+)\]|(?<v4>[^:]+))(?::(?<port>\d{1,5}))?$/.exec(text);
-  const address = match?.groups?.["v6"] ?? match?.groups?.["v4"] ?? "";
-  const portText = match?.groups?.["port"];
-  const port = portText === undefined ? defaultPort : Number(portText);
-  if (!isAddress(address) || port > 65_535) {
+  const { host: address, port: portText } = splitAddress(text);
+  const port = portNumber(portText, defaultPort);
+  if (!isAddress(address) || port === undefined) {
     throw new TypeError(
       `${JSON.stringify(text)} is no address to bind: give an IP address and a port, such as "0.0.0.0:7946" or "[::]:7946"`,
     );

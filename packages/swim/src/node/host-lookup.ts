@@ -6,6 +6,7 @@
  */
 import { lookup } from "node:dns/promises";
 import { isIPv4 } from "node:net";
+import { isMalformedIpv4 } from "../address.ts";
 
 /**
  * @internal
@@ -30,21 +31,3 @@ export function ipv4First(addresses: readonly string[]): string[] {
 /** What to do about `isMalformedIpv4`. @internal */
 export const malformedIpv4Advice =
   "an IPv4 address has four decimal numbers without leading zeros, such as 10.1.0.2";
-
-/**
- * Whether a text only looks like an IPv4 address.
- *
- * The C library reads such text in its own way: `010.001.002.003` becomes 8.1.2.3 (octal), and
- * `10.1.2` becomes 10.1.0.2. A typing error would then lead to another machine.
- *
- * @internal
- * @example
- * isMalformedIpv4("10.1.2"); // => true
- * isMalformedIpv4("10.1.0.2"); // => false
- */
-export function isMalformedIpv4(host: string): boolean {
-  return IPV4_LOOKALIKE.test(host) && !isIPv4(host);
-}
-
-/** One to four numbers. A name of more than ten digits, as containers have, is no address. */
-const IPV4_LOOKALIKE = /^(?:0x[\da-f]+|\d{1,10})(?:\.(?:0x[\da-f]+|\d+)){0,3}\.?$/i;

@@ -6,6 +6,7 @@
 import { readFileSync } from "node:fs";
 import { BlockList, isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
+import { isLinkLocal, isLoopback } from "../address.ts";
 import { addressText } from "../wire/index.ts";
 
 /** One address of one interface of this machine. @internal */
@@ -67,9 +68,7 @@ export function choosePublicAddress(
   defaultInterface: string | undefined,
   temporary: ReadonlySet<string> = temporaryAddresses(),
 ): string | undefined {
-  const routed = addresses.filter(
-    ({ address }) => !/^(127\.|169\.254\.|::1$|fe[89ab].:)/i.test(address),
-  );
+  const routed = addresses.filter(({ address }) => !isLoopback(address) && !isLinkLocal(address));
   const lasting = routed.filter(({ address }) => !temporary.has(address));
   return best(lasting.length > 0 ? lasting : routed, defaultInterface);
 }

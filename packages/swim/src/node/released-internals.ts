@@ -9,10 +9,11 @@ export {
   type WhereFound,
 } from "./advertised-address.ts";
 export { nodeAead, prepareAead } from "./aes-gcm.ts";
+export { isMalformedIpv4 } from "../address.ts";
 export { parseBindAddress, type BindAddress } from "./bind-address.ts";
 export { decodeText, type DecodedText } from "./decode-text.ts";
 export { EventBuffer } from "./event-buffer.ts";
-export { isMalformedIpv4, lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
+export { lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
 export { longDelay, startLongTimer, type LongTimer, type LongTimerOptions } from "./long-timer.ts";
 export { NodeDriver, type DriverListener } from "./node-driver.ts";
 export { PendingCalls } from "./pending-calls.ts";

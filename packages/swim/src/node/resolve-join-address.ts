@@ -4,14 +4,14 @@
  * Source: behaviour specification §9, "Address syntax".
  */
 import { isIP } from "node:net";
+import { endpointText, isMalformedIpv4 } from "../address.ts";
 import { parseJoinAddress, type JoinAddress } from "../calls/address-syntax.ts";
 import { SwimError } from "../errors.ts";
 import type { JoinTarget } from "../exchange/join.ts";
 import type { Endpoint } from "../core/protocol-core.ts";
-import { isMalformedIpv4, lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
+import { lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
 import { DEFAULT_DNS_CONFIG_PATH, readFirstNameServer } from "./resolver-file.ts";
 import { queryAddresses } from "./server-query.ts";
-import { endpointText } from "./stream-failure.ts";
 import { errorCode, isError } from "./thrown.ts";
 
 /** @internal */

@@ -5,8 +5,8 @@
  */
 import { open } from "node:fs/promises";
 import { isIP } from "node:net";
+import { endpointText, portNumber, splitAddress } from "../address.ts";
 import type { Endpoint } from "../core/protocol-core.ts";
-import { endpointText } from "./stream-failure.ts";
 import { errorCode } from "./thrown.ts";
 
 /** What the resolver file says. */
@@ -97,8 +97,7 @@ async function readStart(path: string): Promise<string> {
 
 function serverEndpoint(server: string): Endpoint | undefined {
   if (isIP(server) !== 0) return { address: server, port: DNS_PORT };
-  const match = /^(?:\[(?<v6>[^\]]+)\]|(?<v4>[^:]+)):(?<port>\d{1,5})$/.exec(server);
-  const address = match?.groups?.["v6"] ?? match?.groups?.["v4"] ?? "";
-  const port = Number(match?.groups?.["port"]);
-  return isIP(address) !== 0 && port >= 1 && port <= 65_535 ? { address, port } : undefined;
+  const { host: address, port: portText } = splitAddress(server);
+  const port = portNumber(portText) ?? 0;
+  return isIP(address) !== 0 && port !== 0 ? { address, port } : undefined;
 }

@@ -7,8 +7,8 @@
  * Source: behaviour specification §15 (binding), §14 (buffers).
  */
 import { isIP } from "node:net";
+import { unmappedAddress, withZone } from "../address.ts";
 import type { Endpoint, StreamId } from "../core/protocol-core.ts";
-import { addressZone, plainAddress, withZone } from "./plain-address.ts";
 import { bindSamePort } from "./same-port.ts";
 import { TcpListener } from "./tcp-listener.ts";
 import { TcpStreams, type TcpStreamLimits } from "./tcp-streams.ts";
@@ -71,7 +71,7 @@ export class SocketTransport implements Transport {
     this.#ipv6Udp = ipv6?.udp;
     this.#pairs = ipv6 === undefined ? [first] : [first, ipv6];
     this.#limits = limits;
-    this.#zone = addressZone(bindAddress);
+    this.#zone = bindAddress.split("%")[1];
   }
 
   /**
@@ -192,7 +192,7 @@ async function bindIpv6Pair(
 }
 
 function isIpv6(address: string): boolean {
-  return address.includes(":") && plainAddress(address) === address;
+  return address.includes(":") && unmappedAddress(address) === address;
 }
 
 function closePair({ listener, udp }: SocketPair): Promise<void> {

@@ -4,6 +4,7 @@
  * The messages have the same form as those of the reference, so that operators find them in their logs:
  * `dial tcp 127.0.0.1:7946: connect: connection refused`.
  */
+import { endpointText } from "../address.ts";
 import type { Endpoint, StreamFailure } from "../core/protocol-core.ts";
 import { errorCode } from "./thrown.ts";
 
@@ -27,11 +28,7 @@ const KNOWN: Readonly<Record<string, readonly [StreamFailure["code"], string]>> 
 /** What the connection did when it failed. */
 export type StreamPhase = "dial" | "read" | "write";
 
-/** @returns `address:port`, with brackets around IPv6. */
-export function endpointText(endpoint: Endpoint): string {
-  const host = endpoint.address.includes(":") ? `[${endpoint.address}]` : endpoint.address;
-  return `${host}:${endpoint.port}`;
-}
+export { endpointText } from "../address.ts";
 
 /** @returns the failure an error of a socket means. */
 export function streamFailure(error: Error, phase: StreamPhase, remote: Endpoint): StreamFailure {

@@ -8,9 +8,9 @@
  */
 import { connect, isIP, type Socket } from "node:net";
 import { performance } from "node:perf_hooks";
+import { endpointText, unmappedAddress } from "../address.ts";
 import type { Endpoint, StreamEvent, StreamFailure, StreamId } from "../core/protocol-core.ts";
-import { plainAddress } from "./plain-address.ts";
-import { dialTimeout, endpointText, streamFailure, type StreamPhase } from "./stream-failure.ts";
+import { dialTimeout, streamFailure, type StreamPhase } from "./stream-failure.ts";
 import type { TransportReport } from "./transport.ts";
 
 /** Limits for connections, and for bytes that wait to be sent. */
@@ -88,7 +88,7 @@ export class TcpStreams {
   /** Takes a connection the listener accepted, or refuses it at a limit. */
   accept(socket: Socket): void {
     const remote = {
-      address: plainAddress(socket.remoteAddress ?? ""),
+      address: unmappedAddress(socket.remoteAddress ?? ""),
       port: socket.remotePort ?? 0,
     };
     const reason = this.#refusal(socket, remote);

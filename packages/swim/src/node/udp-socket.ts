@@ -8,9 +8,8 @@ import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { isIPv4, isIPv6 } from "node:net";
 import { performance } from "node:perf_hooks";
+import { endpointText, unmappedAddress } from "../address.ts";
 import type { Datagram, DatagramFailure, Endpoint } from "../core/protocol-core.ts";
-import { mappedAddress, plainAddress } from "./plain-address.ts";
-import { endpointText } from "./stream-failure.ts";
 
 export interface UdpSocketOptions {
   /** IP address; a zone may follow `%`. */
@@ -97,7 +96,7 @@ export class UdpSocket {
     this.#socket.on("message", (bytes: Buffer, remote: RemoteInfo) => {
       const receivedAtMs = performance.now();
       // Node allocates new memory for every datagram, so the core may keep it.
-      const address = this.#isIpv6 ? plainAddress(remote.address) : remote.address;
+      const address = this.#isIpv6 ? unmappedAddress(remote.address) : remote.address;
       const source = { address, port: remote.port };
       handler.handleDatagram({ bytes, source }, receivedAtMs);
     });
@@ -141,10 +140,10 @@ export class UdpSocket {
   }
 
   #socketAddress(address: string): string | undefined {
-    if (isIPv4(address)) return this.#isIpv6 ? mappedAddress(address) : address;
+    if (isIPv4(address)) return this.#isIpv6 ? `::ffff:${address}` : address;
     if (!isIPv6(address)) return undefined;
     if (this.#isIpv6) return address;
-    const plain = plainAddress(address);
+    const plain = unmappedAddress(address);
     return isIPv4(plain) ? plain : undefined;
   }
 

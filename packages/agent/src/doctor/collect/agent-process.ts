@@ -7,12 +7,12 @@
 import { readdirSync, readFileSync, readlinkSync, type Stats } from "node:fs";
 import { lookupHost } from "@x/swim/node";
 import { addressBytes } from "@x/swim/wire";
+import { isLoopback } from "@x/swim/address";
 import { readAgentFlags } from "../../config/agent-flags.ts";
 import { readConfigFiles } from "../../config/config-file.ts";
 import { defaultAgentConfig } from "../../config/config-keys.ts";
 import { mergeConfig } from "../../config/config-merge.ts";
 import { parsePort, splitHostPort } from "../../go-text/host-port.ts";
-import { isLoopback } from "../facts/own-networks.ts";
 import { ownAddresses } from "./examine.ts";
 import type { AgentProcess } from "./host.ts";
 

@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { serviceJson } from "@x/serf/services";
-import { splitHostPort } from "../../go-text/host-port.ts";
+import { isLoopback, portNumber, splitAddress } from "@x/swim/address";
 import { fetchInstanceDetails } from "../../services/instance-query.ts";
 import {
   type Examination,
@@ -14,7 +14,6 @@ import {
   type SeenMember,
 } from "../facts/examination.ts";
 import { frequentCallers, loggedJoinAttempts, readLog } from "../facts/log-lines.ts";
-import { isLoopback } from "../facts/own-networks.ts";
 import { at, someNames } from "../facts/wording.ts";
 import { contact, contactAll, type ContactTarget } from "./contact.ts";
 import { readFirewallChains } from "./firewall-chains.ts";
@@ -167,9 +166,9 @@ function missingMembers(patient: Patient): readonly SeenMember[] {
 
 /** @returns nothing for a text that is not `ip:port`. */
 function endpointOf(text: string): readonly ContactTarget[] {
-  if (!/^(?:[\d.]+|\[[^\]]+\]):\d{1,5}$/.test(text)) return [];
-  const { host, port } = splitHostPort(text);
-  return isIP(host) === 0 || Number(port) > 65_535 ? [] : [{ address: host, port: Number(port) }];
+  const { host: address, port: portText } = splitAddress(text);
+  const port = portNumber(portText);
+  return isIP(address) === 0 || port === undefined ? [] : [{ address, port }];
 }
 
 /** Where a join has failed, and where a silent member may really be. */

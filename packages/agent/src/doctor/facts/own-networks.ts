@@ -18,8 +18,3 @@ export function isOnEveryMachine(address: string): boolean {
   // The others are also used for real networks.
   return OWN_NETWORKS.slice(0, 3).some(([, addresses]) => addresses.test(address));
 }
-
-/** Whether only this machine can be reached at an IP address. */
-export function isLoopback(address: string): boolean {
-  return ownNetworkOf(address) === OWN_NETWORKS[0]?.[0];
-}

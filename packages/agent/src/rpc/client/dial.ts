@@ -6,7 +6,8 @@
  */
 import { connect } from "node:net";
 import type { Socket } from "node:net";
-import { AddressError, joinHostPort, parsePort, splitHostPort } from "../../go-text/host-port.ts";
+import { joinHostPort, splitAddress } from "@x/swim/address";
+import { AddressError, parsePort, splitHostPort } from "../../go-text/host-port.ts";
 import { parseUnixAddress } from "../unix-address.ts";
 import { RpcError } from "./rpc-error.ts";
 
@@ -126,12 +127,8 @@ function lookupFault(fault: SystemError): string {
   if (fault.code !== "ENOTFOUND") return ": Temporary failure in name resolution";
   // Loaded only here, since it would take a tenth of the time of a whole command.
   const [server] = process.getBuiltinModule("node:dns").getServers();
-  return server === undefined ? ": no such host" : ` on ${withPort(server)}: no such host`;
-}
-
-/** Node adds the port of a name server only if it is not 53. */
-function withPort(server: string): string {
-  if (server.startsWith("[")) return server;
-  const colonCount = server.split(":").length - 1;
-  return colonCount === 1 ? server : joinHostPort(server, 53);
+  if (server === undefined) return ": no such host";
+  // Node adds the port of a name server only if it is not 53.
+  const { host, port = "53" } = splitAddress(server);
+  return ` on ${joinHostPort(host, port)}: no such host`;
 }

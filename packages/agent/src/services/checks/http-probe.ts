@@ -4,6 +4,7 @@ import { isIP } from "node:net";
 import { unescape } from "node:querystring";
 import type { Duplex } from "node:stream";
 import type { CheckState } from "@x/serf/services";
+import { withoutBrackets } from "@x/swim/address";
 import type { HttpProbe } from "../definitions/check-definition.ts";
 import { connectHost } from "./host-connection.ts";
 import { type HttpResponse, readResponse } from "./http-response.ts";
@@ -67,7 +68,7 @@ function redirected(request: HttpProbe, status: number, url: URL): HttpProbe {
 async function send(request: HttpProbe, signal: AbortSignal): Promise<HttpResponse> {
   const url = new URL(request.url);
   const isSecure = url.protocol === "https:";
-  const host = url.hostname.replace(/^\[(.*)\]$/, "$1");
+  const host = withoutBrackets(url.hostname);
   // Loaded only here, since it takes megabytes.
   const tls = isSecure ? await import("node:tls") : undefined;
   const port = Number(url.port) || (isSecure ? 443 : 80);

@@ -6,6 +6,7 @@ import {
   instanceFields,
   readPort,
 } from "@x/serf/services";
+import { withoutBrackets } from "@x/swim/address";
 import { findById, wordOf } from "../../drain-targets.ts";
 import type { ServiceInput } from "../../service-entry.ts";
 import { type CheckDefinition, readCheck } from "./check-definition.ts";
@@ -167,7 +168,7 @@ function readFields(values: EntryFields): InstanceFields | undefined {
   }
   const input: Required<Omit<InstanceFieldsInput, "service">> = {
     id: values.text("id"),
-    ownAddress: address?.replace(/^\[(.*)\]$/, "$1"),
+    ownAddress: address && withoutBrackets(address),
     // Consul's programs write 0 for none.
     port: values.wholeNumber("port", 0, LARGEST_NUMBER) || undefined,
     serviceTags: values.texts("tags"),

@@ -28,6 +28,9 @@ export { ipv4First, lookupHost } from "../host-lookup.ts";
 export { readResolverFile, searchedNames } from "../resolver-file.ts";
 export { lookupSrv } from "../srv-lookup.ts";
 
+// Servers that answer only senders nearby.
+export { AttachedNetworks } from "../attached-networks.ts";
+
 // Running another kind of member in a thread.
 export { MemberThread, type ThreadOptions } from "../thread/member-thread.ts";
 export { serveProgram } from "../thread/serve-program.ts";

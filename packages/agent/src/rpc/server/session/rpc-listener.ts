@@ -4,6 +4,7 @@ import { connect, isIP, type Server } from "node:net";
 import { dirname } from "node:path";
 import { errnoText } from "@x/serf/node";
 import { lookupHost } from "@x/swim/node";
+import { withoutZone } from "@x/swim/address";
 import { splitHostPort } from "../../../go-text/host-port.ts";
 import type { UnixAddress } from "../../unix-address.ts";
 
@@ -106,5 +107,5 @@ function isAnswered(path: string): Promise<boolean> {
 }
 
 function needsLookup(host: string): boolean {
-  return host !== "" && isIP(host.split("%")[0] ?? "") === 0;
+  return host !== "" && isIP(withoutZone(host)) === 0;
 }

@@ -7,6 +7,7 @@
 import { createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
+import { joinHostPort, unmappedAddress } from "@x/swim/address";
 import type { EventOrLoss } from "../../../agent-event.ts";
 import { AuthGate } from "./auth-gate.ts";
 import { ClientLink } from "./client-link.ts";
@@ -267,7 +268,5 @@ function addressOf(listener: Server): RpcServer["address"] {
 /** `ip:port`, IPv6 in brackets. Clients of a socket file have no address. */
 function clientName(socket: Socket): string {
   if (socket.remotePort === undefined) return "unix";
-  const address = socket.remoteAddress ?? "?";
-  const host = address.startsWith("::ffff:") ? address.slice("::ffff:".length) : address;
-  return host.includes(":") ? `[${host}]:${socket.remotePort}` : `${host}:${socket.remotePort}`;
+  return joinHostPort(unmappedAddress(socket.remoteAddress ?? "?"), socket.remotePort);
 }

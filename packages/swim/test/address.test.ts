@@ -1,32 +1,21 @@
 import { describe, expect, it } from "vitest";
-import {
-  addressZone,
-  mappedAddress,
-  plainAddress,
-  withoutZone,
-  withZone,
-} from "../../src/node/plain-address.ts";
+import { isLinkLocal, unmappedAddress, withoutZone, withZone } from "../src/address.ts";
+import { AttachedNetworks } from "../src/node/attached-networks.ts";
 
-describe("plainAddress", () => {
+describe("unmappedAddress", () => {
   it.each([
     ["::ffff:10.0.0.1", "10.0.0.1"],
     ["::FFFF:10.0.0.1", "10.0.0.1"],
     ["10.0.0.1", "10.0.0.1"],
     ["fd00::1", "fd00::1"],
     ["::ffff:0:1", "::ffff:0:1"],
-  ])("spells %s as %s", (address, plain) => {
-    expect(plainAddress(address)).toBe(plain);
-  });
-
-  it("undoes mappedAddress", () => {
-    expect(plainAddress(mappedAddress("192.0.2.7"))).toBe("192.0.2.7");
+  ])("spells %s as %s", (address, unmapped) => {
+    expect(unmappedAddress(address)).toBe(unmapped);
   });
 });
 
 describe("zones of IPv6 addresses", () => {
-  it("are taken off and found", () => {
-    expect(addressZone("fe80::1%eth0")).toBe("eth0");
-    expect(addressZone("fe80::1")).toBeUndefined();
+  it("are taken off", () => {
     expect(withoutZone("fe80::1%eth0")).toBe("fe80::1");
     expect(withoutZone("fd00::1")).toBe("fd00::1");
   });
@@ -38,8 +27,22 @@ describe("zones of IPv6 addresses", () => {
     ["fec0::1", "eth0", "fec0::1"],
     ["fd00::1", "eth0", "fd00::1"],
     ["10.0.0.1", "eth0", "10.0.0.1"],
-    ["fe80::1", undefined, "fe80::1"],
+    ["169.254.3.4", "eth0", "169.254.3.4"],
   ])("%s in zone %s is %s: only link-local addresses need one", (address, zone, expected) => {
     expect(withZone(address, zone)).toBe(expected);
+  });
+});
+
+describe("senders nearby", () => {
+  it.each([
+    ["127.0.0.1", true],
+    ["::1", true],
+    ["::ffff:127.0.0.1", true],
+    ["169.254.3.4", true],
+    ["fe80::1%eth0", true],
+    ["8.8.8.8", false],
+    ["2001:4860:4860::8888", false],
+  ])("%s is reached without a router: %s", (address, isNear) => {
+    expect(isLinkLocal(address) || new AttachedNetworks().has(address)).toBe(isNear);
   });
 });
