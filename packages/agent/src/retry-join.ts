@@ -1,10 +1,5 @@
-/**
- * Tries to join until it succeeds, with the reference's log lines. `repeatJoin` of `@x/swim/node`
- * makes the attempts and chooses the waits.
- *
- * Source: agent specification §9.
- */
-import { type AttemptResult, repeatJoin } from "@x/swim/internal";
+/** The reference's log lines for the attempts of `retry_join`. Source: agent specification §9. */
+import { type AttemptStep, repeatJoin } from "@x/swim/internal";
 import type { LogLevel } from "./log/log-level.ts";
 
 /** The addresses, the number of attempts, and the functions that it needs. */
@@ -44,39 +39,39 @@ export function durationText(ms: number): string {
 }
 
 /**
+ * Tries to join until it succeeds, for programs that make the join themselves.
+ *
  * @returns whether this member has joined a cluster; false after the last attempt or if the signal
  * was aborted.
  */
 export function retryJoin(options: RetryJoinOptions): Promise<boolean> {
-  const { addresses, log } = options;
   return repeatJoin({
     ...options,
-    async join() {
-      log("INFO", `Joining cluster...(replay: ${options.isReplaying})`);
-      const count = await options.join(addresses);
-      log("INFO", `Join completed. Synced with ${count} initial agents`);
-    },
+    join: () => options.join(options.addresses),
     hasCompany: () => options.hasCompany?.() === true,
     isDone: () => options.mustFindOthers !== true || options.hasCompany?.() !== false,
-    onResult: (result) => log(...resultLine(result)),
+    onStep: (step) => options.log(...attemptLine(step, options.isReplaying)),
   });
 }
 
-function resultLine(result: AttemptResult): [LogLevel, string] {
-  switch (result.kind) {
+/** The level and the text for one step. */
+export function attemptLine(step: AttemptStep, isReplaying: boolean): [LogLevel, string] {
+  switch (step.kind) {
+    case "started":
+      return ["INFO", `Joining cluster...(replay: ${isReplaying})`];
+    case "answered":
+      return ["INFO", `Join completed. Synced with ${step.count} initial agents`];
     case "only-itself": {
-      const again = `looking again in ${durationText(result.waitMs)}`;
-      return [
-        "INFO",
-        `No other member found yet: the join reached only this agent itself, ${again}`,
-      ];
+      const why = "the join reached only this agent itself";
+      const again = `looking again in ${durationText(step.waitMs)}`;
+      return ["INFO", `No other member found yet: ${why}, ${again}`];
     }
     case "failed": {
-      const why = (result.error as Error).message;
-      return ["WARN", `Join failed: ${why}, retrying in ${durationText(result.waitMs)}`];
+      const why = (step.error as Error).message;
+      return ["WARN", `Join failed: ${why}, retrying in ${durationText(step.waitMs)}`];
     }
     case "exhausted":
-      return result.hasCompany
+      return step.hasCompany
         ? ["WARN", "maximum retry join attempts made; other members have found this one"]
         : ["ERR", "maximum retry join attempts made, exiting"];
   }

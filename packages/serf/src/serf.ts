@@ -28,7 +28,10 @@ import { SerfError } from "./errors.ts";
 import { EventChain } from "./events/event-chain.ts";
 import { IntentBuffer } from "./members/intent-buffer.ts";
 import { InternalQueries } from "./internal-query.ts";
-import { Joins } from "./members/joins.ts";
+import { keepSearching } from "./joining/address-search.ts";
+import { failedMembers } from "./joining/failed-members.ts";
+import { Joins } from "./joining/joins.ts";
+import { SnapshotMembers } from "./joining/snapshot-members.ts";
 import { KeyManager } from "./keys/key-manager.ts";
 import { KeyResponder } from "./keys/key-responder.ts";
 import { toMember } from "./members/member-registry.ts";
@@ -42,8 +45,6 @@ import { QueryResponder } from "./queries/query-responder.ts";
 import type { QueryParameters } from "./queries/query-parameters.ts";
 import { Queries, type QueryHandle, type QueryListener } from "./queries/query.ts";
 import { Reaper } from "./members/reaper.ts";
-import { Reconnector } from "./members/reconnector.ts";
-import { Rejoiner } from "./members/rejoiner.ts";
 import {
   SerfContext,
   type InstanceState,
@@ -76,7 +77,6 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   readonly #departure: Departure;
   readonly #coordinates: CoordinateExchange | undefined;
   readonly #upkeep: Upkeep;
-  readonly #rejoiner: Rejoiner;
   /** Installs, uses, removes and lists keys on all members. */
   readonly keys: KeyManager;
 
@@ -110,12 +110,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     );
     this.#joins = new Joins(context, membership);
     this.#departure = new Departure(context, membership, this.#userEvents);
-    this.#upkeep = new Upkeep(context, {
-      reaper: new Reaper(context, membership, intents),
-      reconnector: new Reconnector(context, membership),
-      seeds: this.#joins.seeds,
-    });
-    this.#rejoiner = new Rejoiner(context, membership);
+    this.#upkeep = new Upkeep(context, new Reaper(context, membership, intents));
     this.keys = new KeyManager(context, this.#queries);
     const parts: HookParts = {
       context,
@@ -149,7 +144,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     }
     this.#swim.start(nowMs);
     this.#upkeep.start();
-    if (recovered !== undefined) this.#rejoiner.start(recovered, nowMs);
+    keepSearching(context, this.#joins.seeds);
+    keepSearching(context, failedMembers(context, this.#membership));
+    if (recovered === undefined) return;
+    new SnapshotMembers(context, this.#membership).rejoin(recovered, nowMs);
   }
 
   /** This member is going to join. Until it has met the cluster, its events and queries wait for a while. */

@@ -1,41 +1,29 @@
 /** What a member does from time to time, without a call or a message. */
 import type { Reaper } from "./members/reaper.ts";
-import type { Reconnector } from "./members/reconnector.ts";
-import type { Seeds } from "./members/seeds.ts";
 import type { SerfContext } from "./serf-context.ts";
 
 /** How soon a new time of the member clock is recorded in the snapshot. Source: Serf specification §14. */
 const SNAPSHOT_CLOCK_INTERVAL_MS = 500;
 
-/** The parts that have regular work. */
-export interface UpkeepParts {
-  readonly reaper: Reaper;
-  readonly reconnector: Reconnector;
-  readonly seeds: Seeds;
-}
-
 /** The regular timers of one member. */
 export class Upkeep {
   readonly #context: SerfContext;
-  readonly #parts: UpkeepParts;
+  readonly #reaper: Reaper;
   /** The member clock as the snapshot has it; `undefined` while a timer waits to record it. */
   #recordedTime: bigint | undefined = 0n;
 
-  constructor(context: SerfContext, parts: UpkeepParts) {
+  constructor(context: SerfContext, reaper: Reaper) {
     this.#context = context;
-    this.#parts = parts;
+    this.#reaper = reaper;
   }
 
   start(): void {
     const { options, queues, swim } = this.#context;
-    const { reaper, reconnector, seeds } = this.#parts;
-    this.#every(options.reapIntervalMs, (nowMs) => reaper.reap(nowMs));
+    this.#every(options.reapIntervalMs, (nowMs) => this.#reaper.reap(nowMs));
     this.#every(options.queueCheckIntervalMs, () => {
       this.#context.measure("member-news-waiting", swim.waitingNewsCount);
       queues.check();
     });
-    this.#every(options.seedRetryMs, (nowMs) => seeds.attempt(nowMs));
-    this.#every(options.reconnectIntervalMs, (nowMs) => reconnector.attempt(nowMs));
   }
 
   /** Sets a timer only if the clock has moved, so that an idle member does not wake up for it. */

@@ -1,10 +1,11 @@
 import { describe, expect, it } from "vitest";
 import { Departure } from "../src/members/departure.ts";
 import { SerfError } from "../src/errors.ts";
-import { Joins } from "../src/members/joins.ts";
+import { keepSearching } from "../src/joining/address-search.ts";
+import { failedMembers } from "../src/joining/failed-members.ts";
+import { Joins } from "../src/joining/joins.ts";
+import { SnapshotMembers } from "../src/joining/snapshot-members.ts";
 import { Reaper } from "../src/members/reaper.ts";
-import { reconnectProbability, Reconnector } from "../src/members/reconnector.ts";
-import { Rejoiner } from "../src/members/rejoiner.ts";
 import type { RecoveredState, SnapshotPort } from "../src/serf-context.ts";
 import { SerfParts } from "./support/serf-parts.ts";
 import { swimMember } from "./support/scripted-swim.ts";
@@ -64,25 +65,23 @@ describe("Reaper (Serf specification §15)", () => {
   });
 });
 
-describe("Reconnector (Serf specification §15)", () => {
-  it("tries each failed member about once per interval over the whole cluster", () => {
-    expect(reconnectProbability({ failedCount: 2, presentCount: 10 })).toBe(0.2);
-    expect(reconnectProbability({ failedCount: 3, presentCount: 0 })).toBe(3);
-  });
+/** Lets the search for failed members run for some rounds. */
+function reconnect(parts: SerfParts, roundCount = 1): void {
+  keepSearching(parts.context, failedMembers(parts.context, parts.membership));
+  parts.advance(roundCount * parts.context.options.reconnectIntervalMs);
+}
 
+describe("the search for failed members (Serf specification §15)", () => {
   it("does nothing while nobody has failed", () => {
     const parts = new SerfParts().joined("bar");
-    new Reconnector(parts.context, parts.membership).attempt(0);
+    reconnect(parts);
     expect(parts.swim.joins).toEqual([]);
   });
 
   it("joins a failed member by name and address, and announces itself when it answers", () => {
     const parts = new SerfParts().joined("baz").joined("bar").departed("bar");
     parts.context.queues.clear();
-    const reconnector = new Reconnector(parts.context, parts.membership);
-    for (let index = 0; index < 50 && parts.swim.joins.length === 0; index += 1) {
-      reconnector.attempt(0);
-    }
+    reconnect(parts, 50);
 
     const [join] = parts.swim.joins;
     expect(join?.targets).toMatchObject([{ name: "bar", endpoint: { address: "10.0.0.1" } }]);
@@ -93,7 +92,7 @@ describe("Reconnector (Serf specification §15)", () => {
   });
 });
 
-describe("Reconnector, one draw", () => {
+describe("the search for failed members, one draw", () => {
   /** Two of twelve have failed; chance says what it is told. */
   function drawing(...draws: number[]): {
     parts: SerfParts;
@@ -102,15 +101,14 @@ describe("Reconnector, one draw", () => {
     const parts = new SerfParts({ environment: { random: () => draws.shift() ?? Number.NaN } });
     for (let index = 0; index < 9; index += 1) parts.joined(`m${index}`);
     for (const name of ["bar", "baz"]) parts.joined(name).departed(name);
-    const reconnector = new Reconnector(parts.context, parts.membership);
     const attempt = (): (string | undefined)[] => {
-      reconnector.attempt(parts.nowMs);
+      reconnect(parts);
       return parts.swim.joins.map(({ targets }) => targets[0]?.name);
     };
     return { parts, attempt };
   }
 
-  it("tries failed members with the expected probability, and all equally often", () => {
+  it("tries each about once per interval in the whole cluster, and all equally often", () => {
     expect(drawing(0.201, 0).attempt()).toEqual([]);
     expect(drawing(0.2, 0).attempt()).toEqual(["bar"]);
     expect(drawing(0.2, 0.49).attempt()).toEqual(["bar"]);
@@ -151,7 +149,7 @@ describe("Reconnector, one draw", () => {
   });
 });
 
-describe("Rejoiner (Serf specification §6.4)", () => {
+describe("SnapshotMembers (Serf specification §6.4)", () => {
   const recovered: RecoveredState = {
     ...NOTHING_RECOVERED,
     alive: new Map([
@@ -167,7 +165,7 @@ describe("Rejoiner (Serf specification §6.4)", () => {
 
   it("tries other members one by one, failed ones last, until one answers", () => {
     const parts = new SerfParts();
-    new Rejoiner(parts.context, parts.membership).start(recovered, 0);
+    new SnapshotMembers(parts.context, parts.membership).rejoin(recovered, 0);
     expect(parts.swim.joins).toHaveLength(1);
 
     parts.swim.joins[0]?.settled(failed);
@@ -182,16 +180,19 @@ describe("Rejoiner (Serf specification §6.4)", () => {
   });
 
   it("tries them in random order", () => {
-    const order = (random: number): (string | undefined)[] => {
-      const parts = new SerfParts({ environment: { random: () => random } });
+    const order = (...draws: number[]): (string | undefined)[] => {
+      const parts = new SerfParts({ environment: { random: () => draws.shift() ?? 0 } });
       const alive = new Map(["a", "b", "c"].map((name) => [name, "10.0.0.2:7946"]));
-      new Rejoiner(parts.context, parts.membership).start({ ...NOTHING_RECOVERED, alive }, 0);
+      new SnapshotMembers(parts.context, parts.membership).rejoin(
+        { ...NOTHING_RECOVERED, alive },
+        0,
+      );
       parts.swim.joins[0]?.settled(failed);
       parts.swim.joins[1]?.settled(failed);
       return names(parts);
     };
 
-    expect([order(0), order(0.4), order(0.999)]).toEqual([
+    expect([order(0.9, 0, 0.4), order(0.4, 0.9, 0), order(0, 0.4, 0.9)]).toEqual([
       ["b", "c", "a"],
       ["c", "a", "b"],
       ["a", "b", "c"],
@@ -203,7 +204,7 @@ describe("Rejoiner (Serf specification §6.4)", () => {
     const alive = new Map([["", "10.0.0.3:1"]]);
     const gone = new Map([["a", "10.0.0.2:7946"]]);
     const saved = { ...NOTHING_RECOVERED, alive, failed: gone };
-    new Rejoiner(parts.context, parts.membership).start(saved, 0);
+    new SnapshotMembers(parts.context, parts.membership).rejoin(saved, 0);
     parts.swim.joins[0]?.settled(failed);
 
     expect(parts.swim.joins.map(({ targets }) => targets)).toEqual([
@@ -219,7 +220,7 @@ describe("Rejoiner (Serf specification §6.4)", () => {
   it("stops when the member leaves, even if an answer comes later", () => {
     const stopped = (joinedCount: number): SerfParts => {
       const parts = new SerfParts();
-      new Rejoiner(parts.context, parts.membership).start(recovered, 0);
+      new SnapshotMembers(parts.context, parts.membership).rejoin(recovered, 0);
       parts.context.state = "leaving";
       parts.swim.joins[0]?.settled({ joinedCount, failures: [] });
       return parts.advance(1_000_000);
@@ -236,7 +237,7 @@ describe("Rejoiner (Serf specification §6.4)", () => {
   it("waits between two rounds, from the last failure on", () => {
     const parts = new SerfParts({ environment: { random: () => 0 } });
     const one = { ...NOTHING_RECOVERED, alive: new Map([["a", "10.0.0.2:7946"]]) };
-    new Rejoiner(parts.context, parts.membership).start(one, 0);
+    new SnapshotMembers(parts.context, parts.membership).rejoin(one, 0);
     parts.advance(10_000);
     parts.swim.joins[0]?.settled(failed);
 
@@ -249,7 +250,7 @@ describe("Rejoiner (Serf specification §6.4)", () => {
   it("repeats the rounds with growing waits, until another member joins this one", () => {
     const parts = new SerfParts();
     const one = { ...NOTHING_RECOVERED, alive: new Map([["a", "10.0.0.2:7946"]]) };
-    new Rejoiner(parts.context, parts.membership).start(one, 0);
+    new SnapshotMembers(parts.context, parts.membership).rejoin(one, 0);
     const waits: number[] = [];
     for (let round = 0; round < 12; round += 1) {
       parts.swim.joins.at(-1)?.settled(failed);
@@ -268,7 +269,7 @@ describe("Rejoiner (Serf specification §6.4)", () => {
 
   it("goes on with members that are still missing, until they would be reaped", () => {
     const parts = new SerfParts({ options: { reconnectTimeoutMs: 3_600_000 } });
-    new Rejoiner(parts.context, parts.membership).start(recovered, 0);
+    new SnapshotMembers(parts.context, parts.membership).rejoin(recovered, 0);
     const [first = ""] = names(parts) as string[];
     parts.joined(first).joined("c");
     parts.swim.joins[0]?.settled({ joinedCount: 1, failures: [] });
@@ -290,7 +291,10 @@ describe("Rejoiner (Serf specification §6.4)", () => {
     const alive = new Map(Array.from({ length: 20_000 }, (_, n) => [`x${n}`, "10.0.0.2:99999"]));
     const failed = new Map([["good", "10.0.0.3:7946"]]);
 
-    new Rejoiner(parts.context, parts.membership).start({ ...NOTHING_RECOVERED, alive, failed }, 0);
+    new SnapshotMembers(parts.context, parts.membership).rejoin(
+      { ...NOTHING_RECOVERED, alive, failed },
+      0,
+    );
 
     expect(names(parts)).toEqual(["good"]);
   });
@@ -305,7 +309,7 @@ describe("Rejoiner (Serf specification §6.4)", () => {
       ]),
     };
 
-    new Rejoiner(parts.context, parts.membership).start(broken, 0);
+    new SnapshotMembers(parts.context, parts.membership).rejoin(broken, 0);
 
     expect(parts.swim.joins).toEqual([]);
     expect(parts.settle().reported("rejoin-attempted")).toEqual([]);

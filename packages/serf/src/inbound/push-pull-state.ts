@@ -4,7 +4,7 @@
  * Source: Serf specification §8.4, §8.5, §3.3; its weaknesses 1 and 2.
  */
 import { WireError } from "@x/swim/wire";
-import type { Joins } from "../members/joins.ts";
+import type { Joins } from "../joining/joins.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Clocks, SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";

@@ -13,7 +13,7 @@ import { MEETING_MS } from "../core/first-meeting.ts";
 import { messageOf } from "../events/event-log.ts";
 import { LISTED_MS } from "../events/runs.ts";
 import type { Arrival, UserEvents } from "../events/user-event.ts";
-import type { OldEvents } from "../members/joins.ts";
+import type { OldEvents } from "../joining/joins.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { PushPullStateMessage, RecentUserEvent, UserEventMessage } from "../wire/message.ts";

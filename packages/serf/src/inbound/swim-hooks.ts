@@ -7,7 +7,7 @@ import type { Member as SwimMember, SwimDelegate } from "@x/swim";
 import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import type { CoordinateExchange } from "../coordinate-exchange.ts";
 import type { UserEvents } from "../events/user-event.ts";
-import type { Joins } from "../members/joins.ts";
+import type { Joins } from "../joining/joins.ts";
 import { toMember } from "../members/member-registry.ts";
 import type { Membership } from "../members/membership.ts";
 import type { MessageIntake } from "./message-intake.ts";

@@ -1,5 +1,5 @@
 /** Lets a member of Serf use the search of `@x/swim/node`: for the option `retryJoin`, and for the agent. */
-import { runRetryJoin, type SearchingMember } from "@x/swim/internal";
+import { type SearchingMember, type SearchJoinOptions, startRetryJoin } from "@x/swim/internal";
 import type { Transport } from "@x/swim/node";
 import type { RunningSerf } from "./running-serf.ts";
 import type { StartSerfOptions } from "./start-options.ts";
@@ -30,9 +30,8 @@ export function startSerfRetryJoin(
 ): void {
   if (options.retryJoin === undefined) return;
   const { ignoreOldEvents = true } = options;
-  const running = new AbortController();
-  const joinFirst: SearchingMember["join"] = (addresses, joinOptions) =>
+  const joinFirst = (addresses: readonly string[], joinOptions: SearchJoinOptions) =>
     serf.join(addresses, { ...joinOptions, ignoreOldEvents });
-  void serf.closed.then(() => running.abort());
-  void runRetryJoin({ ...searchingSerf(serf), joinFirst }, transport, options, running.signal);
+  const search = startRetryJoin({ ...searchingSerf(serf), joinFirst }, transport, options);
+  void serf.closed.then(() => search.stop());
 }

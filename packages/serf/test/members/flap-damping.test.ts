@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
 import { FlapDamping } from "../../src/members/flap-damping.ts";
 import type { RegistryEntry } from "../../src/members/member-registry.ts";
+import { failedMembers } from "../../src/joining/failed-members.ts";
 import { Reaper } from "../../src/members/reaper.ts";
-import { Reconnector } from "../../src/members/reconnector.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
 /** Members, with this one; of the others a third may be held. */
@@ -323,11 +323,9 @@ describe("a held member", () => {
 
   it("is not reconnected to, since it is in reach", () => {
     const parts = flap(crowd(), "bar", 2);
-    const reconnector = new Reconnector(parts.context, parts.membership);
 
-    for (let round = 0; round < 200; round += 1) reconnector.attempt(parts.nowMs);
-
-    expect(parts.swim.joins).toEqual([]);
+    expect(parts.status("bar")).toBe("failed");
+    expect(failedMembers(parts.context, parts.membership).due(parts.nowMs)).toEqual([]);
   });
 
   it("is told nothing wrong about itself: our state does not list it as left", () => {

@@ -7,7 +7,9 @@
  * Source: behaviour specification §9.
  */
 import type { Endpoint } from "../endpoint.ts";
+import type { ExchangeFailure } from "../streams/stream-exchange.ts";
 import type { ExchangeFailureCode } from "../swim-report.ts";
+import type { WireErrorCode } from "../wire/index.ts";
 import type { PushPull } from "./push-pull.ts";
 
 /** One address to contact. */
@@ -22,6 +24,8 @@ export interface JoinTarget {
 export interface JoinFailure {
   readonly target: JoinTarget;
   readonly code?: ExchangeFailureCode;
+  /** Why one side refused the bytes of the other, if that is known. */
+  readonly wireCode?: WireErrorCode;
   readonly message: string;
 }
 
@@ -53,11 +57,15 @@ export function joinCluster(
     const partner = { name: target.name ?? "", endpoint: target.endpoint };
     pushPull.exchange(partner, true, atMs, (failure, settledMs) => {
       if (failure === undefined) joinedCount += 1;
-      else failures[place] = { target, code: failure.code, message: failure.message };
+      else failures[place] = failureAt(target, failure);
       pendingCount -= 1;
       if (pendingCount > 0) return contactNext(settledMs);
       settled({ joinedCount, failures: failures.filter((each) => each !== undefined) });
     });
   };
   for (let started = 0; started < parallelism; started += 1) contactNext(nowMs);
+}
+
+function failureAt(target: JoinTarget, { code, message, wireCode }: ExchangeFailure): JoinFailure {
+  return { target, code, message, ...(wireCode && { wireCode }) };
 }

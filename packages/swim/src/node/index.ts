@@ -17,7 +17,7 @@ export { endpointText } from "./stream-failure.ts";
 
 // Finding a cluster.
 export type { FindAddresses, RetryJoinOptions } from "./retry-join.ts";
-export type { AddressOutcome, AddressOutcomeKind } from "./address-outcome.ts";
+export type { AddressOutcome, AddressOutcomeKind } from "./joining/address-outcome.ts";
 
 // Carrying its traffic.
 export type {

@@ -1,18 +1,22 @@
 /**
  * The option `retryJoin` of a program's member: joins in the background, and then keeps looking for others.
  *
- * Read next: `join-attempts.ts` and `join-search.ts`, which the agent uses in the same way.
+ * Read next: `joining/join-search.ts`, which the agent uses too.
  */
 import { isIPv6 } from "node:net";
 import { parseJoinAddress } from "../calls/address-syntax.ts";
 import { argumentKinds, checkArgument, type ArgumentKind } from "../core/arguments.ts";
-import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
 import { type Clock, systemClock } from "./clock.ts";
-import { repeatJoin } from "./join-attempts.ts";
-import { type JoinList, searchForMembers, type SearchingMember } from "./join-search.ts";
 import { joinResolver } from "./join-resolver.ts";
+import { type AddressOutcome, unresolvedOutcome } from "./joining/address-outcome.ts";
+import {
+  type JoinList,
+  JoinSearch,
+  type SearchingMember,
+  type SearchJoinOptions,
+} from "./joining/join-search.ts";
 import { lookupSrv, type SrvLookupOptions } from "./srv-lookup.ts";
-import { endpointText } from "./stream-failure.ts";
+import { endpointText } from "../address.ts";
 import { messageOf } from "./thrown.ts";
 import type { Transport } from "./transport.ts";
 
@@ -88,49 +92,33 @@ export function hasRetryJoin({ retryJoin = [] }: RetryJoinOptions): boolean {
 
 /** A member, and how it makes its first join. */
 export interface RetryingMember extends Omit<SearchingMember, "resolve"> {
-  /** Default: `join`. */
-  readonly joinFirst?: SearchingMember["join"];
+  joinFirst(addresses: readonly string[], options: SearchJoinOptions): Promise<number>;
 }
 
 /** The options of a start that the search uses. */
 export type RetryJoinSetup = RetryJoinOptions & SrvLookupOptions;
 
-/** Runs until the signal is aborted. Never rejects. */
-export async function runRetryJoin(
+/** The caller stops the search when the member leaves or closes. */
+export function startRetryJoin(
   member: RetryingMember,
   transport: Transport,
   options: RetryJoinSetup,
-  signal: AbortSignal,
-): Promise<void> {
-  const { onRetryJoin, retryJoinIntervalMs: intervalMs = DEFAULT_INTERVAL_MS } = options;
+): JoinSearch {
   const { clock, random } = transport.simulation ?? { clock: systemClock, random: Math.random };
-  const pace = { intervalMs, wait: (ms: number) => delay(clock, ms, signal), signal, random };
-  const readList = (): Promise<JoinList> => currentList(options, signal);
-  let outcomes: readonly AddressOutcome[] = [];
-  // An error of the program's callback must not look like a failed join.
-  const tell = (told: readonly AddressOutcome[]): void => queueMicrotask(() => onRetryJoin?.(told));
-  const join = async (): Promise<void> => {
-    const { addresses, unresolved } = await readList();
-    outcomes = unresolved;
-    const onOutcomes = (each: readonly AddressOutcome[]): void => {
-      outcomes = [...unresolved, ...each];
-    };
-    try {
-      signal.throwIfAborted();
-      await (member.joinFirst ?? member.join)(addresses, { signal, onOutcomes });
-    } finally {
-      if (!signal.aborted) tell(outcomes);
-    }
-  };
-  const hasCompany = (): boolean => member.liveCount() > 1;
-  if (!(await repeatJoin({ ...pace, join, hasCompany, maxAttempts: 0 }))) return;
-  const resolve = joinResolver(transport, options.dnsConfigPath);
-  await searchForMembers({
-    ...pace,
-    member: { ...member, resolve },
+  const readList = (signal: AbortSignal): Promise<JoinList> => currentList(options, signal);
+  return new JoinSearch({
+    member: { ...member, resolve: joinResolver(transport, options.dnsConfigPath) },
+    attempts: {
+      readList,
+      join: ({ addresses }, joinOptions) => member.joinFirst(addresses, joinOptions),
+      maxAttempts: 0,
+    },
     readList,
-    outcomes,
-    onRound: (round) => tell(round.outcomes),
+    // An error of the program's callback must not look like a failed join.
+    onOutcomes: (outcomes) => queueMicrotask(() => options.onRetryJoin?.(outcomes)),
+    intervalMs: options.retryJoinIntervalMs ?? DEFAULT_INTERVAL_MS,
+    wait: (ms, signal) => delay(clock, ms, signal),
+    random,
   });
 }
 

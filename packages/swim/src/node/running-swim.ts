@@ -25,7 +25,11 @@ import type { SwimEvent } from "../swim-event.ts";
 import type { SwimReport } from "../swim-report.ts";
 import type { Clock } from "./clock.ts";
 import { ClusterWait } from "./cluster-wait.ts";
-import { type AddressOutcome, addressOutcomes, unresolvedOutcome } from "./address-outcome.ts";
+import {
+  type AddressOutcome,
+  addressOutcomes,
+  unresolvedOutcome,
+} from "./joining/address-outcome.ts";
 import type { EventBuffer, Overflow, SubscribeOptions } from "./event-buffer.ts";
 import type { JoinResolver } from "./join-resolver.ts";
 import type { LoopDelay } from "./loop-delay.ts";

@@ -1,12 +1,12 @@
 /** Runs the option `retryJoin` for a member that `startSwim` has started. */
 import type { Endpoint } from "../endpoint.ts";
-import { addressKey } from "./address-outcome.ts";
-import { type RetryingMember, type RetryJoinSetup, runRetryJoin } from "./retry-join.ts";
+import { addressKey } from "./joining/address-outcome.ts";
+import { type RetryingMember, type RetryJoinSetup, startRetryJoin } from "./retry-join.ts";
 import type { RunningSwim } from "./running-swim.ts";
 import type { Transport } from "./transport.ts";
 
 /** How many addresses of members that left are remembered; the latest ones. */
-export const LEFT_ADDRESS_LIMIT = 1_024;
+const LEFT_ADDRESS_LIMIT = 1_024;
 
 /** Does nothing without `retryJoin`. It ends when the member leaves or closes. */
 export function startSwimRetryJoin(
@@ -15,7 +15,6 @@ export function startSwimRetryJoin(
   options: RetryJoinSetup,
 ): void {
   if (options.retryJoin === undefined) return;
-  const running = new AbortController();
   // The member table forgets a member soon after it has left.
   const left = new Map<string, Endpoint>();
   const follow = async (): Promise<void> => {
@@ -29,7 +28,7 @@ export function startSwimRetryJoin(
       const [oldest = ""] = left.keys();
       if (left.size > LEFT_ADDRESS_LIMIT) left.delete(oldest);
     }
-    running.abort();
+    search.stop();
   };
   const member: RetryingMember = {
     endpoint: swim.localMember.endpoint,
@@ -39,7 +38,8 @@ export function startSwimRetryJoin(
       left: [...left.values()],
     }),
     join: (addresses, joinOptions) => swim.join(addresses, joinOptions),
+    joinFirst: (addresses, joinOptions) => swim.join(addresses, joinOptions),
   };
+  const search = startRetryJoin(member, transport, options);
   void follow();
-  void runRetryJoin(member, transport, options, running.signal);
 }

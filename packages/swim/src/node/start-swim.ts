@@ -36,7 +36,7 @@ import {
 } from "./retry-join.ts";
 import { startSwimRetryJoin } from "./searching-swim.ts";
 import { SocketTransport } from "./socket-transport.ts";
-import { endpointText } from "./stream-failure.ts";
+import { endpointText } from "../address.ts";
 import type { Transport, TransportReport } from "./transport.ts";
 
 /** All options of the protocol, and where to listen. All are optional. */

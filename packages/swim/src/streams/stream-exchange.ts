@@ -15,10 +15,13 @@ import {
   type PushPullMessage,
   type StreamMessage,
   type WireError,
+  type WireErrorCode,
 } from "../wire/index.ts";
 
 export interface ExchangeFailure {
   readonly code: ExchangeFailureCode;
+  /** Why one side refused the bytes of the other, if that is known. */
+  readonly wireCode?: WireErrorCode;
   /** For people. */
   readonly message: string;
 }
@@ -103,9 +106,7 @@ export class StreamExchange implements StreamSession {
   }
 
   #complete(message: StreamMessage | undefined, nowMs: number): void {
-    if (message?.kind === "error") {
-      return this.#fail({ code: "remote-error", message: message.error }, nowMs);
-    }
+    if (message?.kind === "error") return this.#fail(remoteError(message.error), nowMs);
     this.#settle(() => {
       this.#streams.close(this.#streamId);
       this.#request.completed(message, nowMs);
@@ -165,6 +166,12 @@ export function isEncodedLater(message: StreamMessage): boolean {
   return isLarge(message) || message.userState.length > LARGE_USER_STATE_BYTES;
 }
 
-function rejection(error: WireError): ExchangeFailure {
-  return { code: error.code === "empty" ? "closed" : "malformed", message: error.message };
+function rejection({ code, message }: WireError): ExchangeFailure {
+  return { code: code === "empty" ? "closed" : "malformed", wireCode: code, message };
+}
+
+/** An error reply has only a text, so it gets its code here. Source: wire specification §13. */
+function remoteError(message: string): ExchangeFailure {
+  const failure = { code: "remote-error", message } as const;
+  return /encrypt|decrypt/i.test(message) ? { ...failure, wireCode: "undecryptable" } : failure;
 }

@@ -11,18 +11,19 @@ export { isCoreFault } from "../core-fault.ts";
 export { errorCode, isError, messageOf } from "../thrown.ts";
 
 // Finding a cluster.
-export { addressOutcomes, unresolvedOutcome } from "../address-outcome.ts";
+export { addressOutcomes, unresolvedOutcome } from "../joining/address-outcome.ts";
 export { ClusterWait } from "../cluster-wait.ts";
 export { configuredAddresses } from "../idle-addresses.ts";
-export { repeatJoin, type AttemptResult } from "../join-attempts.ts";
+export { repeatJoin, type AttemptStep } from "../joining/join-attempts.ts";
 export { joinResolver } from "../join-resolver.ts";
 export {
-  searchForMembers,
+  type FirstAttempts,
+  JoinSearch,
   type JoinList,
   type SearchingMember,
-  type SearchRound,
-} from "../join-search.ts";
-export { checkRetryJoin, hasRetryJoin, retryJoinKinds, runRetryJoin } from "../retry-join.ts";
+  type SearchJoinOptions,
+} from "../joining/join-search.ts";
+export { checkRetryJoin, hasRetryJoin, retryJoinKinds, startRetryJoin } from "../retry-join.ts";
 export { swimOptionNames } from "../../option-defaults.ts";
 export { ipv4First, lookupHost } from "../host-lookup.ts";
 export { readResolverFile, searchedNames } from "../resolver-file.ts";

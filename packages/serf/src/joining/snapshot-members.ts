@@ -5,8 +5,7 @@
  * growing waits until a member answers, another member joins this one, or this one leaves.
  *
  * When all members restart together, the first ones to find each other may form several clusters.
- * So the search goes on for members of the snapshot that are still missing. In each round a few
- * members of the cluster try one address each.
+ * So from then on, those that are still missing are a source of addresses for `address-search.ts`.
  *
  * Deviation: the reference tries each member once, and ends with the first answer. There a member
  * that restarts during an outage stays alone for ever, and clusters that formed apart stay apart.
@@ -14,10 +13,10 @@
  * Source: Serf specification §6.4; its weaknesses 1 and 6.
  */
 import { parseJoinAddress, SwimError, type JoinTarget } from "@x/swim";
-import { endpointText } from "../core/endpoint-text.ts";
-import type { Membership } from "./membership.ts";
+import { endpointText } from "@x/swim/address";
+import type { Membership } from "../members/membership.ts";
 import type { RecoveredState, SerfContext } from "../serf-context.ts";
-import { isChosenToTry } from "./seeds.ts";
+import { type AddressSource, keepSearching, knownAddresses } from "./address-search.ts";
 
 /** The longest wait between rounds, as a multiple of the first one. */
 const BACKOFF_LIMIT = 64;
@@ -37,10 +36,8 @@ interface KnownMember {
   readonly target: JoinTarget;
 }
 
-type Settled = (hasAnswered: boolean) => void;
-
 /** Tries the members of the snapshot until all are found. */
-export class Rejoiner {
+export class SnapshotMembers implements AddressSource<KnownMember> {
   readonly #context: SerfContext;
   readonly #membership: Membership;
   #members: readonly KnownMember[] = [];
@@ -51,14 +48,14 @@ export class Rejoiner {
     this.#membership = membership;
   }
 
-  start(recovered: RecoveredState, nowMs: number): void {
+  rejoin(recovered: RecoveredState, nowMs: number): void {
     const known = (members: ReadonlyMap<string, string>): KnownMember[] =>
-      this.#shuffled(
-        [...members].flatMap(([name, address]) => {
+      [...members]
+        .flatMap(([name, address]) => {
           const target = this.#targetOf(name, address);
-          return target === undefined ? [] : [{ name, address, target }];
-        }),
-      );
+          return target === undefined ? [] : { name, address, target, lot: this.#context.random() };
+        })
+        .sort((a, b) => a.lot - b.lot);
     this.#members = [...known(recovered.alive), ...known(recovered.failed)];
     this.#membership.missing.start(this.#members, nowMs);
     if (this.#members.length === 0) return;
@@ -66,88 +63,69 @@ export class Rejoiner {
     this.#tryFrom(0, nowMs);
   }
 
-  #tryFrom(index: number, nowMs: number): void {
-    const { registry, state } = this.#context;
-    if (state !== "alive") return;
-    if (registry.presentCount > 1) return this.#beginSearch(nowMs);
-    const member = this.#members[index];
-    if (member === undefined) return this.#retryLater(nowMs);
-    this.#try(member, nowMs, (hasAnswered) => {
-      if (!hasAnswered) return this.#tryFrom(index + 1, this.#context.nowMs);
-      if (this.#context.state !== "alive") return;
-      this.#membership.announce(this.#context.clocks.member.time, this.#context.nowMs);
-      this.#beginSearch(this.#context.nowMs);
-    });
-  }
-
-  #try({ name, address, target }: KnownMember, nowMs: number, settled: Settled): void {
-    this.#context.report({ kind: "rejoin-attempted", name, address });
-    this.#context.swim.join([target], nowMs, ({ joinedCount }) => {
-      if (joinedCount > 0 && this.#context.state === "alive") {
-        this.#context.report({ kind: "rejoined", name, address });
-      }
-      settled(joinedCount > 0);
-    });
-  }
-
-  #retryLater(nowMs: number): void {
-    const retryInMs = this.#nextWaitMs();
-    this.#context.report({
-      kind: "rejoin-failed",
-      triedCount: this.#members.length,
-      retryInMs,
-    });
-    this.#context.timers.set(nowMs + retryInMs, (atMs) => this.#tryFrom(0, atMs));
-  }
-
-  #beginSearch(nowMs: number): void {
-    this.#backoff = FIRST_SEARCH;
-    this.#searchLater(nowMs);
-  }
-
-  #searchLater(nowMs: number): void {
-    this.#context.timers.set(nowMs + this.#nextWaitMs(), (atMs) => this.#search(atMs));
-  }
-
-  /** Tries one of the members that are still missing, if it is this member's turn. */
-  #search(nowMs: number): void {
-    const { registry, state } = this.#context;
-    const found = new Set(
-      registry.entries().map(({ swimMember }) => endpointText(swimMember.endpoint)),
-    );
-    this.#members = this.#members.filter(
-      ({ name, target }) =>
-        this.#membership.missing.has(name) && !found.has(endpointText(target.endpoint)),
-    );
-    if (state !== "alive") return;
-    const member = this.#members[Math.floor(this.#context.random() * this.#members.length)];
-    if (member === undefined) return;
-    const searchingMembers = Math.min(SEARCHING_LIMIT, Math.max(LEAST_SEARCHING, this.#backoff));
-    this.#searchLater(nowMs);
-    if (!isChosenToTry(this.#context, searchingMembers)) return;
-    this.#try(member, nowMs, (hasAnswered) => {
-      if (!hasAnswered || this.#context.state !== "alive") return;
-      this.#membership.announceAgain(this.#context.nowMs);
-    });
-  }
-
-  #nextWaitMs(): number {
+  nextWaitMs(): number {
+    if (this.#members.length === 0) return 0;
     const { options } = this.#context;
     const waitMs = options.rejoinRetryMs * this.#backoff * (0.75 + 0.5 * this.#context.random());
     this.#backoff = Math.min(BACKOFF_LIMIT, this.#backoff * 2);
     return waitMs;
   }
 
-  #shuffled(members: KnownMember[]): KnownMember[] {
-    for (let last = members.length - 1; last > 0; last -= 1) {
-      const other = Math.floor(this.#context.random() * (last + 1));
-      const a = members[last];
-      const b = members[other];
-      if (a === undefined || b === undefined) continue;
-      members[last] = b;
-      members[other] = a;
-    }
-    return members;
+  due(): readonly KnownMember[] {
+    const found = knownAddresses(this.#context);
+    this.#members = this.#members.filter(
+      ({ name, target }) =>
+        this.#membership.missing.has(name) && !found.has(endpointText(target.endpoint)),
+    );
+    return this.#members;
+  }
+
+  tryingMembers(): number {
+    return Math.min(SEARCHING_LIMIT, Math.max(LEAST_SEARCHING, this.#backoff));
+  }
+
+  contact(member: KnownMember, nowMs: number): void {
+    this.#try(member, nowMs, (hasAnswered) => {
+      if (hasAnswered) this.#membership.announceAgain(this.#context.nowMs);
+    });
+  }
+
+  #tryFrom(index: number, nowMs: number): void {
+    const { registry, state } = this.#context;
+    if (state !== "alive") return;
+    if (registry.presentCount > 1) return this.#beginSearch();
+    const member = this.#members[index];
+    if (member === undefined) return this.#retryLater(nowMs);
+    this.#try(member, nowMs, (hasAnswered) => {
+      if (!hasAnswered) return this.#tryFrom(index + 1, this.#context.nowMs);
+      this.#membership.announce(this.#context.clocks.member.time, this.#context.nowMs);
+      this.#beginSearch();
+    });
+  }
+
+  /** @param settled - not called if this member has left meanwhile. */
+  #try(
+    { name, address, target }: KnownMember,
+    nowMs: number,
+    settled: (hasAnswered: boolean) => void,
+  ): void {
+    this.#context.report({ kind: "rejoin-attempted", name, address });
+    this.#context.swim.join([target], nowMs, ({ joinedCount }) => {
+      if (this.#context.state !== "alive") return;
+      if (joinedCount > 0) this.#context.report({ kind: "rejoined", name, address });
+      settled(joinedCount > 0);
+    });
+  }
+
+  #retryLater(nowMs: number): void {
+    const retryInMs = this.nextWaitMs();
+    this.#context.report({ kind: "rejoin-failed", triedCount: this.#members.length, retryInMs });
+    this.#context.timers.set(nowMs + retryInMs, (atMs) => this.#tryFrom(0, atMs));
+  }
+
+  #beginSearch(): void {
+    this.#backoff = FIRST_SEARCH;
+    keepSearching(this.#context, this);
   }
 
   /**

@@ -1,9 +1,9 @@
 /** Runs `join` calls one after the other. Source: Serf specification §6.2. */
 import type { JoinOutcome, JoinTarget } from "@x/swim";
 import { SerfError } from "../errors.ts";
-import type { Membership } from "./membership.ts";
+import type { Membership } from "../members/membership.ts";
 import type { SerfContext } from "../serf-context.ts";
-import { Seeds } from "./seeds.ts";
+import { SilentSeeds } from "./silent-seeds.ts";
 
 /** How many calls may wait. */
 const WAITING_LIMIT = 1_024;
@@ -29,9 +29,10 @@ export type OldEvents =
 
 /** The running join, and those that wait for it. */
 export class Joins {
+  /** Addresses that have not answered yet. */
+  readonly seeds: SilentSeeds;
   readonly #context: SerfContext;
   readonly #membership: Membership;
-  readonly #seeds: Seeds;
   readonly #waiting: WaitingJoin[] = [];
   #current: WaitingJoin | undefined;
   /** What this member knew when the current join began. */
@@ -44,12 +45,7 @@ export class Joins {
   constructor(context: SerfContext, membership: Membership) {
     this.#context = context;
     this.#membership = membership;
-    this.#seeds = new Seeds(context, membership);
-  }
-
-  /** Addresses that have not answered yet. */
-  get seeds(): Seeds {
-    return this.#seeds;
+    this.seeds = new SilentSeeds(context, membership);
   }
 
   /**
@@ -113,7 +109,7 @@ export class Joins {
       if (outcome.joinedCount > 0 && state === "alive") {
         this.#membership.announce(clocks.member.time, this.#context.nowMs);
       }
-      this.#seeds.note(join.targets, outcome, this.#context.nowMs);
+      this.seeds.note(join.targets, outcome, this.#context.nowMs);
       this.#current = undefined;
       join.settled(outcome);
       if (this.#current === undefined) this.#next(this.#context.nowMs);

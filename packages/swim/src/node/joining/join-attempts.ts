@@ -10,36 +10,42 @@
  * Source: agent specification §9. Read next: `join-search.ts`, which goes on afterwards.
  */
 
-/** How an attempt has ended, and what follows. */
-export type AttemptResult =
+/** What an attempt has come to, and what follows. */
+export type AttemptStep =
+  | { readonly kind: "started" }
+  | { readonly kind: "answered"; readonly count: number }
   | { readonly kind: "only-itself"; readonly waitMs: number }
   | { readonly kind: "failed"; readonly error: unknown; readonly waitMs: number }
   /** The last attempt has failed. */
   | { readonly kind: "exhausted"; readonly hasCompany: boolean };
 
-/** What is repeated, and how often. */
-export interface JoinAttemptsOptions {
-  /** One attempt. It rejects if no address has answered. */
-  readonly join: () => Promise<unknown>;
-  /** Whether another live member is known, no matter how. */
-  readonly hasCompany: () => boolean;
-  /** Whether an attempt that has resolved ends the series. Default: `hasCompany`. */
-  readonly isDone?: () => boolean;
+/** How often something is repeated. */
+export interface Pace {
   readonly intervalMs: number;
-  /** Stop after this many failures beyond the first; 0 = never. Reaching only itself is no failure. */
-  readonly maxAttempts: number;
-  readonly onResult?: (result: AttemptResult) => void;
   /** Settles after this time, or as soon as the signal is aborted. */
   readonly wait: (ms: number, signal: AbortSignal) => Promise<unknown>;
-  readonly signal: AbortSignal;
   /** Returns numbers in [0, 1). */
   readonly random: () => number;
 }
 
+/** What is repeated, and until when. */
+export interface JoinAttemptsOptions extends Pace {
+  /** One attempt. @returns how many addresses have answered. It rejects if none has. */
+  readonly join: () => Promise<number>;
+  /** Whether another live member is known, no matter how. */
+  readonly hasCompany: () => boolean;
+  /** Whether an attempt that has resolved ends the series. Default: `hasCompany`. */
+  readonly isDone?: () => boolean;
+  /** Stop after this many failures beyond the first; 0 = never. Reaching only itself is no failure. */
+  readonly maxAttempts: number;
+  readonly onStep?: (step: AttemptStep) => void;
+  readonly signal: AbortSignal;
+}
+
 /** How many attempts use the plain interval before the waits grow. */
-export const STEADY_TRIES = 10;
+const STEADY_TRIES = 10;
 /** The longest wait, as a multiple of the interval. */
-export const LONGEST_WAIT_FACTOR = 8;
+const LONGEST_WAIT_FACTOR = 8;
 
 /**
  * The wait after the given number of failures in a row: the interval for the first ten, then doubled each time
@@ -57,24 +63,26 @@ export function retryWaitMs(
 
 /** @returns whether this member is in a cluster; false after the last attempt or if the signal was aborted. */
 export async function repeatJoin(options: JoinAttemptsOptions): Promise<boolean> {
-  const { hasCompany, intervalMs, maxAttempts, onResult, random, signal } = options;
+  const { hasCompany, intervalMs, maxAttempts, onStep, random, signal } = options;
   const { isDone = hasCompany } = options;
   let failureCount = 0;
   for (let attemptCount = 1; !signal.aborted; attemptCount += 1) {
     const waitMs = retryWaitMs(attemptCount, intervalMs, random);
     try {
-      await options.join();
+      onStep?.({ kind: "started" });
+      const count = await options.join();
+      onStep?.({ kind: "answered", count });
       if (isDone()) return true;
-      onResult?.({ kind: "only-itself", waitMs });
+      onStep?.({ kind: "only-itself", waitMs });
     } catch (error) {
       // The member has joined in another way, or is leaving.
       if (signal.aborted) return false;
       failureCount += 1;
       if (maxAttempts > 0 && failureCount > maxAttempts) {
-        onResult?.({ kind: "exhausted", hasCompany: hasCompany() });
+        onStep?.({ kind: "exhausted", hasCompany: hasCompany() });
         return hasCompany();
       }
-      onResult?.({ kind: "failed", error, waitMs });
+      onStep?.({ kind: "failed", error, waitMs });
     }
     // A wait may reject when the signal is aborted, which ends the loop anyway.
     await options.wait(waitMs, signal).catch(() => undefined);

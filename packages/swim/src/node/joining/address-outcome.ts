@@ -1,8 +1,8 @@
 /** Says for each address of a join what became of it, in words that tell an operator what to check. */
-import type { Endpoint } from "../endpoint.ts";
-import type { JoinFailure, JoinOutcome, JoinTarget } from "../exchange/join.ts";
-import { addressBytes, addressText } from "../wire/index.ts";
-import { endpointText } from "./stream-failure.ts";
+import type { Endpoint } from "../../endpoint.ts";
+import type { JoinFailure, JoinOutcome, JoinTarget } from "../../exchange/join.ts";
+import { addressBytes, addressText, type WireErrorCode } from "../../wire/index.ts";
+import { endpointText } from "../../address.ts";
 
 /** What happened at one address. */
 export type AddressOutcomeKind =
@@ -22,6 +22,13 @@ export type AddressOutcomeKind =
   | "other-label"
   /** Any other reason; the message has it. */
   | "failed";
+
+const KEY_FAULTS: ReadonlySet<WireErrorCode | undefined> = new Set([
+  "undecryptable",
+  "bad-padding",
+  "not-encrypted",
+  "no-key",
+] as const);
 
 /** The result of contacting one address. */
 export interface AddressOutcome {
@@ -72,12 +79,10 @@ export function addressKey({ address, port }: Endpoint): string {
   return endpointText({ address: addressText(addressBytes(address)), port });
 }
 
-function kindOf({ code, message }: JoinFailure): AddressOutcomeKind {
+function kindOf({ code, wireCode }: JoinFailure): AddressOutcomeKind {
   if (code === "refused") return "refused";
   if (code === "timed-out" || code === "unreachable") return "unanswered";
   // Closing a connection with unread bytes resets it.
   if (code === "closed" || code === "reset") return "other-label";
-  // An error reply has only a text. Both programs use the same ones (wire specification §13).
-  const isUnreadable = code === "remote-error" || code === "malformed";
-  return isUnreadable && /encrypt|decrypt/i.test(message) ? "wrong-key" : "failed";
+  return KEY_FAULTS.has(wireCode) ? "wrong-key" : "failed";
 }

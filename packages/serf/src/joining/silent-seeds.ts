@@ -1,0 +1,89 @@
+/**
+ * A source of addresses: those that did not answer a join when others did.
+ *
+ * They may be on the other side of a partition. If all members of one side have restarted meanwhile, they
+ * have no failed members to try. Then the addresses given to `join` are the only way back.
+ *
+ * Deviation: once one address has answered, the reference forgets the others.
+ */
+import type { JoinOutcome, JoinTarget } from "@x/swim";
+import { endpointText } from "@x/swim/address";
+import { setBounded } from "../core/bounded-map.ts";
+import type { Membership } from "../members/membership.ts";
+import type { SerfContext } from "../serf-context.ts";
+import { type AddressSource, knownAddresses } from "./address-search.ts";
+
+/** How many addresses are remembered; the latest ones. */
+const SEED_LIMIT = 32;
+/** How many members of the cluster try an address in one interval, on average. */
+const TRYING_MEMBERS = 2;
+/** The longest wait for an address, in intervals. */
+const BACKOFF_LIMIT = 64;
+
+interface Seed {
+  readonly target: JoinTarget;
+  /** Wait between the next attempt and the one after it, in intervals. */
+  backoff: number;
+  nextTryMs: number;
+}
+
+/** Has a round every `seedRetryMs`. The wait doubles for an address that does not answer. */
+export class SilentSeeds implements AddressSource<Seed> {
+  readonly #context: SerfContext;
+  readonly #membership: Membership;
+  /** By address and port, the latest last. */
+  readonly #silent = new Map<string, Seed>();
+
+  constructor(context: SerfContext, membership: Membership) {
+    this.#context = context;
+    this.#membership = membership;
+  }
+
+  /** Takes in the result of a join. If no address answered, the caller must repeat the join. */
+  note(
+    targets: readonly JoinTarget[],
+    { failures, joinedCount }: JoinOutcome,
+    nowMs: number,
+  ): void {
+    const { seedRetryMs } = this.#context.options;
+    if (joinedCount === 0 || seedRetryMs === 0) return;
+    const failed = new Set(failures.map(({ target }) => target));
+    // A host name may resolve to several addresses. One that answers is enough.
+    const answered = new Set(
+      targets.filter((target) => !failed.has(target)).map(({ text }) => text),
+    );
+    for (const target of failed) {
+      if (answered.has(target.text)) continue;
+      const key = endpointText(target.endpoint);
+      this.#silent.delete(key);
+      const seed = { target, backoff: 1, nextTryMs: nowMs + seedRetryMs };
+      setBounded(this.#silent, key, seed, SEED_LIMIT);
+    }
+  }
+
+  nextWaitMs(): number {
+    return this.#context.options.seedRetryMs;
+  }
+
+  due(nowMs: number): readonly Seed[] {
+    if (this.#silent.size === 0) return [];
+    for (const address of knownAddresses(this.#context)) this.#silent.delete(address);
+    return [...this.#silent.values()].filter(({ nextTryMs }) => nextTryMs <= nowMs);
+  }
+
+  tryingMembers(): number {
+    return TRYING_MEMBERS;
+  }
+
+  contact(seed: Seed, nowMs: number): void {
+    seed.backoff = Math.min(BACKOFF_LIMIT, seed.backoff * 2);
+    seed.nextTryMs = nowMs + seed.backoff * this.#context.options.seedRetryMs;
+    const { name = "", endpoint } = seed.target;
+    const address = endpointText(endpoint);
+    this.#context.report({ kind: "rejoin-attempted", name, address });
+    this.#membership.joinAgain(seed.target, nowMs, () => {
+      this.#silent.delete(address);
+      this.#context.report({ kind: "rejoined", name, address });
+    });
+  }
+}

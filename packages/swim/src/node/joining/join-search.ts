@@ -1,0 +1,189 @@
+/**
+ * The search with a list of addresses: `retryJoin` of a program, and `retry_join` of the agent.
+ *
+ * It begins with attempts at the whole list, until the member has met another one (`join-attempts.ts`). Then it
+ * goes on in rounds. A core tries the members that it has lost, but that does not help when they were replaced,
+ * or when several clusters have formed from one list. Then only the list leads from one to the other.
+ *
+ * A member that is alone tries the whole list in each round. In a cluster, about two members per round read the
+ * list and contact one address each (`listed-places.ts`), so the number of attempts does not grow with the cluster.
+ *
+ * Deviation: the reference never reads the list again.
+ */
+import type { Endpoint } from "../../endpoint.ts";
+import type { JoinTarget } from "../../exchange/join.ts";
+import { endpointText } from "../../address.ts";
+import { addressKey, type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
+import { type AttemptStep, type Pace, repeatJoin, retryWaitMs } from "./join-attempts.ts";
+import { ListedPlaces } from "./listed-places.ts";
+
+type Outcomes = readonly AddressOutcome[];
+
+/** What the search needs from a running member. */
+export interface SearchingMember {
+  readonly endpoint: Endpoint;
+  /** How many members are alive, this one included. It is called in every round, so it must be cheap. */
+  liveCount(): number;
+  /** The addresses of the members that are alive, this one included, and of those that have left. */
+  endpoints(): { readonly live: readonly Endpoint[]; readonly left: readonly Endpoint[] };
+  resolve(text: string, signal: AbortSignal): Promise<readonly JoinTarget[]>;
+  /** Joins without asking for old events. It may reject if no address answers. */
+  readonly join: (addresses: readonly string[], options: SearchJoinOptions) => Promise<unknown>;
+}
+
+/** The options of one join of the search. */
+export interface SearchJoinOptions {
+  readonly signal: AbortSignal;
+  readonly onOutcomes: (outcomes: readonly AddressOutcome[]) => void;
+}
+
+/** A list of addresses, as it is now. */
+export interface JoinList {
+  /** `[name/]host[:port]`. */
+  readonly addresses: readonly string[];
+  /** The sources of the list that could not be read. */
+  readonly unresolved: Outcomes;
+}
+
+/** Reads a list from its sources. Must not reject. */
+type ReadList = (signal: AbortSignal) => Promise<JoinList>;
+
+/** The attempts with which a search begins. */
+export interface FirstAttempts {
+  readonly readList: ReadList;
+  /** @returns how many addresses have answered. It rejects if none has. */
+  readonly join: (list: JoinList, options: SearchJoinOptions) => Promise<number>;
+  /** The search ends after this many failures beyond the first, if the member is alone; 0 = never. */
+  readonly maxAttempts: number;
+  readonly onStep?: (step: AttemptStep) => void;
+}
+
+/** Where to look, and how often. */
+export interface JoinSearchOptions extends Pace {
+  readonly member: SearchingMember;
+  /** `undefined`: the search begins with the rounds. */
+  readonly attempts: FirstAttempts | undefined;
+  /** The list for the rounds. `undefined`: the search ends after the attempts. */
+  readonly readList: ReadList | undefined;
+  /** What an earlier search has found out. */
+  readonly outcomes?: Outcomes;
+  /** Receives the last outcome at each address of the list, after each attempt and round. */
+  readonly onOutcomes: (outcomes: Outcomes) => void;
+  /** Receives what a round has contacted or could not resolve, before `onOutcomes`. */
+  readonly onRound?: (outcomes: Outcomes) => void;
+}
+
+/** How many members of a cluster read the list in one round, on average. */
+const SEARCHING_MEMBERS = 2;
+
+/** Runs from its construction until `stop`. */
+export class JoinSearch {
+  readonly #options: JoinSearchOptions;
+  readonly #running = new AbortController();
+  /** `undefined` once the attempts are over. */
+  #attempting: AbortController | undefined;
+  #outcomes: Outcomes;
+
+  constructor(options: JoinSearchOptions) {
+    this.#options = options;
+    this.#outcomes = options.outcomes ?? [];
+    void this.#run();
+  }
+
+  /** Whether it still makes the first attempts. */
+  get isAttempting(): boolean {
+    return this.#attempting !== undefined;
+  }
+
+  /** Another join was answered. That ends the attempts, unless it has reached only the member itself. */
+  noteJoined(): void {
+    if (this.#hasCompany()) this.#attempting?.abort();
+  }
+
+  stop(): void {
+    this.#attempting?.abort();
+    this.#running.abort();
+  }
+
+  async #run(): Promise<void> {
+    const { attempts, intervalMs, member, random, readList, wait } = this.#options;
+    const { signal } = this.#running;
+    if (attempts !== undefined && !(await this.#makeAttempts(attempts))) return;
+    if (readList === undefined) return;
+    const places = new ListedPlaces(member.endpoint, this.#outcomes);
+    for (let aloneRounds = 0; ; places.nextRound()) {
+      await wait(retryWaitMs(aloneRounds, intervalMs, random), signal);
+      if (signal.aborted) return;
+      if (random() * member.liveCount() < SEARCHING_MEMBERS) await this.#look(readList, places);
+      aloneRounds = this.#hasCompany() ? 0 : aloneRounds + 1;
+    }
+  }
+
+  /** @returns false if the search has given up. */
+  async #makeAttempts(attempts: FirstAttempts): Promise<boolean> {
+    const { signal } = (this.#attempting = new AbortController());
+    const join = async (): Promise<number> => {
+      const list = await attempts.readList(signal);
+      // The member may have joined or left during the lookup.
+      signal.throwIfAborted();
+      const onOutcomes = (each: Outcomes): void => this.#tell([...list.unresolved, ...each]);
+      // A join without addresses has no outcomes.
+      if (list.addresses.length === 0) onOutcomes([]);
+      return attempts.join(list, { signal, onOutcomes });
+    };
+    const hasCompany = (): boolean => this.#hasCompany();
+    const hasJoined = await repeatJoin({ ...this.#options, ...attempts, join, hasCompany, signal });
+    this.#attempting = undefined;
+    return hasJoined || signal.aborted;
+  }
+
+  async #look(readList: ReadList, places: ListedPlaces): Promise<void> {
+    const { member, onRound, random } = this.#options;
+    const { signal } = this.#running;
+    const list = await readList(signal);
+    const unresolved = [...list.unresolved];
+    const targets = await Promise.all(
+      list.addresses.map((text) =>
+        member.resolve(text, signal).catch((error: unknown) => {
+          unresolved.push(unresolvedOutcome(text, (error as Error).message));
+          return [];
+        }),
+      ),
+    );
+    if (signal.aborted) return;
+    const strangers = places.sortOut(targets.flat(), member.endpoints());
+    const chosen = this.#hasCompany() ? places.choose(strangers, random) : strangers;
+    const contacted = await this.#contact(chosen);
+    if (signal.aborted) return;
+    for (const outcome of contacted) places.note(outcome);
+    onRound?.([...contacted, ...unresolved]);
+    this.#tell([...unresolved, ...places.outcomes]);
+  }
+
+  async #contact(targets: readonly JoinTarget[]): Promise<Outcomes> {
+    const textOf = new Map(targets.map(({ endpoint, text }) => [addressKey(endpoint), text]));
+    const addresses = targets.map(
+      ({ endpoint, name }) => (name === undefined ? "" : `${name}/`) + endpointText(endpoint),
+    );
+    let contacted: Outcomes = [];
+    const onOutcomes = (outcomes: Outcomes): void => {
+      contacted = outcomes.map((each) => ({
+        ...each,
+        text: textOf.get(each.address) ?? each.text,
+      }));
+    };
+    const { signal } = this.#running;
+    // The outcomes say why a join has failed. It has none only if the member is leaving.
+    await this.#options.member.join(addresses, { signal, onOutcomes }).catch(() => undefined);
+    return contacted;
+  }
+
+  #tell(outcomes: Outcomes): void {
+    this.#outcomes = outcomes;
+    if (!this.#running.signal.aborted) this.#options.onOutcomes(outcomes);
+  }
+
+  #hasCompany(): boolean {
+    return this.#options.member.liveCount() > 1;
+  }
+}
