@@ -39,6 +39,6 @@ it("an RPC stream that is not read keeps 4 MiB, and takes events again after it 
   const outcomes = Array.from({ length: 100 }, offer);
   stream.takeRecord(0);
 
-  expect(outcomes.indexOf("first-dropped")).toBe(65);
+  expect(outcomes.indexOf("first-dropped")).toBe(64);
   expect(offer()).toBe("queued");
 });

@@ -8,6 +8,7 @@
  * events (agent specification §14).
  */
 import { eventBytes, type Member } from "@x/serf";
+import { BoundedQueue } from "@x/swim/queue/internal";
 import type { EventOrLoss } from "../agent-event.ts";
 import { matchesFilter } from "../event-filter.ts";
 import { shownName } from "../log/log-line.ts";
@@ -48,17 +49,11 @@ interface WaitingEvent {
   readonly turn: AnswerTurn | undefined;
 }
 
-interface ScriptQueue {
-  readonly waiting: WaitingEvent[];
-  waitingBytes: number;
-  running: boolean;
-  droppedCount: number;
-}
-
 /** Runs the matching scripts for each event. */
 export class HandlerRunner {
   readonly #options: HandlerRunnerOptions;
-  readonly #queues = new Map<string, ScriptQueue>();
+  /** A script has a queue only while it runs. */
+  readonly #queues = new Map<string, BoundedQueue<WaitingEvent>>();
   #handlers: readonly HandlerSpec[];
   #closed = false;
 
@@ -90,7 +85,7 @@ export class HandlerRunner {
   /** Starts no more scripts. Running ones may finish. */
   close(): void {
     this.#closed = true;
-    for (const [script, { waiting }] of this.#queues) {
+    for (const [script, waiting] of this.#queues) {
       if (waiting.length === 0) continue;
       const text = `Script '${script}' does not get ${waiting.length} waiting events: the agent stops`;
       this.#options.log("WARN", text);
@@ -99,38 +94,23 @@ export class HandlerRunner {
   }
 
   #enqueue(script: string, waiting: WaitingEvent): void {
-    let queue = this.#queues.get(script);
-    if (queue === undefined) {
-      queue = { waiting: [], waitingBytes: 0, running: false, droppedCount: 0 };
-      this.#queues.set(script, queue);
-    }
-    const waitingBytes = queue.waitingBytes + eventBytes(waiting.event);
-    if (queue.waiting.length >= HANDLER_QUEUE_LIMIT || waitingBytes > HANDLER_QUEUE_BYTES_LIMIT) {
-      queue.droppedCount += 1;
-      this.#options.onDrop?.();
-      waiting.turn?.end();
-      if (queue.droppedCount === 1) {
-        this.#options.log(
-          "WARN",
-          `Script '${script}' is too slow, dropping events for it (${queue.waiting.length} are waiting)`,
-        );
-      }
-      return;
-    }
-    queue.waiting.push(waiting);
-    queue.waitingBytes = waitingBytes;
-    if (!queue.running) void this.#drain(script, queue);
+    const queue = this.#queues.get(script);
+    if (queue === undefined) return void this.#drain(script, waiting);
+    if (queue.offer(waiting, eventBytes(waiting.event)) === "queued") return;
+    this.#options.onDrop?.();
+    waiting.turn?.end();
+    if (queue.droppedCount > 1) return;
+    const text = `Script '${script}' is too slow, dropping events for it (${queue.length} are waiting)`;
+    this.#options.log("WARN", text);
   }
 
-  async #drain(script: string, queue: ScriptQueue): Promise<void> {
-    queue.running = true;
-    for (;;) {
-      const next = queue.waiting.shift();
-      if (next === undefined || this.#closed) break;
-      queue.waitingBytes -= eventBytes(next.event);
-      await this.#run(script, next);
-    }
-    queue.running = false;
+  /** Runs the script for `first`, and then for all events that come meanwhile. */
+  async #drain(script: string, first: WaitingEvent): Promise<void> {
+    const limits = { count: HANDLER_QUEUE_LIMIT, bytes: HANDLER_QUEUE_BYTES_LIMIT };
+    const queue = new BoundedQueue<WaitingEvent>(limits);
+    this.#queues.set(script, queue);
+    let next: WaitingEvent | undefined = first;
+    for (; next !== undefined && !this.#closed; next = queue.take()) await this.#run(script, next);
     if (queue.droppedCount > 0) {
       this.#options.log("WARN", `Script '${script}' missed ${queue.droppedCount} events`);
     }

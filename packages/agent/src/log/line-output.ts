@@ -5,6 +5,7 @@
  * written in a line of its own.
  */
 import type { Writable } from "node:stream";
+import { BoundedQueue } from "@x/swim/queue/internal";
 
 /** How many bytes may wait. Further lines are dropped and counted. */
 export const PENDING_BYTES_LIMIT: number = 1024 * 1024;
@@ -23,8 +24,7 @@ export class LineOutput {
   readonly #options: LineOutputOptions;
   #output: Writable | undefined;
   /** Lines that the system has not accepted yet, oldest first. */
-  readonly #pending: string[] = [];
-  #pendingBytes = 0;
+  readonly #pending = new BoundedQueue<string>({ bytes: PENDING_BYTES_LIMIT });
   /** How many of these were passed to the current output, counted from the first. */
   #handedCount = 0;
   #lostCount = 0;
@@ -39,16 +39,16 @@ export class LineOutput {
   write(line: string): void {
     if (this.#isClosed) return;
     const bytes = Buffer.byteLength(line);
-    if (this.#pendingBytes + bytes > PENDING_BYTES_LIMIT) {
+    if (!this.#pending.hasRoom(bytes)) {
       this.#lostCount += 1;
       return;
     }
     if (this.#lostCount > 0) {
       const lossLine = this.#options.lossLine(this.#lostCount);
       this.#lostCount = 0;
-      this.#push(lossLine);
+      this.#pending.add(lossLine, Buffer.byteLength(lossLine));
     }
-    this.#push(line);
+    this.#pending.add(line, bytes);
     this.#handOn();
   }
 
@@ -56,11 +56,6 @@ export class LineOutput {
   close(): void {
     this.#isClosed = true;
     this.#output?.end();
-  }
-
-  #push(line: string): void {
-    this.#pending.push(line);
-    this.#pendingBytes += Buffer.byteLength(line);
   }
 
   #use(output: Writable): void {
@@ -78,13 +73,11 @@ export class LineOutput {
   #handOn(): void {
     const output = this.#output;
     if (output === undefined || !output.writable) return;
-    while (this.#handedCount < this.#pending.length) {
-      const line = this.#pending[this.#handedCount] ?? "";
+    for (const line of this.#pending.peek(this.#handedCount)) {
       this.#handedCount += 1;
       output.write(line, (error) => {
         if (this.#output !== output || (error !== null && error !== undefined)) return;
-        this.#pending.shift();
-        this.#pendingBytes -= Buffer.byteLength(line);
+        this.#pending.take();
         this.#handedCount -= 1;
       });
     }

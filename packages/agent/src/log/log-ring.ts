@@ -3,6 +3,7 @@
  *
  * Source: RPC specification §7.
  */
+import { BoundedQueue } from "@x/swim/queue/internal";
 import type { LogLevel } from "./log-level.ts";
 
 /** A formatted line for monitors, without newline or indentation. */
@@ -16,29 +17,24 @@ export const LOG_RING_LIMIT = 512;
 
 /** Keeps the newest lines, and passes every new one to the listeners. */
 export class LogRing {
-  readonly #limit: number;
-  readonly #entries: LogEntry[] = [];
+  readonly #entries: BoundedQueue<LogEntry>;
   readonly #listeners = new Set<(entry: LogEntry) => void>();
-  #next = 0;
 
   constructor(limit: number = LOG_RING_LIMIT) {
     if (!Number.isSafeInteger(limit) || limit < 1) {
       throw new RangeError(`log ring limit ${limit}: must be a whole number of at least 1`);
     }
-    this.#limit = limit;
+    this.#entries = new BoundedQueue({ count: limit });
   }
 
   push(entry: LogEntry): void {
-    if (this.#entries.length < this.#limit) this.#entries.push(entry);
-    else this.#entries[this.#next] = entry;
-    this.#next = (this.#next + 1) % this.#limit;
+    this.#entries.displace(entry);
     for (const listener of this.#listeners) listener(entry);
   }
 
   /** Oldest first. */
   entries(): readonly LogEntry[] {
-    if (this.#entries.length < this.#limit) return [...this.#entries];
-    return [...this.#entries.slice(this.#next), ...this.#entries.slice(0, this.#next)];
+    return this.#entries.peek();
   }
 
   /** @returns a function that ends the subscription. */

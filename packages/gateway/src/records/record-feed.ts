@@ -5,6 +5,7 @@
  * records are dropped before it has read them, it gets a `gap` record with their number instead.
  */
 import { unicodeJson } from "@x/agent/flags";
+import { BoundedQueue } from "@x/swim/queue/internal";
 
 /** How many records a feed keeps. */
 export const FEED_RECORD_LIMIT = 1024;
@@ -65,13 +66,10 @@ export function toRecord(id: number, { event, name, fields }: RecordBody): FeedR
 export class RecordFeed {
   /** Called for each record that a connected reader misses; `isFirst` at the beginning of a gap. */
   onDrop: ((drop: { readonly isFirst: boolean }) => void) | undefined;
-  readonly #records: FeedRecord[] = [];
+  readonly #records: BoundedQueue<FeedRecord>;
   readonly #readers = new Set<FeedReader>();
   readonly #firstId: number;
-  readonly #recordLimit: number;
-  readonly #textLimit: number;
   #nextId: number;
-  #textLength = 0;
   #isWaking = false;
 
   /**
@@ -84,8 +82,8 @@ export class RecordFeed {
   ) {
     this.#firstId = firstId;
     this.#nextId = firstId;
-    this.#recordLimit = limits.records ?? FEED_RECORD_LIMIT;
-    this.#textLimit = limits.textLength ?? FEED_TEXT_LIMIT;
+    const { records = FEED_RECORD_LIMIT, textLength = FEED_TEXT_LIMIT } = limits;
+    this.#records = new BoundedQueue({ count: records, bytes: textLength });
   }
 
   get nextId(): number {
@@ -101,13 +99,8 @@ export class RecordFeed {
     const fields = { time: new Date().toISOString(), ...body.fields };
     const record = toRecord(this.#nextId, { ...body, fields });
     this.#nextId += 1;
-    this.#records.push(record);
-    this.#textLength += record.json.length;
-    while (
-      this.#records.length > this.#recordLimit ||
-      (this.#textLength > this.#textLimit && this.#records.length > 1)
-    ) {
-      this.#dropOldest();
+    for (const dropped of this.#records.displace(record, record.json.length)) {
+      for (const reader of this.#readers) reader.lose(dropped);
     }
     // After many records at once, each reader is woken only once.
     if (this.#isWaking) return;
@@ -143,7 +136,7 @@ export class RecordFeed {
 
   /** Called by readers: the records from this id on. */
   from(id: number): readonly FeedRecord[] {
-    return this.#records.slice(Math.max(0, id - this.#oldestId));
+    return this.#records.peek(Math.max(0, id - this.#oldestId));
   }
 
   /** Called by readers when they are closed. */
@@ -152,7 +145,7 @@ export class RecordFeed {
   }
 
   get #oldestId(): number {
-    return this.#records[0]?.id ?? this.#nextId;
+    return this.#nextId - this.#records.length;
   }
 
   #welcomeBack(reader: FeedReader, lastId: number): void {
@@ -162,13 +155,6 @@ export class RecordFeed {
     if (!isOurs) reader.skipTo(oldestId, { lost: null, reason: "gateway-restarted" });
     else if (nextId >= oldestId) reader.skipTo(nextId, undefined);
     else reader.skipTo(oldestId, { lost: oldestId - nextId, reason: "too-old" });
-  }
-
-  #dropOldest(): void {
-    const dropped = this.#records.shift();
-    if (dropped === undefined) return;
-    this.#textLength -= dropped.json.length;
-    for (const reader of this.#readers) reader.lose(dropped);
   }
 }
 

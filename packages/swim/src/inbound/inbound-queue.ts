@@ -9,6 +9,7 @@
  *
  * Source: behaviour specification §14.
  */
+import { BoundedQueue } from "../core/bounded-queue.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { AliveMessage, DeadMessage, SuspectMessage, UserMessage } from "../wire/index.ts";
 
@@ -31,63 +32,32 @@ export interface InboundItem {
 
 /** Two queues with a limit. A message that arrives when its queue is full is dropped. */
 export class InboundQueue {
-  readonly #limit: number;
-  readonly #alive = new Fifo();
-  readonly #other = new Fifo();
+  readonly #alive: BoundedQueue<InboundItem>;
+  readonly #other: BoundedQueue<InboundItem>;
 
   /** @param limit - the most messages in each of the two queues. */
   constructor(limit: number) {
-    this.#limit = limit;
+    this.#alive = new BoundedQueue({ count: limit });
+    this.#other = new BoundedQueue({ count: limit });
   }
 
   get size(): number {
-    return this.#alive.size + this.#other.size;
+    return this.#alive.length + this.#other.length;
   }
 
   /** @returns whether there was room. */
   offer(item: InboundItem): boolean {
     const queue = item.message.kind === "alive" ? this.#alive : this.#other;
-    if (queue.size >= this.#limit) return false;
-    queue.push(item);
-    return true;
+    return queue.offer(item) === "queued";
   }
 
   /** Removes and returns the next one. */
   take(): InboundItem | undefined {
-    return this.#alive.shift() ?? this.#other.shift();
+    return this.#alive.take() ?? this.#other.take();
   }
 
   clear(): void {
     this.#alive.clear();
     this.#other.clear();
-  }
-}
-
-/** A queue made of two stacks: one is filled, the other, in reverse order, is emptied. O(1) on average. */
-class Fifo {
-  #arrived: InboundItem[] = [];
-  #ready: InboundItem[] = [];
-
-  get size(): number {
-    return this.#arrived.length + this.#ready.length;
-  }
-
-  push(item: InboundItem): void {
-    this.#arrived.push(item);
-  }
-
-  shift(): InboundItem | undefined {
-    if (this.#ready.length === 0) {
-      if (this.#arrived.length <= 1) return this.#arrived.pop();
-      const emptied = this.#ready;
-      this.#ready = this.#arrived.reverse();
-      this.#arrived = emptied;
-    }
-    return this.#ready.pop();
-  }
-
-  clear(): void {
-    this.#arrived.length = 0;
-    this.#ready.length = 0;
   }
 }

@@ -5,6 +5,7 @@
  * up memory. Events that do not fit are dropped, and the reader gets an `overflow` item in their place with
  * their number. The order is kept.
  */
+import { AwaitedQueue, type QueueLimits } from "../core/bounded-queue.ts";
 
 /** Takes the place of events that were dropped. */
 export interface Overflow {
@@ -36,12 +37,6 @@ export interface EventBufferOptions<Event> {
 const DEFAULT_BUFFER_LIMIT = 1_024;
 const DEFAULT_BYTES_LIMIT = 16 * 1_048_576;
 
-interface ReaderLimits<Event> {
-  readonly count: number;
-  readonly bytes: number;
-  readonly sizeOf: (event: Event) => number;
-}
-
 /**
  * @internal
  * @example
@@ -51,16 +46,18 @@ interface ReaderLimits<Event> {
  * for await (const event of reader) console.log(event);
  */
 export class EventBuffer<Event> {
-  readonly #limits: ReaderLimits<Event>;
+  readonly #bufferLimit: number;
+  readonly #bytesLimit: number;
   readonly #readers = new Set<Reader<Event>>();
+  readonly #sizeOf: EventBufferOptions<Event>["sizeOf"];
   readonly #onDrop: EventBufferOptions<Event>["onDrop"];
   #isClosed = false;
 
   /** @throws {RangeError} if the limit is not a whole number of at least 1. */
   constructor(options: EventBufferOptions<Event> = {}) {
-    const { bufferLimit = DEFAULT_BUFFER_LIMIT, bytesLimit = DEFAULT_BYTES_LIMIT } = options;
-    const { sizeOf = () => 0 } = options;
-    this.#limits = { count: checkedLimit(bufferLimit), bytes: bytesLimit, sizeOf };
+    this.#bufferLimit = checkedLimit(options.bufferLimit ?? DEFAULT_BUFFER_LIMIT);
+    this.#bytesLimit = options.bytesLimit ?? DEFAULT_BYTES_LIMIT;
+    this.#sizeOf = options.sizeOf;
     this.#onDrop = options.onDrop;
   }
 
@@ -71,8 +68,9 @@ export class EventBuffer<Event> {
 
   /** Gives the event to every reader. Never waits. */
   push(event: Event): void {
+    const bytes = this.#sizeOf?.(event) ?? 0;
     let droppedCount = 0;
-    for (const reader of this.#readers) if (!reader.push(event)) droppedCount += 1;
+    for (const reader of this.#readers) if (!reader.push(event, bytes)) droppedCount += 1;
     if (droppedCount > 0) this.#onDrop?.(droppedCount);
   }
 
@@ -85,10 +83,8 @@ export class EventBuffer<Event> {
    * @throws {RangeError} if the limit is not a whole number of at least 1.
    */
   subscribe(options: SubscribeOptions = {}): AsyncIterableIterator<Event | Overflow> {
-    const limits = {
-      ...this.#limits,
-      count: checkedLimit(options.bufferLimit ?? this.#limits.count),
-    };
+    const count = checkedLimit(options.bufferLimit ?? this.#bufferLimit);
+    const limits = { count, bytes: this.#bytesLimit };
     const reader = new Reader<Event>(limits, options.signal, () => this.#readers.delete(reader));
     if (this.#isClosed) reader.end();
     else if (options.signal?.aborted !== true) this.#readers.add(reader);
@@ -110,71 +106,45 @@ function checkedLimit(limit: number): number {
   return limit;
 }
 
-interface Waiter<Event> {
-  readonly resolve: (result: IteratorResult<Event | Overflow>) => void;
-  readonly reject: (reason: unknown) => void;
-}
-
-/** The queue of one reader. `next` may be called several times before an event comes; the order is kept. */
+/** The queue of one reader. */
 class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
-  readonly #limits: ReaderLimits<Event>;
+  readonly #queue: AwaitedQueue<Event | Overflow>;
   readonly #signal: AbortSignal | undefined;
   readonly #leave: () => void;
-  /** The items before `#head` were already read. */
-  #items: (Event | OpenOverflow | undefined)[] = [];
-  #head = 0;
-  #bytes = 0;
-  readonly #waiters: Waiter<Event>[] = [];
-  #isEnded = false;
+  /** The last overflow. It counts further events as long as it is the newest item that waits. */
+  #overflow = { kind: "overflow" as const, droppedCount: 0 };
 
-  constructor(limits: ReaderLimits<Event>, signal: AbortSignal | undefined, leave: () => void) {
-    this.#limits = limits;
+  constructor(limits: QueueLimits, signal: AbortSignal | undefined, leave: () => void) {
+    this.#queue = new AwaitedQueue(limits);
     this.#signal = signal;
     this.#leave = leave;
-    if (signal?.aborted === true) this.#isEnded = true;
-    else signal?.addEventListener("abort", this.#abort, { once: true });
+    if (signal?.aborted !== true) signal?.addEventListener("abort", this.#abort, { once: true });
   }
 
   /** @returns false if the event was dropped. */
-  push(event: Event): boolean {
-    const waiter = this.#waiters.shift();
-    if (waiter !== undefined) {
-      waiter.resolve({ done: false, value: event });
-      return true;
+  push(event: Event, bytes: number): boolean {
+    if (this.#queue.offer(event, bytes) === "queued") return true;
+    if (this.#queue.waiting.newest !== this.#overflow) {
+      this.#overflow = { kind: "overflow", droppedCount: 0 };
+      this.#queue.waiting.add(this.#overflow);
     }
-    const last = this.#items.at(-1);
-    const bytes = this.#bytes + this.#limits.sizeOf(event);
-    if (this.#items.length - this.#head < this.#limits.count && bytes <= this.#limits.bytes) {
-      this.#items.push(event);
-      this.#bytes = bytes;
-      return true;
-    }
-    if (last instanceof OpenOverflow) last.droppedCount += 1;
-    else this.#items.push(new OpenOverflow());
+    this.#overflow.droppedCount += 1;
     return false;
   }
 
   end(): void {
-    this.#isEnded = true;
     this.#signal?.removeEventListener("abort", this.#abort);
-    for (const waiter of this.#waiters.splice(0)) waiter.resolve({ done: true, value: undefined });
+    this.#queue.end();
   }
 
   next(): Promise<IteratorResult<Event | Overflow>> {
     if (this.#signal?.aborted === true) return Promise.reject(this.#signal.reason);
-    const item = this.#take();
-    if (item instanceof OpenOverflow) {
-      const value: Overflow = { kind: "overflow", droppedCount: item.droppedCount };
-      return Promise.resolve({ done: false, value });
-    }
-    if (item !== undefined) return Promise.resolve({ done: false, value: item });
-    if (this.#isEnded) return Promise.resolve({ done: true, value: undefined });
-    return new Promise((resolve, reject) => this.#waiters.push({ resolve, reject }));
+    return this.#queue.next();
   }
 
   /** Called by `break` and `return` in a `for await`. */
   return(): Promise<IteratorResult<Event | Overflow>> {
-    this.#clear();
+    this.#queue.waiting.clear();
     this.end();
     this.#leave();
     return Promise.resolve({ done: true, value: undefined });
@@ -184,37 +154,8 @@ class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
     return this;
   }
 
-  #take(): Event | OpenOverflow | undefined {
-    if (this.#head === this.#items.length) return undefined;
-    const item = this.#items[this.#head];
-    this.#items[this.#head] = undefined;
-    this.#head += 1;
-    if (item !== undefined && !(item instanceof OpenOverflow))
-      this.#bytes -= this.#limits.sizeOf(item);
-    // Remove the items that were read, but not often, so that this takes little time on average.
-    if (this.#head === this.#items.length) this.#clear();
-    else if (this.#head >= 1_024 && this.#head * 2 >= this.#items.length) {
-      this.#items = this.#items.slice(this.#head);
-      this.#head = 0;
-    }
-    return item;
-  }
-
-  #clear(): void {
-    this.#items = [];
-    this.#head = 0;
-    this.#bytes = 0;
-  }
-
   readonly #abort = (): void => {
-    this.#clear();
-    this.#isEnded = true;
-    this.#leave();
-    for (const waiter of this.#waiters.splice(0)) waiter.reject(this.#signal?.reason);
+    this.#queue.end({ reason: this.#signal?.reason });
+    void this.return();
   };
-}
-
-/** An overflow that may still count more events. It is a class, so that no event can be confused with it. */
-class OpenOverflow {
-  droppedCount = 1;
 }

@@ -4,6 +4,7 @@
  * One connection carries all streams of its client, so a slow reader of one stream must not delay
  * the others. Items that do not fit into its queue are dropped and counted.
  */
+import { AwaitedQueue } from "@x/swim/queue/internal";
 
 export interface SubscriptionOptions {
   /** How many items may wait for the reader. Further ones are dropped. */
@@ -17,13 +18,6 @@ export interface SubscriptionOptions {
   readonly onClose: () => void;
 }
 
-interface Reader<Item> {
-  readonly resolve: (result: IteratorResult<Item, undefined>) => void;
-  readonly reject: (reason: unknown) => void;
-}
-
-type Ending = { readonly kind: "done" } | { readonly kind: "failed"; readonly reason: unknown };
-
 /**
  * Iterate it to get the items; leaving the loop closes it. The iteration ends when the query is
  * over or either side closes the subscription. It throws if the agent refuses or the connection is
@@ -35,18 +29,15 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
    * throws.
    */
   readonly ready: Promise<void>;
-  readonly #bufferLimit: number;
+  readonly #queue: AwaitedQueue<Item>;
   readonly #onEnd: () => void;
   readonly #onClose: () => void;
-  #queue: Item[] = [];
-  readonly #readers: Reader<Item>[] = [];
-  #ending: Ending | undefined;
-  #droppedCount = 0;
+  #hasThrown = false;
   #resolveReady: () => void = () => {};
   #rejectReady: (reason: unknown) => void = () => {};
 
   constructor(options: SubscriptionOptions) {
-    this.#bufferLimit = options.bufferLimit;
+    this.#queue = new AwaitedQueue({ count: options.bufferLimit });
     this.#onEnd = options.onEnd;
     this.#onClose = options.onClose;
     this.ready = new Promise((resolve, reject) => {
@@ -59,13 +50,13 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
 
   /** How many items were dropped because they were read too slowly. */
   get droppedCount(): number {
-    return this.#droppedCount;
+    return this.#queue.waiting.droppedCount;
   }
 
   /** Ends the subscription and drops the waiting items. It may be called again. */
   close(): void {
-    this.#queue = [];
-    if (this.#ending !== undefined) return;
+    this.#queue.waiting.clear();
+    if (this.isEnded) return;
     this.end();
     this.#onClose();
   }
@@ -87,7 +78,7 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
 
   /** Whether no more items will be added. Waiting ones can still be read. */
   get isEnded(): boolean {
-    return this.#ending !== undefined;
+    return this.#queue.isEnded;
   }
 
   /** For the client: the agent has accepted the subscription. */
@@ -97,51 +88,41 @@ export class Subscription<Item> implements AsyncIterable<Item>, AsyncDisposable 
 
   /** For the client: adds an item. */
   push(item: Item): void {
-    if (this.#ending !== undefined) return;
-    const reader = this.#readers.shift();
-    if (reader !== undefined) reader.resolve({ done: false, value: item });
-    else if (this.#queue.length < this.#bufferLimit) this.#queue.push(item);
-    else this.#droppedCount += 1;
+    if (!this.isEnded) this.#queue.offer(item);
   }
 
   /** For the client: no more items will come. Waiting ones can still be read. */
   end(): void {
-    if (this.#ending !== undefined) return;
-    this.#ending = { kind: "done" };
+    if (this.isEnded) return;
+    this.#queue.end();
     this.#onEnd();
     this.#resolveReady();
-    for (const reader of this.#readers.splice(0)) reader.resolve({ done: true, value: undefined });
   }
 
   /** For the client: the subscription has failed. Waiting items can still be read. */
   fail(reason: unknown): void {
-    if (this.#ending !== undefined) return;
+    if (this.isEnded) return;
     this.#rejectReady(reason);
-    const [reader, ...others] = this.#readers.splice(0);
-    this.#ending = { kind: reader === undefined ? "failed" : "done", reason };
+    this.#queue.end({ reason });
     this.#onEnd();
-    reader?.reject(reason);
-    for (const other of others) other.resolve({ done: true, value: undefined });
   }
 
   /** For the client: the caller's signal was aborted. */
   abort(reason: unknown): void {
-    this.#queue = [];
-    if (this.#ending !== undefined) return;
+    this.#queue.waiting.clear();
+    if (this.isEnded) return;
     this.fail(reason);
     this.#onClose();
   }
 
-  #next(): Promise<IteratorResult<Item, undefined>> {
-    const item = this.#queue.shift();
-    if (item !== undefined) return Promise.resolve({ done: false, value: item });
-    const ending = this.#ending;
-    if (ending === undefined) {
-      return new Promise((resolve, reject) => this.#readers.push({ resolve, reject }));
+  /** An error is thrown once. After that the iteration has ended. */
+  async #next(): Promise<IteratorResult<Item, undefined>> {
+    try {
+      return await this.#queue.next();
+    } catch (error) {
+      if (this.#hasThrown) return { done: true, value: undefined };
+      this.#hasThrown = true;
+      throw error;
     }
-    // An error is thrown once. After that the iteration has ended.
-    this.#ending = { kind: "done" };
-    if (ending.kind === "failed") return Promise.reject(ending.reason);
-    return Promise.resolve({ done: true, value: undefined });
   }
 }

@@ -5,6 +5,7 @@
  * Source: RPC specification §6 to §10.
  */
 import type { QueryEvent } from "@x/serf";
+import type { OfferOutcome } from "@x/swim/queue/internal";
 import { isLogLevel } from "../../../log/log-level.ts";
 import type { ConnectionLimits } from "./connection-limits.ts";
 import type { ConnectionOutbox } from "./connection-outbox.ts";
@@ -14,7 +15,6 @@ import type { PublishedEvent } from "./event-stream.ts";
 import { LogStream } from "./log-stream.ts";
 import { PendingQueries } from "./pending-queries.ts";
 import { QueryStream } from "./query-stream.ts";
-import type { OfferOutcome } from "./record-queue.ts";
 
 export interface ConnectionStreamsOptions {
   readonly outbox: ConnectionOutbox;

@@ -7,10 +7,9 @@
  * Source: RPC specification §6 and §10.
  */
 import { eventBytes } from "@x/serf";
+import { BoundedQueue, type OfferOutcome } from "@x/swim/queue/internal";
 import { recordCodecs } from "../../codec/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
-import { RecordQueue } from "./record-queue.ts";
-import type { OfferOutcome } from "./record-queue.ts";
 import type { RecordSource } from "./record-source.ts";
 import type { PendingQueries } from "./pending-queries.ts";
 import type { EventOrLoss } from "../../../agent-event.ts";
@@ -68,7 +67,7 @@ export class EventStream implements RecordSource {
   readonly hasEnded = false;
   readonly #matches: (event: EventOrLoss) => boolean;
   readonly #pendingQueries: PendingQueries;
-  readonly #queue: RecordQueue<PublishedEvent>;
+  readonly #queue: BoundedQueue<PublishedEvent>;
 
   constructor(options: {
     readonly seq: bigint;
@@ -79,15 +78,13 @@ export class EventStream implements RecordSource {
     this.seq = options.seq;
     this.#matches = options.matches;
     this.#pendingQueries = options.pendingQueries;
-    this.#queue = new RecordQueue(options.recordLimit, {
-      bytes: STREAM_BYTES_LIMIT,
-      sizeOf: ({ event }) => eventBytes(event),
-    });
+    this.#queue = new BoundedQueue({ count: options.recordLimit, bytes: STREAM_BYTES_LIMIT });
   }
 
   /** @returns what happened to the event. If the filter does not match, the result is `queued`. */
   offer(published: PublishedEvent): OfferOutcome {
-    return this.#matches(published.event) ? this.#queue.offer(published) : "queued";
+    const { event } = published;
+    return this.#matches(event) ? this.#queue.offer(published, eventBytes(event)) : "queued";
   }
 
   takeRecord(nowMs: number): Uint8Array | undefined {

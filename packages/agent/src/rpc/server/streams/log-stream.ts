@@ -3,12 +3,11 @@
  *
  * Source: RPC specification §7.
  */
+import { BoundedQueue, type OfferOutcome } from "@x/swim/queue/internal";
 import type { LogLevel } from "../../../log/log-level.ts";
 import { isLogLevel, isShown } from "../../../log/log-level.ts";
 import { recordCodecs } from "../../codec/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
-import { RecordQueue } from "./record-queue.ts";
-import type { OfferOutcome } from "./record-queue.ts";
 import type { RecordSource } from "./record-source.ts";
 
 /** A line is shown unless its level is below `least`. Lines without a level are always shown. */
@@ -25,8 +24,8 @@ export class LogStream implements RecordSource {
   readonly hasEnded = false;
   readonly #level: LogLevel;
   /** A separate queue, so that the stored lines do not replace new ones. */
-  readonly #backlog: RecordQueue<string>;
-  readonly #queue: RecordQueue<string>;
+  readonly #backlog: BoundedQueue<string>;
+  readonly #queue: BoundedQueue<string>;
 
   constructor(options: {
     readonly seq: bigint;
@@ -36,10 +35,10 @@ export class LogStream implements RecordSource {
   }) {
     this.seq = options.seq;
     this.#level = options.level;
-    this.#backlog = new RecordQueue(options.recordLimit);
-    this.#queue = new RecordQueue(options.recordLimit);
+    this.#backlog = new BoundedQueue({ count: options.recordLimit });
+    this.#queue = new BoundedQueue({ count: options.recordLimit });
     const shown = options.backlog.filter((line) => passesLevel(line, options.level));
-    for (const line of shown.slice(-options.recordLimit)) this.#backlog.offer(line);
+    for (const line of shown) this.#backlog.displace(line);
   }
 
   offer(line: string): OfferOutcome {

@@ -6,24 +6,24 @@
  * Source: RPC specification §8.
  */
 import type { QueryAnswer } from "@x/serf/node";
+import { BoundedQueue } from "@x/swim/queue/internal";
 import { recordCodecs } from "../../codec/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
-import { RecordQueue } from "./record-queue.ts";
 
 export class QueryStream implements RecordSource {
   readonly seq: bigint;
-  readonly #queue: RecordQueue<QueryAnswer>;
+  readonly #queue: BoundedQueue<QueryAnswer>;
   #isOver = false;
   #hasToldDone = false;
 
   constructor(options: { readonly seq: bigint; readonly recordLimit: number }) {
     this.seq = options.seq;
-    this.#queue = new RecordQueue(options.recordLimit);
+    this.#queue = new BoundedQueue({ count: options.recordLimit });
   }
 
   get isFull(): boolean {
-    return this.#queue.isFull;
+    return !this.#queue.hasRoom();
   }
 
   get hasEnded(): boolean {
