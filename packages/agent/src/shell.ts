@@ -1,14 +1,19 @@
 /**
  * Runs an operator's command in the system's shell: `/bin/sh`, or `cmd.exe` on Windows.
  *
- * Handlers, checks and the commands of templates all start and end their processes here.
+ * Handlers, checks, `exec:` entries of `retry_join` and the commands of templates all use
+ * {@link runShell}. Each of them only chooses limits, and words a failure in its own way.
  *
  * @packageDocumentation
  */
 import { type ChildProcess, execFile, spawn, type SpawnOptions } from "node:child_process";
+import type { Socket } from "node:net";
+import { startLongTimer } from "@x/swim/node";
 import { findDescendants } from "./descendants.ts";
 
 const TASKKILL_LIMIT_MS = 10_000;
+/** After a command has ended, its output counts as complete when nothing has come for this long. */
+const QUIET_MS = 100;
 
 /** What decides which shell is used. `process` is one. */
 export interface ShellSystem {
@@ -25,6 +30,179 @@ export interface ShellOptions extends Pick<SpawnOptions, "cwd" | "env" | "stdio"
    * read standard error as well.
    */
   readonly mergesOutput?: boolean;
+}
+
+/** One run of a command. @internal */
+export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
+  readonly input?: Uint8Array;
+  /** How many bytes are kept of the output, and of standard error if that is not merged. */
+  readonly limitBytes: number;
+  /** What happens when the output has more. */
+  readonly whenFull: "keep-first" | "keep-last" | "stop";
+  /** Stops the command after this time; 0 = never. */
+  readonly timeoutMs: number;
+  readonly signal?: AbortSignal | undefined;
+  /** Stopping reaches all that the command has started. SIGKILL follows SIGTERM. Default SIGKILL. */
+  readonly stopSignal?: "SIGKILL" | "SIGTERM";
+  /** The longest wait for a stopped command. Default: until it has ended. */
+  readonly stopWaitMs?: number;
+  /**
+   * What becomes of processes that outlive the command. With `wait` the run lasts until they have
+   * closed the output.
+   */
+  readonly leftovers: "kill" | "leave" | "wait";
+  /** Otherwise they may write for ever, so the output is read for this long at most. Default 1,000. */
+  readonly lastOutputMs?: number;
+  /** The failure of a command that was stopped by `timeoutMs`. */
+  readonly timeoutText: string;
+  /** The same for `signal`. Default "it was stopped". */
+  readonly abortText?: string;
+  /** The failure of a command that has ended with another exit code than 0, or by a signal. */
+  readonly exitText: (end: Pick<ChildProcess, "exitCode" | "signalCode">, stderr: string) => string;
+}
+
+/** How a run has ended. @internal */
+export interface ShellOutcome {
+  /** Why the run has failed; absent if the exit code was 0. */
+  readonly failure: string | undefined;
+  readonly exitCode: number | null;
+  /** The command did not read all of its input. That alone is no failure. */
+  readonly inputError: string | undefined;
+  readonly output: Buffer;
+  /** Length of the whole output, including the part that was not kept. */
+  readonly outputBytes: number;
+  /**
+   * The outputs that some process still holds. They are read and ignored, since it would block on a
+   * full pipe, but they do not keep this process running.
+   */
+  readonly heldOutputs: readonly Socket[];
+}
+
+/**
+ * Runs a command until it has ended or is stopped. Never rejects: errors are in the outcome.
+ *
+ * @internal
+ */
+export async function runShell(command: string, run: ShellRun): Promise<ShellOutcome> {
+  const { env, input, mergesOutput = false, signal } = run;
+  const output = new KeptOutput(run);
+  const errorOutput = new KeptOutput(run);
+  let child: ChildProcess | undefined;
+  let failure: string | undefined;
+  let error: string | undefined;
+  let inputError: string | undefined;
+  try {
+    signal?.throwIfAborted();
+    child = startShell(command, {
+      env,
+      mergesOutput,
+      // A process group is only needed to stop the command with everything it started.
+      hasOwnGroup: run.timeoutMs > 0 || signal !== undefined,
+      stdio: [input === undefined ? "ignore" : "pipe", "pipe", "pipe"],
+    });
+    for (const source of [child, child.stdout, child.stderr]) {
+      source?.on("error", ({ message }: Error) => (error ??= message));
+    }
+    child.stdout?.on("data", output.add);
+    child.stderr?.on("data", (mergesOutput ? output : errorOutput).add);
+    child.stdin?.on("error", ({ message }) => (inputError = message)).end(input);
+    failure = (await endOf(child, run, output)) ?? error;
+    if (child.exitCode !== 0) failure ??= run.exitText(child, errorOutput.bytes().toString());
+  } catch (thrown) {
+    failure = (thrown as Error).message;
+  }
+  const { exitCode = null, stdout, stderr } = child ?? {};
+  const heldOutputs = [stdout, stderr].filter((each): each is Socket => each?.readable === true);
+  for (const held of heldOutputs) held.unref();
+  return {
+    failure,
+    exitCode,
+    inputError,
+    output: output.bytes(),
+    outputBytes: output.totalBytes,
+    heldOutputs,
+  };
+}
+
+/** Waits for the end of a run, and stops the command if it must. @returns why it was stopped. */
+function endOf(
+  child: ChildProcess,
+  run: ShellRun,
+  output: KeptOutput,
+): Promise<string | undefined> {
+  const { leftovers, signal, stopSignal = "SIGKILL", stopWaitMs = Infinity, timeoutMs } = run;
+  return new Promise((resolve) => {
+    let stopReason: string | undefined;
+    let isOver = false;
+    let timer = timeoutMs > 0 ? startLongTimer(() => stop(run.timeoutText), timeoutMs) : undefined;
+    const onAbort = (): void => stop(run.abortText ?? "it was stopped");
+    const isInGrace = (): boolean => stopReason !== undefined && stopSignal === "SIGTERM";
+    function disarm(): void {
+      timer?.cancel();
+      signal?.removeEventListener("abort", onAbort);
+    }
+    function stop(reason: string): void {
+      if (isOver || stopReason !== undefined) return;
+      stopReason = reason;
+      killShell(child, stopSignal);
+      disarm();
+      timer = startLongTimer(end, stopWaitMs);
+    }
+    function end(): void {
+      if (isOver) return;
+      isOver = true;
+      disarm();
+      if (isInGrace() || leftovers === "kill") killShell(child);
+      resolve(stopReason);
+    }
+    signal?.addEventListener("abort", onAbort);
+    child.stdout?.on("data", () => {
+      if (run.whenFull !== "stop" || output.totalBytes <= run.limitBytes) return;
+      stop(`printed more than ${run.limitBytes} bytes`);
+    });
+    // Node also emits `close` after a failed start.
+    child.once("close", end).once("exit", () => {
+      if (leftovers === "wait" || isInGrace()) return;
+      if (leftovers === "leave") disarm();
+      afterLastOutput(output, run.lastOutputMs ?? 1_000, end);
+    });
+  });
+}
+
+/** Calls `done` when no more output has come for a while, or after `leftMs`. */
+function afterLastOutput(output: KeptOutput, leftMs: number, done: () => void): void {
+  const { totalBytes } = output;
+  const look = (): void => {
+    if (output.totalBytes === totalBytes || leftMs <= QUIET_MS) done();
+    else afterLastOutput(output, leftMs - QUIET_MS, done);
+  };
+  // In a turn of the event loop timers run before sockets, so look after the sockets.
+  setTimeout(() => setImmediate(look), QUIET_MS).unref();
+}
+
+/** The first or the last bytes of an output. */
+class KeptOutput {
+  totalBytes = 0;
+  readonly #limitBytes: number;
+  readonly #keepsLast: boolean;
+  #chunks: Buffer[] = [];
+
+  constructor({ limitBytes, whenFull }: ShellRun) {
+    this.#limitBytes = limitBytes;
+    this.#keepsLast = whenFull === "keep-last";
+  }
+
+  readonly add = (chunk: Buffer): void => {
+    const freeBytes = this.#limitBytes - this.totalBytes;
+    this.totalBytes += chunk.length;
+    if (this.#keepsLast) {
+      this.#chunks = [Buffer.concat([...this.#chunks, chunk]).subarray(-this.#limitBytes)];
+    } else if (freeBytes > 0) this.#chunks.push(chunk.subarray(0, freeBytes));
+  };
+
+  bytes(): Buffer {
+    return Buffer.concat(this.#chunks);
+  }
 }
 
 /**

@@ -13,12 +13,13 @@ import type { EventOrLoss } from "../agent-event.ts";
 import { matchesFilter } from "../event-filter.ts";
 import { shownName } from "../log/log-line.ts";
 import type { LogLevel } from "../log/log-level.ts";
+import type { ShellOutcome } from "../shell.ts";
 import { AnswerOrder, type AnswerTurn } from "./answer-order.ts";
 import type { HandlerSpec } from "./handler-spec.ts";
 import type { Environment } from "./rpc-environment.ts";
 import { scriptEnvironment } from "./script-environment.ts";
 import { scriptInput } from "./script-input.ts";
-import { runScript, type ScriptOutcome, SCRIPT_OUTPUT_LIMIT } from "./script-runner.ts";
+import { runScript, SCRIPT_OUTPUT_LIMIT } from "./script-runner.ts";
 
 /** How many events may wait for one script. Further ones are dropped and counted. */
 export const HANDLER_QUEUE_LIMIT = 1024;
@@ -40,6 +41,8 @@ export interface HandlerRunnerOptions {
   readonly nowMs: () => number;
 }
 
+/** A script that runs longer causes a warning. */
+const SLOW_SCRIPT_MS = 1_000;
 /** A slow script delays the answers of later handlers by this at most. */
 const ANSWER_PATIENCE_MS = 60_000;
 
@@ -120,16 +123,18 @@ export class HandlerRunner {
   async #run(script: string, { event, turn }: WaitingEvent): Promise<void> {
     const { log, nowMs } = this.#options;
     const startedMs = nowMs();
-    const outcome = await runScript({
-      script,
+    const onSlow = (): void => log("WARN", `Script '${script}' slow, execution exceeding 1s`);
+    const slow = setTimeout(onSlow, SLOW_SCRIPT_MS);
+    const outcome = await runScript(script, {
       environment: {
         ...this.#options.environment?.(),
         ...scriptEnvironment(event, this.#options.self()),
       },
       input: scriptInput(event),
       timeoutMs: this.#options.timeoutMs,
-      onSlow: () => log("WARN", `Script '${script}' slow, execution exceeding 1s`),
+      leftovers: "leave",
     });
+    clearTimeout(slow);
     this.#options.onRun?.(script, nowMs() - startedMs);
     const text = new TextDecoder().decode(outcome.output);
     if (outcome.outputBytes > SCRIPT_OUTPUT_LIMIT) {
@@ -138,7 +143,7 @@ export class HandlerRunner {
         `Script '${script}' generated ${outcome.outputBytes} bytes of output, truncated to ${SCRIPT_OUTPUT_LIMIT}`,
       );
     }
-    if (outcome.isOutputHeld) {
+    if (outcome.heldOutputs.length > 0) {
       log(
         "WARN",
         `Script '${script}' has ended, but a process it started still holds its output: redirect the output of that process`,
@@ -146,8 +151,8 @@ export class HandlerRunner {
     }
     const kind = event.kind;
     log("DEBUG", `Event '${kind}' script output: ${text}`);
-    if (outcome.inputFailure !== undefined && (kind === "user" || kind === "query")) {
-      log("DEBUG", `Script '${script}' did not read its input: ${outcome.inputFailure}`);
+    if (outcome.inputError !== undefined && (kind === "user" || kind === "query")) {
+      log("DEBUG", `Script '${script}' did not read its input: ${outcome.inputError}`);
     }
     if (outcome.failure !== undefined) this.#logFailure(script, outcome, text);
     else if (kind === "query" && outcome.output.length > 0) {
@@ -161,7 +166,7 @@ export class HandlerRunner {
     turn?.end();
   }
 
-  #logFailure(script: string, outcome: ScriptOutcome, text: string): void {
+  #logFailure(script: string, outcome: ShellOutcome, text: string): void {
     const { log } = this.#options;
     log("ERR", `Error invoking script '${script}': ${outcome.failure ?? ""}`);
     const lastLine = text.trimEnd().split("\n").at(-1);

@@ -1,7 +1,6 @@
-/** Runs the operator's commands in the system's shell. */
-import type { ChildProcess } from "node:child_process";
+/** Runs the commands and checks of templates. */
 import { Socket } from "node:net";
-import { killShell, startShell } from "@x/agent/shell";
+import { runShell, startShell } from "@x/agent/shell";
 
 /** The longest time of a command, in milliseconds. */
 export const COMMAND_LIMIT_MS = 30_000;
@@ -9,10 +8,9 @@ export const COMMAND_LIMIT_MS = 30_000;
 const GRACE_MS = 2_000;
 /** How many characters of the output are kept. */
 const OUTPUT_LIMIT = 4_000;
-/**
- * How long the output is read after the command has ended, in milliseconds. A process that the
- * command started may keep the output open.
- */
+/** In UTF-8 each of them has three bytes at most. */
+const OUTPUT_LIMIT_BYTES = 3 * OUTPUT_LIMIT;
+/** How long after the end of a command its output becomes later output, in milliseconds. */
 const LAST_OUTPUT_MS = 100;
 
 export interface CommandOptions {
@@ -24,7 +22,7 @@ export interface CommandOptions {
 
 export interface CommandOutcome {
   /** Why the command failed; absent if it succeeded. */
-  readonly fault?: string;
+  readonly fault: string | undefined;
   readonly output: string;
 }
 
@@ -33,69 +31,27 @@ export async function runCommand(
   command: string,
   options: CommandOptions,
 ): Promise<CommandOutcome> {
-  let output = "";
-  const collect = (chunk: Buffer): void => {
-    if (output.length < OUTPUT_LIMIT) output += chunk.toString();
-  };
-  let fault: string | undefined;
+  const { failure, heldOutputs, output } = await runShell(command, {
+    mergesOutput: true,
+    limitBytes: OUTPUT_LIMIT_BYTES,
+    whenFull: "keep-first",
+    timeoutMs: COMMAND_LIMIT_MS,
+    signal: options.signal,
+    stopSignal: "SIGTERM",
+    stopWaitMs: GRACE_MS,
+    leftovers: "leave",
+    lastOutputMs: LAST_OUTPUT_MS,
+    timeoutText: `it took longer than ${COMMAND_LIMIT_MS / 1_000} s`,
+    exitText: ({ exitCode, signalCode }) =>
+      exitCode === null ? `ended by ${signalCode}` : `exit code ${exitCode}`,
+  });
+  let fault = failure;
   try {
-    options.signal?.throwIfAborted();
-    const child = startShell(command, {
-      hasOwnGroup: true,
-      mergesOutput: true,
-      stdio: ["ignore", "pipe", "pipe"],
-    });
-    for (const stream of [child.stdout, child.stderr]) stream?.on("data", collect);
-    fault = await endOf(child, options.signal);
-    for (const stream of [child.stdout, child.stderr]) {
-      stream?.off("data", collect);
-      if (stream instanceof Socket && stream.readable) keepReading(stream, options.onLaterOutput);
-    }
+    for (const held of heldOutputs) keepReading(held, options.onLaterOutput);
   } catch (error) {
     fault = (error as Error).message;
   }
-  return { output: output.trimEnd().slice(0, OUTPUT_LIMIT), ...(fault !== undefined && { fault }) };
-}
-
-/** @returns why the command failed; `undefined` if it succeeded. */
-function endOf(child: ChildProcess, signal: AbortSignal | undefined): Promise<string | undefined> {
-  return new Promise((resolve) => {
-    let stopReason: string | undefined;
-    let timer = setTimeout(
-      stop,
-      COMMAND_LIMIT_MS,
-      `it took longer than ${COMMAND_LIMIT_MS / 1_000} s`,
-    );
-    const onAbort = (): void => stop("it was stopped");
-    function stop(reason: string): void {
-      stopReason = reason;
-      killShell(child, "SIGTERM");
-      clearTimeout(timer);
-      timer = setTimeout(end, GRACE_MS);
-    }
-    function end(fault?: string): void {
-      clearTimeout(timer);
-      signal?.removeEventListener("abort", onAbort);
-      child.off("close", settle).off("exit", onExit);
-      if (stopReason !== undefined) killShell(child);
-      resolve(stopReason ?? fault);
-    }
-    function settle(): void {
-      const { exitCode, signalCode } = child;
-      if (exitCode === 0) end();
-      else end(exitCode === null ? `ended by ${signalCode}` : `exit code ${exitCode}`);
-    }
-    function onExit(): void {
-      if (stopReason !== undefined) return;
-      // From now on, what the command has started is not ours to end.
-      signal?.removeEventListener("abort", onAbort);
-      clearTimeout(timer);
-      timer = setTimeout(settle, LAST_OUTPUT_MS);
-    }
-    signal?.addEventListener("abort", onAbort);
-    child.on("error", (error) => end(error.message));
-    child.once("close", settle).once("exit", onExit);
-  });
+  return { fault, output: output.toString().trimEnd().slice(0, OUTPUT_LIMIT) };
 }
 
 /**

@@ -67,15 +67,15 @@ async function resultOf(probe: Probe, run: ProbeRun): Promise<ProbeResult> {
 }
 
 async function probeScript(script: string, run: ProbeRun): Promise<ProbeResult> {
-  const { exitCode, failure, output } = await runScript({
-    script,
+  const { exitCode, failure, output } = await runScript(script, {
     input: new Uint8Array(),
     timeoutMs: 0,
-    onSlow: () => {},
+    // What a script has left in the background would pile up with every run.
+    leftovers: "kill",
     ...run,
   });
   run.signal.throwIfAborted();
-  const text = Buffer.from(output).toString().trim();
+  const text = output.toString().trim();
   if (failure === undefined) return { state: "passing", output: endOfOutput(text) };
   const whole = text === "" ? failure : `${text} (${failure})`;
   return {

@@ -108,7 +108,7 @@ export class RunningCheck {
         clearTimeout(timer);
         this.#run = undefined;
         resolve(result ?? late);
-        // What a script has left in the background would pile up with every run.
+        // Closes any connection that the run has left open.
         run.abort();
       });
     });
