@@ -1,20 +1,5 @@
 /** Finds the word that somebody probably meant: a command, a flag or a configuration key. */
 import { editDistance } from "@x/swim/options";
-import type { FlagError, FlagSpec } from "./flag-syntax.ts";
-
-/**
- * The line that follows the error of an unknown flag: `There is no flag "-bnd". Did you mean
- * "-bind"?`
- *
- * @returns an empty text if no flag is similar.
- */
-export function flagAdvice(error: FlagError, flags: readonly FlagSpec[]): string {
-  const unknown = /^flag provided but not defined: -(.*)$/.exec(error.message)?.[1];
-  if (unknown === undefined) return "";
-  const names = flags.map((flag) => flag.name);
-  const advice = didYouMean(unknown, names, "-");
-  return advice === "" ? "" : `There is no flag "-${unknown}".${advice}\n`;
-}
 
 /**
  * A hint about the word that was probably meant, to append to an error: ` Did you mean "members"?`

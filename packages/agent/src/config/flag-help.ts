@@ -3,7 +3,8 @@
  *
  * Source: CLI specification §2 (every flag with its default).
  */
-import type { FlagSpec } from "./flag-syntax.ts";
+import { didYouMean } from "./did-you-mean.ts";
+import type { FlagError, FlagSpec } from "./flag-syntax.ts";
 
 const FLAG_COLUMN = 30;
 const TEXT_WIDTH = 80;
@@ -35,4 +36,18 @@ export function flagHelp(flag: FlagSpec): string {
   return lines
     .map((line, index) => `${index === 0 ? first : " ".repeat(FLAG_COLUMN)}${line}\n`)
     .join("");
+}
+
+/**
+ * The line that follows the error of an unknown flag: `There is no flag "-bnd". Did you mean
+ * "-bind"?`
+ *
+ * @returns an empty text if no flag is similar.
+ */
+export function flagAdvice(error: FlagError, flags: readonly FlagSpec[]): string {
+  const unknown = /^flag provided but not defined: -(.*)$/.exec(error.message)?.[1];
+  if (unknown === undefined) return "";
+  const names = flags.map((flag) => flag.name);
+  const advice = didYouMean(unknown, names, "-");
+  return advice === "" ? "" : `There is no flag "-${unknown}".${advice}\n`;
 }

@@ -1,5 +1,8 @@
 /** Reads the file that a flag names, or standard input, up to a size limit. */
 
+/** Longer than any key in base64. */
+const SECRET_LIMIT_BYTES = 4096;
+
 /**
  * @param path - `-` means standard input, which is read to its end.
  * @throws the system's error, or one that names the limit.
@@ -19,4 +22,35 @@ export async function readInputFile(path: string, limitBytes: number): Promise<U
     chunks.push(chunk);
   }
   return Buffer.concat(chunks);
+}
+
+/** Whether a value says where a secret is: `@PATH`, or `-` for standard input. */
+export function isSource(value: string): boolean {
+  return value === "-" || value.startsWith("@");
+}
+
+/**
+ * @param value - the value of a flag for a key: the key itself, `@PATH`, or `-` for standard input.
+ * @param readFile - reads a file. Default: from the file system.
+ * @param what - names the value in the error about an empty file.
+ * @returns the key, without the white space around it in a file.
+ * @throws if the file cannot be read, is empty, or is neither UTF-8 nor UTF-16.
+ */
+export async function readSecret(
+  value: string,
+  readFile: (path: string, limitBytes: number) => Promise<Uint8Array> = readInputFile,
+  what = "key",
+): Promise<string> {
+  if (!isSource(value)) return value;
+  const path = value === "-" ? value : value.slice(1);
+  const source = path === "-" ? "standard input" : path;
+  const bytes = await readFile(path, SECRET_LIMIT_BYTES);
+  // Loaded only when needed, since it would slow down the start of every command.
+  const { decodeText } = await import("@x/swim/text");
+  const { text, invalidLine } = decodeText(bytes);
+  if (invalidLine !== undefined) {
+    throw new Error(`${source}, line ${invalidLine}, is not UTF-8 text`);
+  }
+  if (text.trim() === "") throw new Error(`${source} holds no ${what}`);
+  return text.trim();
 }

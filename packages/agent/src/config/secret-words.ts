@@ -5,12 +5,10 @@
  * file (`@PATH`) or on standard input (`-`), and a typed key is hidden at once.
  */
 import { readFileSync, writeFileSync } from "node:fs";
-import { readInputFile } from "./input-file.ts";
+import { isSource, readSecret } from "./input-file.ts";
 
 const SECRET_FLAG = /^--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)$/;
 const SECRET_PAIR = /^(--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)=)(.+)$/s;
-/** Longer than any key in base64. */
-const SECRET_LIMIT_BYTES = 4096;
 const MASK = "***";
 
 /** Replaces typed keys and tokens by stars. `@PATH` and `-` stay readable. */
@@ -50,36 +48,6 @@ function readOwn(file: "cmdline" | "comm"): string | undefined {
   } catch {
     return undefined;
   }
-}
-
-function isSource(value: string): boolean {
-  return value === "-" || value.startsWith("@");
-}
-
-/**
- * @param value - the value of a flag for a key: the key itself, `@PATH`, or `-` for standard input.
- * @param readFile - reads a file. Default: from the file system.
- * @param what - names the value in the error about an empty file.
- * @returns the key, without the white space around it in a file.
- * @throws if the file cannot be read, is empty, or is neither UTF-8 nor UTF-16.
- */
-export async function readSecret(
-  value: string,
-  readFile: (path: string, limitBytes: number) => Promise<Uint8Array> = readInputFile,
-  what = "key",
-): Promise<string> {
-  if (!isSource(value)) return value;
-  const path = value === "-" ? value : value.slice(1);
-  const source = path === "-" ? "standard input" : path;
-  const bytes = await readFile(path, SECRET_LIMIT_BYTES);
-  // Loaded only when needed, since it would slow down the start of every command.
-  const { decodeText } = await import("@x/swim/text");
-  const { text, invalidLine } = decodeText(bytes);
-  if (invalidLine !== undefined) {
-    throw new Error(`${source}, line ${invalidLine}, is not UTF-8 text`);
-  }
-  if (text.trim() === "") throw new Error(`${source} holds no ${what}`);
-  return text.trim();
 }
 
 /**

@@ -1,11 +1,6 @@
 import { describe, expect, it } from "vitest";
-import {
-  FlagError,
-  type FlagSpec,
-  goQuote,
-  parseFlags,
-  parseIntegerText,
-} from "../../src/config/flag-syntax.ts";
+import { FlagError, type FlagSpec, parseFlags } from "../../src/config/flag-syntax.ts";
+import { goQuote, parseIntegerText } from "../../src/go-text/literals.ts";
 
 const specs: readonly FlagSpec[] = [
   { name: "coalesce", kind: "boolean", help: "" },
