@@ -3,11 +3,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { format } from "oxfmt";
 import { describe, expect, it } from "vitest";
-import { configKeys } from "../../../packages/agent/src/config/config-keys.ts";
 import site from "../../../docs/.vitepress/config.ts";
 import { callsPage } from "../src/calls-page.ts";
 import { commandsPage } from "../src/commands-page.ts";
-import { keyHelp } from "../src/key-help.ts";
 import { markdownTable } from "../src/markdown-table.ts";
 import { settingsPage } from "../src/settings-page.ts";
 
@@ -19,10 +17,6 @@ async function formatted(markdown: string): Promise<string> {
 }
 
 describe("pages made from the code", () => {
-  it("explain every configuration key, and no other", () => {
-    expect(Object.keys(keyHelp).sort()).toEqual(configKeys.map(({ key }) => key).sort());
-  });
-
   it("say what the agent's tables say", async () => {
     const page = await formatted(settingsPage());
 

@@ -61,6 +61,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "log",
       "handler",
       "rpc/codec",
+      "config/settings",
       "config",
       "discovery",
       "rpc/client",

@@ -3,170 +3,74 @@
  *
  * Source: agent specification §1.
  */
-import { configKeys } from "./config-keys.ts";
+import { fieldKeys } from "./config-keys.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
 import { DurationError, parseDuration } from "../go-text/duration.ts";
-import { type FlagSpec, parseFlags, valueFlag } from "./flag-syntax.ts";
+import { type FlagKind, type FlagSpec, parseFlags, valueFlag } from "./flag-syntax.ts";
+import { flagName, isSet, type Setting, type SettingKind } from "./settings/setting.ts";
+import { shownDefault } from "./shown-config.ts";
 import { parseTag, TagError } from "./tag-text.ts";
 
 /** Files and directories share one list, which keeps the order in which they were given. */
-const CONFIG_LIST = "config";
+const CONFIG_LIST = { sharedList: "config" } as const;
+
+/** Durations are text for the parser, since the reference reports them with the other faults. */
+const FLAG_KINDS: Readonly<Record<SettingKind, FlagKind>> = {
+  text: "text",
+  boolean: "boolean",
+  count: "integer",
+  duration: "text",
+  seconds: "text",
+  list: "list",
+  items: "list",
+  tags: "list",
+};
 
 /** In the order of the help text. */
 export const agentFlags: readonly FlagSpec[] = [
-  valueFlag("text", "bind", "addr", "Address to bind to.", { shownDefault: "0.0.0.0:7946" }),
-  valueFlag("text", "iface", "name", "Network interface to bind to."),
-  valueFlag("text", "advertise", "addr", "Address that other members connect to."),
-  valueFlag("list", "config-file", "path", "JSON file to read options from. May be repeated.", {
-    sharedList: CONFIG_LIST,
-  }),
+  valueFlag(
+    "list",
+    "config-file",
+    "path",
+    "JSON file to read options from. May be repeated.",
+    CONFIG_LIST,
+  ),
   valueFlag(
     "list",
     "config-dir",
     "path",
     "Directory whose *.json files are read. May be repeated.",
-    {
-      sharedList: CONFIG_LIST,
-    },
+    CONFIG_LIST,
   ),
-  valueFlag(
-    "text",
-    "encrypt",
-    "key",
-    "Base64 key of 16, 24 or 32 bytes (see keygen); @PATH reads it from a file, - from standard input.",
-  ),
-  valueFlag("text", "keyring-file", "path", "File to keep the keys in."),
-  valueFlag("text", "label", "text", "Only talk to members with the same label."),
-  valueFlag(
-    "list",
-    "event-handler",
-    "spec",
-    "Script to run on events: [FILTER=]SCRIPT. May be repeated.",
-  ),
-  valueFlag(
-    "list",
-    "join",
-    "addr",
-    "Member to join at start; without a port, that of -bind. May be repeated.",
-  ),
-  { name: "replay", kind: "boolean", help: "Deliver user events from before the join." },
-  valueFlag("text", "log-level", "level", "Lowest level to log.", {
-    shownDefault: "INFO",
-    choices: ["TRACE", "DEBUG", "INFO", "WARN", "ERR"],
-  }),
-  valueFlag("text", "log-format", "format", "Log lines for people (text) or machines (json).", {
-    shownDefault: "text",
-    choices: ["text", "json"],
-  }),
-  valueFlag("text", "node", "name", "Unique name of this member.", {
-    shownDefault: "the host name",
-  }),
-  valueFlag("integer", "protocol", "n", "Protocol version to speak.", { shownDefault: "5" }),
-  valueFlag("text", "role", "role", "Deprecated: use -tag role=ROLE."),
-  valueFlag("text", "rpc-addr", "addr", "Address the RPC server listens on.", {
-    shownDefault: "127.0.0.1:7373",
-  }),
-  valueFlag("text", "rpc-auth-file", "path", "File with the token that RPC clients must send."),
-  valueFlag("text", "profile", "name", "Timing profile.", {
-    shownDefault: "lan",
-    choices: ["lan", "wan", "local"],
-  }),
-  valueFlag(
-    "text",
-    "snapshot",
-    "path",
-    "File that stores the known members, to rejoin after a restart.",
-  ),
-  valueFlag("list", "tag", "tag", "Tag of this member: key=value. May be repeated."),
-  valueFlag("text", "tags-file", "path", "File to keep the tags in."),
-  valueFlag(
-    "list",
-    "service",
-    "name:port[:/path]",
-    "Service to announce, checked by a TCP connection or an HTTP GET of the path. May be repeated.",
-  ),
-  valueFlag("text", "discover", "name", "Find the members of the cluster with this name by mDNS."),
-  valueFlag("text", "mdns-iface", "name", "Interface for mDNS."),
-  { name: "mdns-disable-ipv4", kind: "boolean", help: "No mDNS over IPv4." },
-  { name: "mdns-disable-ipv6", kind: "boolean", help: "No mDNS over IPv6." },
-  { name: "syslog", kind: "boolean", help: "Log to syslog as well." },
-  valueFlag(
-    "list",
-    "retry-join",
-    "addr",
-    "Member to join, tried until it succeeds. May be repeated.",
-  ),
-  valueFlag("text", "retry-interval", "duration", "Time between tries.", { shownDefault: "30s" }),
-  valueFlag("integer", "retry-max", "n", "Give up after this many more tries; 0 = never.", {
-    shownDefault: "0",
-  }),
-  { name: "rejoin", kind: "boolean", help: "Rejoin from the snapshot even after a leave." },
-  { name: "disable-compression", kind: "boolean", help: "Send messages uncompressed." },
-  valueFlag(
-    "integer",
-    "packet-size",
-    "bytes",
-    "Largest UDP packet, for networks that lose large ones.",
-    { shownDefault: "1400" },
-  ),
-  valueFlag(
-    "text",
-    "broadcast-timeout",
-    "duration",
-    "Time limit for announcing a leave or a tag change.",
-    {
-      shownDefault: "5s",
-    },
-  ),
-  valueFlag(
-    "text",
-    "http-addr",
-    "addr",
-    "Serve the dashboard, HTTP API and metrics here. Off by default.",
-  ),
-  valueFlag(
-    "list",
-    "http-name",
-    "name",
-    "Host name by which clients or a proxy reach -http-addr. May be repeated.",
-  ),
-  valueFlag(
-    "text",
-    "http-read-token",
-    "token",
-    "Token for -http-addr that only reads, without keys and log.",
-  ),
-  valueFlag("text", "http-read-token-file", "path", "File that holds that token."),
-  valueFlag(
-    "text",
-    "http-cert-file",
-    "path",
-    "Serve -http-addr as HTTPS with this certificate chain (PEM).",
-  ),
-  valueFlag(
-    "text",
-    "http-key-file",
-    "path",
-    "File with the private key of that certificate (PEM).",
-  ),
-  valueFlag("text", "dns-addr", "addr", "Answer DNS queries about members here. Off by default."),
-  valueFlag("text", "dns-domain", "name", "Domain of the members' DNS names.", {
-    shownDefault: "serf.",
-  }),
-  valueFlag(
-    "text",
-    "dns-prefer",
-    "key",
-    "DNS answers with the instances whose member has this agent's value of this tag, while one is usable.",
-  ),
-  valueFlag("text", "dns-ttl", "duration", "How long resolvers may keep a DNS answer.", {
-    shownDefault: "0s",
-  }),
-  valueFlag("text", "consul-addr", "addr", "Answer tools that read Consul here. Off by default."),
-  valueFlag("text", "consul-datacenter", "name", "Datacenter for those tools, and in DNS names.", {
-    shownDefault: "dc1",
-  }),
+  ...fieldKeys.flatMap((setting) => flagOf(setting) ?? []),
 ];
+
+function flagOf(setting: Setting): FlagSpec | undefined {
+  const name = flagName(setting);
+  if (name === undefined) return undefined;
+  const kind = FLAG_KINDS[setting.kind];
+  const help = setting.flagHelp ?? usageText(setting.help);
+  if (kind === "boolean") return { name, kind, help };
+  const { flag = "", choices } = setting;
+  const shown = shownDefault(setting);
+  return {
+    name,
+    kind,
+    placeholder: /<(.*)>/.exec(flag)?.[1] ?? "value",
+    help: kind === "list" ? `${help} May be repeated.` : help,
+    ...(shown !== "" && { shownDefault: shown }),
+    ...(choices !== undefined && { choices }),
+  };
+}
+
+/** Removes links and backticks, and names each key by its flag. */
+function usageText(markdown: string): string {
+  return markdown
+    .replaceAll(/\[([^\]]*)\]\([^)]*\)/g, "$1")
+    .replaceAll(/`([^`]*)`/g, (_code, text: string) => {
+      return fieldKeys.find(({ key }) => key === text)?.flag?.split("=")[0] ?? text;
+    });
+}
 
 /** The result of the command line: a part of the configuration, and the files to read before it. */
 export interface AgentFlags {
@@ -181,19 +85,19 @@ export function readAgentFlags(words: readonly string[]): AgentFlags {
   const { values, lists } = parseFlags(words, agentFlags);
   const config: Record<string, unknown> = {};
   const faults: string[] = [];
-  for (const entry of configKeys) {
-    if (entry.kind === "ignored-claim" || entry.flag === undefined) continue;
-    const { kind, field, flag } = entry;
+  for (const setting of fieldKeys) {
+    const { kind, field } = setting;
+    const flag = flagName(setting);
+    if (flag === undefined) continue;
     const [value, list = []] = [values.get(flag), lists.get(flag)];
     if (kind === "list" || kind === "items") config[field] = list;
     else if (kind === "tags") config[field] = readTags(list, faults);
-    else if (value === undefined || value === "") continue;
-    else if (kind === "switch") config[field] = value !== true;
-    else if (kind === "duration") config[field] = readDuration(flag, value, faults);
-    else if (kind === "seconds") config[field] = readDuration(flag, value, faults) / 1_000;
-    else config[field] = value;
+    else if (!isSet(setting, value)) continue;
+    else if (kind === "boolean") config[field] = value === true ? !setting.usual : setting.usual;
+    else if (kind === "text" || kind === "count") config[field] = value;
+    else config[field] = readDuration(flag, String(value), kind === "seconds" ? 1_000 : 1, faults);
   }
-  return { config, configPaths: lists.get(CONFIG_LIST) ?? [], faults };
+  return { config, configPaths: lists.get(CONFIG_LIST.sharedList) ?? [], faults };
 }
 
 function readTags(texts: readonly string[], faults: string[]): Readonly<Record<string, string>> {
@@ -212,14 +116,19 @@ function readTags(texts: readonly string[], faults: string[]): Readonly<Record<s
 /**
  * Deviation: the flag's name is added to the reference's text, which does not contain it.
  *
- * @returns milliseconds; 0, which changes nothing, if the value is invalid.
+ * @returns `undefined` if the text is invalid.
  */
-function readDuration(flag: string, value: unknown, faults: string[]): number {
+function readDuration(
+  flag: string,
+  text: string,
+  unitMs: number,
+  faults: string[],
+): number | undefined {
   try {
-    return parseDuration(String(value)).ms;
+    return parseDuration(text).ms / unitMs;
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
     faults.push(`Error: ${error.message} (flag -${flag})`);
-    return 0;
+    return undefined;
   }
 }

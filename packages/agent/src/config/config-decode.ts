@@ -7,6 +7,7 @@
 import { type ConfigKey, configKeys } from "./config-keys.ts";
 import { didYouMean } from "./did-you-mean.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
+import { isSet } from "./settings/setting.ts";
 import { HIDDEN, withoutUrlSecrets } from "./shown-config.ts";
 import { DurationError, parseDuration } from "../go-text/duration.ts";
 import type { JsonValue } from "@x/serf/node";
@@ -98,7 +99,7 @@ function decodeGroup(
   for (const entry of configKeys.filter(isMine)) {
     const value = take(entry.key.slice(prefix.length));
     const decoded = value === null ? undefined : decodeValue(entry, value, faults);
-    if (decoded !== undefined && entry.kind !== "ignored-claim") config[entry.field] = decoded;
+    if (decoded !== undefined && entry.field !== undefined) config[entry.field] = decoded;
   }
   if (prefix === "") {
     // Consul's key for one service. Its item keeps the key, since its checks have Consul's defaults.
@@ -124,21 +125,19 @@ function decodeGroup(
   }
 }
 
-/** @returns `undefined` for an empty duration, and for an invalid value, which is reported. */
+/** @returns `undefined` for a duration that is not set, and for an invalid value, which is reported. */
 function decodeValue(entry: ConfigKey, value: JsonValue, faults: Faults): unknown {
   const { key, kind } = entry;
   const expected = (type: "boolean" | "number" | "string", goType: string): unknown => {
     if (typeof value === type) return value;
     // Deviation: the reference prints the value of a key or token too.
-    faults.decoding.push(wrongType(key, goType, value, "isSecret" in entry ? HIDDEN : undefined));
+    faults.decoding.push(wrongType(key, goType, value, entry.isSecret ? HIDDEN : undefined));
     return undefined;
   };
   switch (kind) {
     case "text":
       return expected("string", "string");
-    case "claim":
-    case "switch":
-    case "ignored-claim":
+    case "boolean":
       return expected("boolean", "bool");
     case "count":
       return typeof value === "number" ? Math.trunc(value) : expected("number", "int");
@@ -146,7 +145,7 @@ function decodeValue(entry: ConfigKey, value: JsonValue, faults: Faults): unknow
     case "seconds": {
       if (kind === "seconds" && typeof value === "number") return value;
       if (typeof value !== "string") return expected("string", "string");
-      if (kind === "duration" && value === "") return undefined;
+      if (kind === "duration" && !isSet(entry, value)) return undefined;
       const ms = decodeDuration(key, value, faults);
       return ms === undefined || kind === "duration" ? ms : ms / 1_000;
     }

@@ -5,7 +5,8 @@
  */
 import { Base64Error, decodeBase64 } from "@x/serf";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
-import { PACKET_BYTES } from "./config-keys.ts";
+import { settings } from "./config-keys.ts";
+import { PACKET_BYTES } from "./settings/network.ts";
 import type { ValueOrigins } from "./value-origin.ts";
 import { AddressError, parsePort, splitHostOptionalPort } from "../go-text/host-port.ts";
 import { InvalidHandlerError, parseHandlerSpec } from "../handler/handler-spec.ts";
@@ -36,6 +37,11 @@ export function findFaults(config: CompleteAgentConfig, origins: ValueOrigins): 
   const add = (field: keyof AgentConfig, fault: string | undefined, item?: string): void => {
     if (fault !== undefined) faults.push(`${fault}${origins.of(field, item)}`);
   };
+  const checkChoice = (field: "logFormat" | "profile", fault: string, noun: string): void => {
+    const { choices = [] } = settings[field];
+    if (choices.includes(config[field])) return;
+    add(field, `${fault} ${noun}: ${config[field]}. Valid ${noun}s are: [${choices.join(" ")}]`);
+  };
   for (const spec of config.eventHandlers) {
     add(
       "eventHandlers",
@@ -51,11 +57,8 @@ export function findFaults(config: CompleteAgentConfig, origins: ValueOrigins): 
       faults.push("Invalid mDNS configuration: both IPv4 and IPv6 are disabled");
     }
   }
-  const { logFormat, profile } = config;
   add("logLevel", logLevelFault(config.logLevel));
-  if (logFormat !== "text" && logFormat !== "json") {
-    add("logFormat", `Invalid log format: ${logFormat}. Valid log formats are: [text json]`);
-  }
+  checkChoice("logFormat", "Invalid", "log format");
   const facility = config.syslogFacility.toUpperCase();
   if (config.enableSyslog && facilityNumber(facility) === undefined) {
     add("syslogFacility", `Syslog setup failed: invalid syslog facility: ${facility}`);
@@ -70,9 +73,7 @@ export function findFaults(config: CompleteAgentConfig, origins: ValueOrigins): 
   if (keyFault !== undefined) {
     add("encryptKey", `Invalid encryption key: ${keyFault}. 'serf keygen' makes a valid one`);
   }
-  if (!["lan", "wan", "local"].includes(profile)) {
-    add("profile", `Unknown profile: ${profile}. Valid profiles are: [lan wan local]`);
-  }
+  checkChoice("profile", "Unknown", "profile");
   for (const field of DURATIONS) {
     if (config[field] < 0) add(field, "Invalid duration: it must not be negative");
   }

@@ -1,7 +1,8 @@
 /** Writes a configuration in the form of a configuration file, without its secrets. */
 import type { JsonValue } from "@x/serf/node";
 import type { CompleteAgentConfig } from "./agent-config.ts";
-import { type FieldKey, fieldKeys } from "./config-keys.ts";
+import { fieldKeys } from "./config-keys.ts";
+import type { Setting } from "./settings/setting.ts";
 
 /** Values by their key in files. */
 export type ShownConfig = Readonly<Record<string, JsonValue>>;
@@ -26,7 +27,15 @@ export function shownConfig(config: CompleteAgentConfig): ShownConfig {
   return shown;
 }
 
-function shownValue({ isSecret, kind }: FieldKey, value: unknown): JsonValue {
+/** The default of a setting, for the usage text and the manual; empty if it is empty. */
+export function shownDefault({ kind, usual, shownDefault: words }: Setting): string {
+  if (words !== undefined) return words;
+  if (kind === "duration") return exactDuration(Number(usual));
+  if (kind === "seconds") return exactDuration(Number(usual) * 1_000);
+  return typeof usual === "object" ? "" : String(usual as string | number | boolean);
+}
+
+function shownValue({ isSecret, kind }: Setting, value: unknown): JsonValue {
   if (isSecret === true) return value === "" ? "" : HIDDEN;
   if (kind === "duration") return exactDuration(Number(value));
   return rewritten(value, (key, item) => {

@@ -5,8 +5,9 @@
  */
 import type { AgentConfig } from "./agent-config.ts";
 import type { ConfigFiles } from "./config-file.ts";
-import { settingOf } from "./config-keys.ts";
+import { settings } from "./config-keys.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
+import { flagName, isSet } from "./settings/setting.ts";
 
 /** The flags and files from which a configuration was merged. */
 export class ValueOrigins {
@@ -24,18 +25,18 @@ export class ValueOrigins {
    *   nothing for a default.
    */
   of(field: keyof AgentConfig, item?: unknown): string {
+    const setting = settings[field];
     const says = (config: PartialAgentConfig): boolean => {
       const value = config[field];
       if (Array.isArray(value)) return item === undefined ? value.length > 0 : value.includes(item);
       if (typeof value === "object") return Object.keys(value).length > 0;
-      // Empty and zero values are not merged.
-      return Boolean(value);
+      return isSet(setting, value);
     };
-    const { flag, key } = settingOf(field);
+    const flag = flagName(setting);
     if (flag !== undefined && says(this.#flags)) return ` (flag -${flag})`;
     const file = this.#files.findLast(({ config }) => says(config))?.file;
     // Consul's key `service` adds an item to `services`, and stays around it.
-    const written = field === "services" && "service" in Object(item) ? "service" : key;
+    const written = field === "services" && "service" in Object(item) ? "service" : setting.key;
     return file === undefined ? "" : ` (key '${written}' in '${file}')`;
   }
 }

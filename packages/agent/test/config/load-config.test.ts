@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
-import { configKeys } from "../../src/config/config-keys.ts";
+import { fieldKeys } from "../../src/config/config-keys.ts";
 import { ConfigError, loadConfig } from "../../src/config/load-config.ts";
 
 let folder = "";
@@ -52,12 +52,10 @@ describe("loadConfig (agent specification §1, §2)", () => {
   });
 
   it("decodes every key of a file to its field", () => {
-    for (const entry of configKeys) {
-      if (entry.kind === "ignored-claim") continue;
+    for (const entry of fieldKeys) {
       const samples = {
         text: ["x.example", "x.example"],
-        claim: [true, true],
-        switch: [false, false],
+        boolean: [!entry.usual, !entry.usual],
         count: [900, 900],
         duration: ["1m", 60_000],
         seconds: ["1m", 60],
@@ -116,6 +114,48 @@ describe("loadConfig (agent specification §1, §2)", () => {
       leaveOnTerminate: true,
       protocol: 4,
     });
+  });
+
+  it("takes 0, false and an empty text as not set only for the keys that released agents read so", () => {
+    const first = file("1.json", {
+      label: "a",
+      disable_rpc: true,
+      dns_ttl: 5,
+      dns_prefer: "zone",
+      consul_addr: ":8500",
+    });
+    const second = file("2.json", {
+      label: "",
+      disable_rpc: false,
+      dns_ttl: 0,
+      packet_size: 0,
+      retry_interval: "",
+      dns_prefer: "",
+      encrypt_verify_incoming: false,
+      enable_compression: false,
+    });
+    const flags = ["-label=", "-dns-ttl=", "-consul-addr=", "-disable-compression=false"];
+
+    const { config, origin } = loadConfig(
+      [`-config-file=${first}`, `-config-file=${second}`, ...flags],
+      () => "h",
+    );
+
+    expect(config).toMatchObject({
+      label: "a",
+      disableRpc: true,
+      dnsTtlSeconds: 5,
+      packetSizeBytes: 1400,
+      retryIntervalMs: 30_000,
+      dnsPreferredTag: "",
+      consulAddress: "",
+      encryptVerifyIncoming: false,
+      enableCompression: true,
+    });
+    expect([origin("label"), origin("dnsPreferredTag")]).toEqual([
+      ` (key 'label' in '${first}')`,
+      ` (key 'dns_prefer' in '${second}')`,
+    ]);
   });
 
   it("takes the gateway's options from files and flags; the TTL as seconds or as a duration", () => {

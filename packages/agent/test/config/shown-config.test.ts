@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { decodeConfig } from "../../src/config/config-decode.ts";
 import { defaultAgentConfig, fieldKeys } from "../../src/config/config-keys.ts";
+import { maskSecrets } from "../../src/config/secret-words.ts";
 import { shownConfig } from "../../src/config/shown-config.ts";
 
 describe("shownConfig", () => {
@@ -59,5 +60,11 @@ describe("shownConfig", () => {
     const sounding = fieldKeys.filter(({ key }) => /(?:key|token|auth|password|secret)$/.test(key));
 
     expect(sounding.filter(({ isSecret }) => isSecret !== true)).toEqual([]);
+  });
+
+  it("has no secret whose flag stays in the process list", () => {
+    const words = fieldKeys.flatMap(({ isSecret, flag }) => (isSecret && flag ? [flag] : []));
+
+    expect(maskSecrets(words)).toEqual(words.map((word) => word.replace(/<.*>/, "***")));
   });
 });

@@ -2,7 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
-import { PACKET_BYTES } from "../../src/config/config-keys.ts";
+import { PACKET_BYTES } from "../../src/config/settings/network.ts";
 import { diagnoseOverRpc } from "../../src/doctor/client-doctor.ts";
 import { diagnose, fetchPrograms } from "../../src/doctor/index.ts";
 import { connectRpc } from "../../src/rpc/client/connect-rpc.ts";

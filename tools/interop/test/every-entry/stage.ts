@@ -8,6 +8,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import { configKeys } from "../../../../packages/agent/src/config/config-keys.ts";
+import { flagName } from "../../../../packages/agent/src/config/settings/setting.ts";
 import { AgentGroup, type AgentProcess, freePort } from "../../src/agent-process.ts";
 import type { Program } from "../../src/programs.ts";
 
@@ -139,7 +140,7 @@ export class Stage {
 /** The flag for a key of the configuration, without its dash. */
 export function flagOfKey(key: string): string | undefined {
   const entry = configKeys.find((each) => each.key === key);
-  return entry !== undefined && "flag" in entry ? entry.flag : undefined;
+  return entry && flagName(entry);
 }
 
 function flagWords(key: string, value: unknown): readonly string[] | undefined {

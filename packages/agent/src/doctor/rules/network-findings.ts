@@ -4,7 +4,7 @@
  * If the same is lost with all of several members, the cause is on this machine, and there is one
  * finding about it.
  */
-import { PACKET_BYTES } from "../../config/config-keys.ts";
+import { PACKET_BYTES } from "../../config/settings/network.ts";
 import { type Examination, isLiving, type Path } from "../facts/examination.ts";
 import { isSendingForbidden } from "../facts/log-lines.ts";
 import { shellWord } from "../facts/wording.ts";

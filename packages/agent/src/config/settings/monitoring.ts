@@ -1,0 +1,44 @@
+/** Settings: the log and metrics. */
+import { logLevels } from "../../log/log-level.ts";
+import { oldSetting, type Settings } from "./setting.ts";
+
+/** A part of `AgentConfig`. */
+export interface MonitoringConfig {
+  readonly logLevel: string;
+  /** `text` or `json`. */
+  readonly logFormat: string;
+  readonly enableSyslog: boolean;
+  readonly syslogFacility: string;
+  /** `host:port`; empty = off. */
+  readonly statsiteAddress: string;
+  /** `host:port`; empty = off. */
+  readonly statsdAddress: string;
+}
+
+/** The entry of each field. */
+export const monitoringSettings: Settings<MonitoringConfig> = {
+  logLevel: oldSetting("log_level", "text", "INFO", {
+    flag: "-log-level=<level>",
+    help: "Lowest level to log.",
+    choices: logLevels,
+    isReloaded: true,
+  }),
+  logFormat: oldSetting("log_format", "text", "text", {
+    flag: "-log-format=<format>",
+    help: "Log lines for people or for programs.",
+    choices: ["text", "json"],
+  }),
+  enableSyslog: oldSetting("enable_syslog", "boolean", false, {
+    flag: "-syslog",
+    help: "Logs to syslog as well.",
+  }),
+  syslogFacility: oldSetting("syslog_facility", "text", "LOCAL0", {
+    help: "Facility for `enable_syslog`.",
+  }),
+  statsiteAddress: oldSetting("statsite_addr", "text", "", {
+    help: "Sends metrics to statsite over TCP.",
+  }),
+  statsdAddress: oldSetting("statsd_addr", "text", "", {
+    help: "Sends metrics to statsd over UDP.",
+  }),
+};
