@@ -1,8 +1,8 @@
 /**
  * Reads the configuration again and applies it to a running agent.
  *
- * The table in `config-keys.ts` says which keys a reload applies, and `STEPS` applies them. Every
- * other key that has changed is named as needing a restart.
+ * Each setting says whether a reload applies it, and `STEPS` applies those. Every other key that
+ * has changed is named as needing a restart.
  *
  * Source: agent specification §7.
  */

@@ -45,7 +45,7 @@ export function flagHelp(flag: FlagSpec): string {
  * @returns an empty text if no flag is similar.
  */
 export function flagAdvice(error: FlagError, flags: readonly FlagSpec[]): string {
-  const unknown = /^flag provided but not defined: -(.*)$/.exec(error.message)?.[1];
+  const unknown = error.unknownFlag;
   if (unknown === undefined) return "";
   const names = flags.map((flag) => flag.name);
   const advice = didYouMean(unknown, names, "-");

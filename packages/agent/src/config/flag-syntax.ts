@@ -60,6 +60,13 @@ export interface ParsedFlags {
  */
 export class FlagError extends Error {
   override readonly name = "FlagError";
+  /** The name of a flag that the table does not have, without its dash. */
+  readonly unknownFlag?: string | undefined;
+
+  constructor(message?: string, options?: ErrorOptions & { readonly unknownFlag?: string }) {
+    super(message, options);
+    this.unknownFlag = options?.unknownFlag;
+  }
 }
 
 /**
@@ -88,7 +95,9 @@ export function parseFlags(words: readonly string[], specs: readonly FlagSpec[])
     const name = equals < 0 ? body : body.slice(0, equals);
     let text = equals < 0 ? undefined : body.slice(equals + 1);
     const spec = byName.get(name);
-    if (spec === undefined) throw new FlagError(`flag provided but not defined: -${name}`);
+    if (spec === undefined) {
+      throw new FlagError(`flag provided but not defined: -${name}`, { unknownFlag: name });
+    }
     if (spec.kind === "boolean") {
       values.set(name, readBoolean(name, text));
       continue;
