@@ -63,6 +63,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "rpc/codec",
       "config/settings",
       "config",
+      "formats",
       "discovery",
       "rpc/client",
       "catalogue",
