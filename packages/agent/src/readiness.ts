@@ -1,12 +1,15 @@
 /**
- * What an agent knows about its own list of members: whether it can be trusted, and why not.
+ * Whether a list of members can be trusted, and why not.
  *
- * Read next: `readiness-watch.ts`, which finds it out.
+ * A member that has just started knows only itself, and `ClusterWait` of `@x/swim` says when that list
+ * counts. An agent reports this as its `Readiness`, with the evidence (`readiness-watch.ts`). A reader
+ * of its list has further reasons for distrust, and has the answer to all of them in an `AgentLink`
+ * (`catalogue/agent-catalogue.ts`).
  */
 import type { MissingMember } from "@x/serf";
 import type { AddressOutcome } from "@x/swim/node";
 
-/** Plain data. Names and messages in it come from other machines. */
+/** What an agent knows about its own list. Names and messages in it come from other machines. */
 export interface Readiness {
   /** It was told nothing, or has met another member, or `ready_timeout` is over. */
   readonly isReady: boolean;
@@ -27,4 +30,16 @@ export interface Readiness {
   readonly missingMembers: readonly MissingMember[];
   /** The names of the members that do not answer, but have not failed yet. */
   readonly suspects: readonly string[];
+}
+
+/** Whether a reader can trust an agent's list now, and why not. */
+export interface AgentLink {
+  /** Whether the agent answers, and its list of members can be trusted. */
+  readonly isReady: boolean;
+  /** Why the agent is not ready; empty if it is. */
+  readonly fault: string;
+  /** Whether the agent answers, ready or not. Absent: the same as `isReady`. */
+  readonly isAnswering?: boolean;
+  /** Why files that exist must stay as they are, although the agent is ready. Absent: they need not. */
+  readonly doubt?: string;
 }

@@ -13,7 +13,7 @@ import {
 } from "@x/serf/services";
 import { CatalogueDriver, type CatalogueDriverOptions, START_WAIT_MS } from "@x/serf/services/node";
 import { harmless } from "../log/log-line.ts";
-import type { Readiness } from "../readiness.ts";
+import type { AgentLink, Readiness } from "../readiness.ts";
 
 /** How long an agent with unknown settings has to find its cluster again, in milliseconds. */
 export const REJOIN_MS = 60_000;
@@ -21,8 +21,12 @@ export const REJOIN_MS = 60_000;
 /** What the answer to a direct query has room for. */
 const PAGE_BYTES = 65_536;
 
-const NO_LIST = "the agent has not listed its members yet";
-const NO_DOCUMENTS = "the services of some members are still being fetched or tried";
+const READY: AgentLink = { isReady: true, isAnswering: true, fault: "" };
+const NO_LIST = notReady("the agent has not listed its members yet");
+const NO_DOCUMENTS = notReady("the services of some members are still being fetched or tried");
+const PROBABLY_RESTARTED = notReady(
+  "the agent lists only itself, so it has probably restarted and not joined yet",
+);
 
 /** What an agent says at one moment. @internal */
 export interface AgentView<Member extends TaggedMember> extends MemberNews<Member> {
@@ -36,8 +40,8 @@ export class AgentCatalogue<Member extends TaggedMember> {
   readonly #options: CatalogueDriverOptions;
   readonly #driver: CatalogueDriver<Member>;
   readonly #waitMs: number;
-  #fault = NO_LIST;
-  #doubt: string | undefined;
+  /** Of the agent's last list alone. */
+  #link = NO_LIST;
   #start: Promise<void> | undefined;
   #hasStarted = false;
   #mayHaveRestarted = false;
@@ -65,39 +69,33 @@ export class AgentCatalogue<Member extends TaggedMember> {
     return this.#hasStarted ? undefined : this.#start;
   }
 
-  /** Why the agent's present list cannot be trusted; empty if it can. */
-  get listFault(): string {
-    return this.#fault;
-  }
-
-  /** Why traffic must not follow the catalogue's changes yet; empty if it may. */
-  get fault(): string {
-    return this.#fault || (this.#hasStarted ? "" : NO_DOCUMENTS);
-  }
-
-  /** Why files that exist must stay as they are, although the agent is ready. */
-  get doubt(): string | undefined {
-    return this.#doubt;
+  /** Whether traffic may follow the catalogue's changes, as long as the agent answers. */
+  get link(): AgentLink {
+    const isWaiting = this.#link.isReady && !this.#hasStarted;
+    return isWaiting ? { ...this.#link, ...NO_DOCUMENTS } : this.#link;
   }
 
   /** The connection was lost. The next view may be that of a new process. */
   noteLoss(): void {
     this.#mayHaveRestarted = true;
-    this.#fault = NO_LIST;
+    this.#link = NO_LIST;
   }
 
-  observe(view: AgentView<Member>): void {
+  /** @returns whether this list can be trusted, with or without its documents. */
+  observe(view: AgentView<Member>): AgentLink {
     const { knowledge } = view;
-    if (knowledge === undefined) this.#fault = this.#rejoinFault(view);
-    else this.#fault = knowledge.isReady ? "" : knowledge.reason || "it has met no other member";
-    this.#doubt = knowledge?.isInDoubt === true ? knowledge.reason : undefined;
-    if (this.#fault !== "" && this.#start !== undefined) return;
-    this.#driver.update({ ...view, suspects: knowledge?.suspects ?? [] });
-    if (this.#fault !== "" || this.#start !== undefined) return;
-    this.#hasStarted = this.#driver.isComplete;
-    this.#start = this.#driver.whenComplete(this.#waitMs).then(() => {
-      this.#hasStarted = true;
-    });
+    const link = knowledge === undefined ? this.#guessLink(view) : linkOf(knowledge);
+    this.#link = link;
+    if (link.isReady || this.#start === undefined) {
+      this.#driver.update({ ...view, suspects: knowledge?.suspects ?? [] });
+    }
+    if (link.isReady && this.#start === undefined) {
+      this.#hasStarted = this.#driver.isComplete;
+      this.#start = this.#driver.whenComplete(this.#waitMs).then(() => {
+        this.#hasStarted = true;
+      });
+    }
+    return link;
   }
 
   /** Resolves when `catalogue` has its documents, whether it is trusted or not, or after `waitMs`. */
@@ -122,7 +120,7 @@ export class AgentCatalogue<Member extends TaggedMember> {
   }
 
   /** Only a restart makes an agent forget members that have not left or been removed. */
-  #rejoinFault({ self, members = [] }: AgentView<Member>): string {
+  #guessLink({ self, members = [] }: AgentView<Member>): AgentLink {
     const isLost =
       this.#mayHaveRestarted &&
       members.length <= 1 &&
@@ -130,15 +128,23 @@ export class AgentCatalogue<Member extends TaggedMember> {
     if (isLost) {
       const nowMs = this.#options.clock.nowMs();
       this.#aloneSinceMs ??= nowMs;
-      if (nowMs - this.#aloneSinceMs < REJOIN_MS) {
-        return "the agent lists only itself, so it has probably restarted and not joined yet";
-      }
+      if (nowMs - this.#aloneSinceMs < REJOIN_MS) return PROBABLY_RESTARTED;
       this.#options.warn(
         `The agent has listed only itself for ${REJOIN_MS / 1_000} s: using that list`,
       );
     }
     this.#mayHaveRestarted = false;
     this.#aloneSinceMs = undefined;
-    return "";
+    return READY;
   }
+}
+
+function linkOf(readiness: Pick<Readiness, "isReady" | "isInDoubt" | "reason">): AgentLink {
+  const { isReady, isInDoubt, reason } = readiness;
+  const link = isReady ? READY : notReady(reason || "it has met no other member");
+  return isInDoubt ? { ...link, doubt: reason } : link;
+}
+
+function notReady(fault: string): AgentLink {
+  return { isReady: false, isAnswering: true, fault };
 }

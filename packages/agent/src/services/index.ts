@@ -7,6 +7,7 @@ export * from "@x/serf/services";
 export type { FollowedServices, FollowServicesOptions } from "@x/serf/services/node";
 export { AgentCatalogue, type AgentView } from "../catalogue/agent-catalogue.ts";
 export { directness, followServices } from "../catalogue/follow-services.ts";
+export type { AgentLink } from "../readiness.ts";
 export { forwardedCalls, ServiceError } from "../rpc/service-calls.ts";
 export type {
   Drain,

@@ -46,24 +46,24 @@ describe("the catalogue of our agent", () => {
     kept.noteLoss();
 
     expect(observe([own], lonely)).toEqual(["own", "web"]);
-    expect(kept.fault).toBe("it has met nobody");
+    expect(kept.link.fault).toBe("it has met nobody");
   });
 
   it("takes the list of an agent that has waited long enough, with its doubt", () => {
     expect(observe([own], { ...lonely, isReady: true })).toEqual(["own"]);
-    expect([kept.fault, kept.doubt]).toEqual(["", "it has met nobody"]);
+    expect([kept.link.fault, kept.link.doubt]).toEqual(["", "it has met nobody"]);
   });
 
   it("waits for the documents of the first list, for a limited time", async () => {
     const silent = { ...web, tags: { "serf.services": "nobody-has-it:p" } };
 
     expect(observe([own, silent], ready)).toBeUndefined();
-    expect(kept.fault).toContain("still being fetched");
+    expect(kept.link.fault).toContain("still being fetched");
 
     for (const ring of timers) ring();
     await kept.starting;
 
-    expect([kept.isTrusted, kept.fault]).toEqual([true, ""]);
+    expect([kept.isTrusted, kept.link.fault]).toEqual([true, ""]);
   });
 
   it("says once that the agent may be cut off, and when that is over", () => {
@@ -87,7 +87,7 @@ describe("the catalogue of an agent whose settings are unknown", () => {
     expect(observe([own])).toEqual(["own", "web"]);
     nowMs += REJOIN_MS - 1;
     expect(observe([own])).toEqual(["own", "web"]);
-    expect(kept.fault).toContain("lists only itself");
+    expect(kept.link.fault).toContain("lists only itself");
     nowMs += 1;
     expect(observe([own])).toEqual(["own"]);
     expect(warnings).toEqual([expect.stringContaining("only itself for 60 s")]);

@@ -8,9 +8,11 @@ import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
 import { type RpcAnswer, RpcError, type RpcKeyOutcome, type RpcMember } from "@x/agent/rpc-client";
 import type { CatalogueView } from "@x/serf/services";
-import type { ServiceCalls } from "@x/agent/services";
+import type { AgentLink, ServiceCalls } from "@x/agent/services";
 import type { Coordinate } from "@x/vivaldi";
 import type { RecordFeed } from "../records/record-feed.ts";
+
+export type { AgentLink };
 
 /** A member, as all parts of the gateway use it. */
 export type ClusterMember = RpcMember;
@@ -56,18 +58,6 @@ export type KeyAction = "install" | "use" | "remove";
 /** Statistics of the agent, in groups. Every value is text. */
 export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** Whether the gateway can rely on its agent. */
-export interface AgentLink {
-  /** Whether the agent answers, and its list of members can be trusted. */
-  readonly isReady: boolean;
-  /** Why the agent is not ready; empty if it is. */
-  readonly fault: string;
-  /** Whether the agent answers, ready or not. Absent: the same as `isReady`. */
-  readonly isAnswering?: boolean;
-  /** Why files that exist must stay as they are, although the agent is ready. Absent: they need not. */
-  readonly doubt?: string;
-}
-
 /** The members from which files are made. */
 export interface TrustedList {
   /** All members, sorted by name. */
@@ -96,6 +86,7 @@ export interface MissingMember {
  * members, statistics and coordinates have their last known values.
  */
 export interface GatewayAgent {
+  /** Whether its list can be trusted now. An agent that cannot be reached is not ready. */
   readonly link: AgentLink;
   /** For the agent's own instances. These calls may also reject with `ServiceError`. */
   readonly services?: ServiceCalls | undefined;
@@ -145,11 +136,6 @@ export interface GatewayAgent {
   /** The agent's metrics; `undefined` for an agent in another process, which cannot send them. */
   metrics(): MetricsSnapshot | undefined;
   close(): Promise<void>;
-}
-
-/** The state of an agent that answers. */
-export function linkOf({ fault, doubt }: { fault: string; doubt: string | undefined }): AgentLink {
-  return { isReady: fault === "", isAnswering: true, fault, ...(doubt !== undefined && { doubt }) };
 }
 
 /** The text with which an agent refuses an event that it has no room for. */

@@ -24,7 +24,6 @@ import {
   type ClusterQuery,
   type GatewayAgent,
   type KeptCatalogue,
-  linkOf,
   type MissingMember,
   noRoomError,
   type TrustedList,
@@ -32,7 +31,7 @@ import {
 import { LogFeeds, type LogSource } from "./log-feeds.ts";
 import { logRecord } from "./log-record.ts";
 import { askedMembers } from "./member-filter.ts";
-import { listOf, refuseWithoutList } from "./trusted-list.ts";
+import { keptList } from "./trusted-list.ts";
 
 export interface LocalAgentParts {
   readonly agent: Pick<Agent, "backend" | "serf" | "rpcAddress">;
@@ -107,7 +106,7 @@ export class LocalAgent implements GatewayAgent {
       return { isReady: false, isAnswering: true, fault: `this member is ${state}` };
     }
     this.#observe({});
-    return linkOf(this.#kept);
+    return this.#kept.link;
   }
 
   members(): Promise<readonly ClusterMember[]> {
@@ -119,10 +118,8 @@ export class LocalAgent implements GatewayAgent {
     return this.#kept;
   }
 
-  async trusted(maxAgeMs = 0): Promise<TrustedList> {
-    await this.catalogue(maxAgeMs);
-    await this.#kept.starting;
-    return this.#kept.isTrusted ? listOf(this.#kept.catalogue) : refuseWithoutList(this.link.fault);
+  trusted(maxAgeMs?: number): Promise<TrustedList> {
+    return keptList(this, maxAgeMs);
   }
 
   missingMembers(): Promise<readonly MissingMember[]> {

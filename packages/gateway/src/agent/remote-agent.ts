@@ -29,7 +29,6 @@ import {
   type ClusterQuery,
   type GatewayAgent,
   type KeptCatalogue,
-  linkOf,
   type MissingMember,
   type TrustedList,
 } from "./gateway-agent.ts";
@@ -41,7 +40,7 @@ import { RemoteAnswers } from "./remote-answers.ts";
 import { RemoteEvents } from "./remote-events.ts";
 import { CONNECT_MS, type RemoteAddress, RemoteLink } from "./remote-link.ts";
 import { followRemoteLog } from "./remote-log.ts";
-import { listOf, refuseWithoutList } from "./trusted-list.ts";
+import { keptList } from "./trusted-list.ts";
 import { WatchedConnection } from "./watched-connection.ts";
 
 export interface RemoteAgentOptions extends RemoteAddress {
@@ -147,11 +146,8 @@ export class RemoteAgent implements GatewayAgent {
 
   get link(): AgentLink {
     const silence = this.#connection?.silence.reason as RpcError | undefined;
-    const absence = this.#link.fault || silence?.message;
-    if (absence !== undefined) {
-      return { isReady: false, isAnswering: false, fault: absence };
-    }
-    return linkOf(this.#kept);
+    const fault = this.#link.fault || silence?.message;
+    return fault === undefined ? this.#kept.link : { isReady: false, isAnswering: false, fault };
   }
 
   async members(maxAgeMs: number = DEFAULT_AGE_MS): Promise<readonly ClusterMember[]> {
@@ -175,10 +171,8 @@ export class RemoteAgent implements GatewayAgent {
     return this.#kept;
   }
 
-  async trusted(maxAgeMs?: number): Promise<TrustedList> {
-    await this.catalogue(maxAgeMs);
-    await this.#kept.starting;
-    return this.#kept.isTrusted ? listOf(this.#kept.catalogue) : refuseWithoutList(this.link.fault);
+  trusted(maxAgeMs?: number): Promise<TrustedList> {
+    return keptList(this, maxAgeMs);
   }
 
   async missingMembers(): Promise<readonly MissingMember[]> {
@@ -277,8 +271,7 @@ export class RemoteAgent implements GatewayAgent {
   }
 
   #observe(view: WholeView): void {
-    this.#kept.observe(view);
-    const fault = this.#kept.listFault;
+    const { fault } = this.#kept.observe(view);
     this.#tell(fault && `The agent at ${this.#remote.address} is not ready: ${fault}`);
   }
 

@@ -34,8 +34,7 @@ export async function trustedCatalogue(
   agent: GatewayAgent,
   maxAgeMs?: number,
 ): Promise<ClusterCatalogue> {
-  const { catalogue, isTrusted } = await keptCatalogue(agent, maxAgeMs);
-  return isTrusted ? catalogue : refuseWithoutList(agent.link.fault);
+  return ifTrusted(await keptCatalogue(agent, maxAgeMs), agent);
 }
 
 /**
@@ -53,11 +52,14 @@ export async function currentCatalogue(agent: GatewayAgent): Promise<ClusterCata
 
 /** As `trustedCatalogue`, but it waits until a gateway that starts has its documents. */
 export async function trustedList(agent: GatewayAgent, maxAgeMs?: number): Promise<TrustedList> {
-  return agent.trusted?.(maxAgeMs) ?? listOf(await trustedCatalogue(agent, maxAgeMs));
+  return agent.trusted?.(maxAgeMs) ?? keptList(agent, maxAgeMs);
 }
 
-/** @returns the same object as before if nothing has changed. */
-export function listOf(catalogue: ClusterCatalogue): TrustedList {
+/** The default of `GatewayAgent.trusted`. @returns the same object as before if nothing has changed. */
+export async function keptList(agent: GatewayAgent, maxAgeMs?: number): Promise<TrustedList> {
+  const kept = await keptCatalogue(agent, maxAgeMs);
+  await kept.starting;
+  const catalogue = ifTrusted(kept, agent);
   const { revision, suspects } = catalogue;
   const last = LISTS.get(catalogue);
   if (last?.revision === revision && last.suspects === suspects) return last;
@@ -75,9 +77,9 @@ export function catalogueOf(list: readonly ClusterMember[] | TrustedList): Clust
   return catalogue;
 }
 
-/** @throws {RpcError} always. */
-export function refuseWithoutList(fault: string): never {
-  throw new RpcError("dial-failed", `No list of members can be trusted yet: ${fault}`);
+function ifTrusted({ catalogue, isTrusted }: KeptCatalogue, agent: GatewayAgent): ClusterCatalogue {
+  if (isTrusted) return catalogue;
+  throw new RpcError("dial-failed", `No list of members can be trusted yet: ${agent.link.fault}`);
 }
 
 async function keptCatalogue(

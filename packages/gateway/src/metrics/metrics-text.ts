@@ -7,16 +7,14 @@
 import type { MetricsSnapshot } from "@x/agent";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { type CatalogueService, INSTANCE_STATES, LAST_RESORTS, shownState } from "@x/serf/services";
-import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
+import type { AgentLink, ClusterCatalogue } from "../agent/gateway-agent.ts";
 import { metricHelp } from "./metric-help.ts";
 
 export const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
 /** The data for the metrics. */
 export interface MetricsParts {
-  readonly isAnswering: boolean;
-  readonly isReady: boolean;
-  readonly isInDoubt: boolean;
+  readonly link: Required<AgentLink>;
   /** `undefined` if the agent was never reached. */
   readonly catalogue: ClusterCatalogue | undefined;
   readonly missingCount: number;
@@ -57,14 +55,14 @@ const START_COUNTERS = [
 /** Creates the answer of `GET /metrics`. */
 export function metricsText(parts: MetricsParts): string {
   const page = new MetricsPage();
-  const { catalogue, stats, snapshot } = parts;
+  const { link, catalogue, stats, snapshot } = parts;
   const upHelp = "Whether the agent answers; 0 = everything here is what was known last";
-  page.add("serf_agent_up", "gauge", upHelp, [["", Number(parts.isAnswering)]]);
+  page.add("serf_agent_up", "gauge", upHelp, [["", Number(link.isAnswering)]]);
   const readyHelp = "Whether the list of members can be trusted, as in /readyz";
-  page.add("serf_agent_ready", "gauge", readyHelp, [["", Number(parts.isReady)]]);
+  page.add("serf_agent_ready", "gauge", readyHelp, [["", Number(link.isReady)]]);
   const doubtHelp =
     "1 = the agent has met nobody, and is ready only because it has waited long enough";
-  page.add("serf_agent_in_doubt", "gauge", doubtHelp, [["", Number(parts.isInDoubt)]]);
+  page.add("serf_agent_in_doubt", "gauge", doubtHelp, [["", Number(link.doubt !== "")]]);
   if (catalogue !== undefined) {
     addMembers(page, catalogue.members());
     addServices(page, catalogue);

@@ -12,13 +12,12 @@ function linesOf({
   ...more
 }: Partial<MetricsParts> & { members?: readonly ClusterMember[] }): readonly string[] {
   const parts = {
-    isAnswering: true,
-    isReady: true,
+    link: { isAnswering: true, isReady: true, fault: "", doubt: "" },
     catalogue: plainCatalogue(members),
     missingCount: 0,
     stats: {},
   };
-  return metricsText({ ...parts, isInDoubt: false, snapshot: undefined, ...more })
+  return metricsText({ ...parts, snapshot: undefined, ...more })
     .trimEnd()
     .split("\n");
 }
@@ -81,7 +80,8 @@ describe("the page of metrics", () => {
   });
 
   it("invents no members for an agent that was never reached", () => {
-    const lines = linesOf({ catalogue: undefined, isAnswering: false, isReady: false });
+    const link = { isAnswering: false, isReady: false, fault: "not connected yet", doubt: "" };
+    const lines = linesOf({ catalogue: undefined, link });
 
     expect(lines.filter((line) => !line.startsWith("#"))).toEqual([
       "serf_agent_up 0",

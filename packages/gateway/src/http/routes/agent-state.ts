@@ -1,14 +1,15 @@
 /** What is known of an agent, for the routes that must answer while it is away. */
 import { RpcError } from "@x/agent/rpc-client";
-import type { AgentStats, GatewayAgent, MissingMember } from "../../agent/gateway-agent.ts";
+import type {
+  AgentLink,
+  AgentStats,
+  GatewayAgent,
+  MissingMember,
+} from "../../agent/gateway-agent.ts";
 
 export interface AgentState {
-  readonly isAnswering: boolean;
-  readonly isReady: boolean;
-  /** Why it is not ready; empty if it is. */
-  readonly fault: string;
-  /** Why it may be in the wrong cluster or in none, although it is ready; usually empty. */
-  readonly doubt: string;
+  /** Its `doubt` is empty unless the agent is ready. */
+  readonly link: Required<AgentLink>;
   /** Empty if the agent was never reached. */
   readonly stats: AgentStats;
   readonly missing: readonly MissingMember[];
@@ -21,7 +22,7 @@ export async function agentState(agent: GatewayAgent): Promise<AgentState> {
   ]);
   // Read last, since these calls may have found that the agent hangs.
   const { isReady, fault, isAnswering = isReady, doubt = "" } = agent.link;
-  return { isAnswering, isReady, fault, doubt: isReady ? doubt : "", stats, missing };
+  return { link: { isAnswering, isReady, fault, doubt: isReady ? doubt : "" }, stats, missing };
 }
 
 /** The result of a call, or `fallback` if the agent cannot give it. */

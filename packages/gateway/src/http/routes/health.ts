@@ -31,17 +31,17 @@ const statusRoute = route({
   summary: "Whether the agent answers and is ready, who is missing, and what this client may do",
   replies: { 200: { description: "Also while the agent is away", schema: statusSchema } },
   async answer({ agent, rights }) {
-    const { stats, missing, isAnswering, isReady, fault, doubt } = await agentState(agent);
+    const { link, stats, missing } = await agentState(agent);
     return jsonAnswer({
       name: stats["agent"]?.["name"] ?? "",
       agent: {
-        answers: isAnswering,
-        fault: isAnswering ? "" : fault,
+        answers: link.isAnswering,
+        fault: link.isAnswering ? "" : link.fault,
         isInside: agent instanceof LocalAgent,
       },
-      ready: isReady,
-      reason: fault,
-      doubt,
+      ready: link.isReady,
+      reason: link.fault,
+      doubt: link.doubt,
       missing: missing.map(({ name, address }) => ({ name, addr: address })),
       may: rights,
     });

@@ -50,9 +50,9 @@ const metricsRoute = route({
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
   async answer({ agent, certificateEndMs }) {
     const catalogue = await unlessAway(currentCatalogue(agent), undefined);
-    const { doubt, missing, ...state } = await agentState(agent);
-    const parts = { ...state, isInDoubt: doubt !== "", catalogue, missingCount: missing.length };
-    const text = metricsText({ ...parts, snapshot: agent.metrics() });
+    const { link, stats, missing } = await agentState(agent);
+    const snapshot = agent.metrics();
+    const text = metricsText({ link, stats, catalogue, missingCount: missing.length, snapshot });
     return textAnswer(text + certificateGauge(certificateEndMs), METRICS_TYPE);
   },
 });
