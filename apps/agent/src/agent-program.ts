@@ -170,7 +170,12 @@ class AgentProgram {
       signals.close();
       metrics.close();
       if (!(error instanceof AgentError)) throw error;
-      throw new StartFailure(startText(error, origin), error.field, startAdvice(error), log);
+      throw new StartFailure(
+        startText(error, origin),
+        error.field,
+        startAdvice(error, config),
+        log,
+      );
     }
     const parts = { agent, log, metrics, signals, gateway, output, authKey };
     program = new AgentProgram(world, parts, words);

@@ -1,20 +1,19 @@
 /** What to do after a failed start. It follows the reference's text, on the same line. */
-import type { AgentError } from "@x/agent";
+import type { AgentConfig, AgentError } from "@x/agent";
 import { placeAdvice } from "./file-advice.ts";
 
 /** @returns a sentence that follows the error and where its value was set; empty if there is none. */
-export function startAdvice({ cause, field, message }: AgentError): string {
+export function startAdvice({ cause, field }: AgentError, config: AgentConfig): string {
   const code = (cause as { readonly code?: unknown } | undefined)?.code;
+  const isSocketFile = field === "rpcAddress" && config.rpcAddress.startsWith("unix:");
   if (code === "no-private-address") {
     return ". Name one with -bind=ADDRESS. For members on this machine only, use -bind=127.0.0.1";
   }
   if (code === "EACCES" || code === "EROFS") {
     if (field === "snapshotPath") return placeAdvice("file", process.env);
-    if (message.includes("listen unix ")) return placeAdvice("socket", process.env);
+    if (isSocketFile) return placeAdvice("socket", process.env);
   }
-  if (code === "EADDRINUSE" && message.includes("listen unix ")) {
-    return ". Give this agent a path of its own";
-  }
+  if (code === "EADDRINUSE" && isSocketFile) return ". Give this agent a path of its own";
   if (code === "EADDRINUSE" && (field === "bind" || field === "rpcAddress")) {
     return ". If another agent uses it, give this one ports of its own, as in -bind=127.0.0.1:7947 -rpc-addr=127.0.0.1:7374";
   }

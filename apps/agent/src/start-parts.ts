@@ -88,20 +88,9 @@ export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNet
     return await resolveNetwork(config);
   } catch (error) {
     if (!(error instanceof NetworkError)) throw error;
-    const field = NETWORK_FIELDS.find(([start]) => error.message.startsWith(start))?.[1];
-    throw new StartFailure(error.message, field);
+    throw new StartFailure(error.message, error.field);
   }
 }
-
-/** How errors about addresses begin, and the configuration field of each. */
-const NETWORK_FIELDS = [
-  ["Invalid bind", "bind"],
-  ["Invalid advertise", "advertise"],
-  ["Invalid mDNS", "mdnsInterface"],
-  ["Invalid network interface", "interfaceName"],
-  ["Interface", "interfaceName"],
-  ["Failed to find usable address for interface", "interfaceName"],
-] as const;
 
 /**
  * Starts the gateway if an address for it is configured. Otherwise its code is not loaded.

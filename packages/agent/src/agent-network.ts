@@ -31,6 +31,13 @@ export interface AgentNetwork {
 /** `message` is the line for the operator. */
 export class NetworkError extends Error {
   override readonly name = "NetworkError";
+  /** The configuration value that caused the error. */
+  readonly field: keyof AgentConfig | undefined;
+
+  constructor(message?: string, options?: ErrorOptions & { readonly field?: keyof AgentConfig }) {
+    super(message, options);
+    this.field = options?.field;
+  }
 }
 
 const NO_INTERFACE = "route ip+net: no such network interface";
@@ -43,7 +50,9 @@ export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork>
   }
   const own = config.interfaceName === "" ? [] : interfaceAddresses(config.interfaceName);
   if (config.mdnsInterface !== "" && networkInterfaces()[config.mdnsInterface] === undefined) {
-    throw new NetworkError(`Invalid mDNS network interface: ${NO_INTERFACE}`);
+    throw new NetworkError(`Invalid mDNS network interface: ${NO_INTERFACE}`, {
+      field: "mdnsInterface",
+    });
   }
   const bind = await resolve("bind", config.bind);
   const advertise =
@@ -52,7 +61,7 @@ export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork>
   return { ...bindToInterface(config.interfaceName, own, bind), ...advertise };
 }
 
-async function resolve(which: string, text: string): Promise<ResolvedAddress> {
+async function resolve(field: "bind" | "advertise", text: string): Promise<ResolvedAddress> {
   try {
     const { host, port } = splitHostOptionalPort(text);
     const number = parsePort(port);
@@ -60,8 +69,9 @@ async function resolve(which: string, text: string): Promise<ResolvedAddress> {
     if (isIP(host.split("%")[0] ?? "") !== 0) return { address: host, port: number };
     return { address: await resolveHost(host), port: number };
   } catch (error) {
-    throw new NetworkError(`Invalid ${which} address: ${(error as Error).message}`, {
+    throw new NetworkError(`Invalid ${field} address: ${(error as Error).message}`, {
       cause: error,
+      field,
     });
   }
 }
@@ -73,13 +83,17 @@ async function resolveHost(host: string): Promise<string> {
   return address;
 }
 
+function interfaceError(message: string): NetworkError {
+  return new NetworkError(message, { field: "interfaceName" });
+}
+
 /** The addresses of an interface, also if it has no link yet. */
 function interfaceAddresses(name: string): readonly string[] {
   const found =
     networkInterfaces()[name] ??
     configuredAddresses().filter(({ interfaceName }) => interfaceName === name);
   if (found.length === 0 && !existsSync(`/sys/class/net/${name}/ifindex`)) {
-    throw new NetworkError(`Invalid network interface: ${NO_INTERFACE}`);
+    throw interfaceError(`Invalid network interface: ${NO_INTERFACE}`);
   }
   return found.map(({ address }) => address);
 }
@@ -101,17 +115,17 @@ function bindToInterface(
   addresses: readonly string[],
   bind: ResolvedAddress,
 ): { bind: ResolvedAddress; notice: string } {
-  if (addresses.length === 0) throw new NetworkError(`Interface '${name}' has no addresses`);
+  if (addresses.length === 0) throw interfaceError(`Interface '${name}' has no addresses`);
   if (!isWildcard(bind.address)) {
     // Addresses with a zone are listed without the zone.
     if (!addresses.includes(bind.address.split("%")[0] ?? "")) {
-      throw new NetworkError(`Interface '${name}' has no '${bind.address}' address`);
+      throw interfaceError(`Interface '${name}' has no '${bind.address}' address`);
     }
     return { bind, notice: `Using interface '${name}' address '${bind.address}'` };
   }
   const address = addresses.find((candidate) => !isLinkLocal(candidate));
   if (address === undefined) {
-    throw new NetworkError(`Failed to find usable address for interface '${name}'`);
+    throw interfaceError(`Failed to find usable address for interface '${name}'`);
   }
   return {
     bind: { address, port: bind.port },

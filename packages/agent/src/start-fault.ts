@@ -3,7 +3,6 @@
  *
  * Source: agent specification §2 (after `Starting Serf agent...`).
  */
-import { SerfError } from "@x/serf";
 import { errnoText } from "@x/serf/node";
 import { SwimError } from "@x/swim";
 import type { ResolvedAddress } from "./agent-network.ts";
@@ -18,13 +17,14 @@ export interface StartFault {
 
 const MEMBERLIST = "Failed to create memberlist: ";
 
-/** Patterns of the core's errors, with the configuration field that each belongs to. */
-const BLAMED_FIELDS: readonly (readonly [RegExp, keyof AgentConfig])[] = [
-  [/^Protocol version /, "protocol"],
-  [/^user event size limit /, "userEventSizeLimit"],
-  [/^Encoded length of tags /, "tags"],
-  [/\bname\b/i, "nodeName"],
-];
+/** The configuration field for the code of a `SerfError`, or for the option that a `RangeError` is about. */
+const BLAMED_FIELDS: Readonly<Record<string, keyof AgentConfig>> = {
+  "tags-too-large": "tags",
+  "invalid-name": "nodeName",
+  name: "nodeName",
+  protocolVersion: "protocol",
+  userEventSizeLimit: "userEventSizeLimit",
+};
 
 /** @param error - the error from `startSerf`. */
 export function startFault(
@@ -56,7 +56,7 @@ export function startFault(
     const text = `${MEMBERLIST}key size must be 16, 24 or 32 bytes. 'serf keygen' makes a valid one`;
     return { text, field: "encryptKey" };
   }
-  if (!(error instanceof RangeError) && !(error instanceof SerfError)) return { text: message };
-  const field = BLAMED_FIELDS.find(([pattern]) => pattern.test(message))?.[1];
+  const { cause } = error as { readonly cause?: { readonly option?: string } };
+  const field = BLAMED_FIELDS[code ?? cause?.option ?? ""];
   return field === undefined ? { text: message } : { text: message, field };
 }

@@ -65,7 +65,7 @@ describe("resolveNetwork (agent specification §1, §2)", () => {
     ],
   ])("refuses %s %s in the reference's words", async (field, value, message) => {
     await expect(resolve({ [field]: value })).rejects.toThrow(
-      expect.objectContaining({ name: "NetworkError", message }) as Error,
+      expect.objectContaining({ name: "NetworkError", message, field }) as Error,
     );
   });
 });

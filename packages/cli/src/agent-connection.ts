@@ -63,10 +63,8 @@ export async function withAgent(
   try {
     client = await connectRpc(await agentAddress(invocation));
   } catch (error) {
-    return fail(
-      terminal,
-      `Error connecting to Serf agent: ${errorText(error)}${connectionAdvice(error)}`,
-    );
+    const advice = connectionAdvice(error, rpcAddress(invocation));
+    return fail(terminal, `Error connecting to Serf agent: ${errorText(error)}${advice}`);
   }
   try {
     return await body(client);
@@ -102,7 +100,7 @@ export function rpcAddress({ flags, terminal }: Invocation): string {
 }
 
 /** @returns a line that says what to do, or nothing. */
-function connectionAdvice(error: unknown): string {
+function connectionAdvice(error: unknown, address: string): string {
   if (!(error instanceof RpcError)) return "";
   if (error.code === "protocol" || error.code === "client-closed") {
     return `\nThis is not the RPC port of an agent. Agents use ${DEFAULT_RPC_ADDRESS} unless they are started with another -rpc-addr.`;
@@ -111,7 +109,7 @@ function connectionAdvice(error: unknown): string {
     readonly code?: unknown;
     readonly name?: unknown;
   };
-  const isSocketFile = error.message.startsWith("dial unix");
+  const isSocketFile = address.startsWith("unix:");
   if (name === "AddressError") {
     return isSocketFile ? "" : `\nWrite the address as HOST:PORT, such as ${DEFAULT_RPC_ADDRESS}.`;
   }

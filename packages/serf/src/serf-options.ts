@@ -300,18 +300,19 @@ export function checkedTags(tags: TagsInput, protocolVersion: number): Uint8Arra
   return meta;
 }
 
+/** The reference's texts do not name the option, so the `cause` of those errors does. */
 function checkBounds(settings: Settings): void {
   const { protocolVersion, userEventSizeLimit } = settings;
   const range = `Must be in range: [${SERF_PROTOCOL_MIN}, ${SERF_PROTOCOL_MAX}]`;
-  if (!(protocolVersion >= SERF_PROTOCOL_MIN)) {
-    throw new RangeError(`Protocol version '${protocolVersion}' too low. ${range}`);
-  }
-  if (!(protocolVersion <= SERF_PROTOCOL_MAX) || !Number.isInteger(protocolVersion)) {
-    throw new RangeError(`Protocol version '${protocolVersion}' too high. ${range}`);
+  const isLow = !(protocolVersion >= SERF_PROTOCOL_MIN);
+  if (isLow || protocolVersion > SERF_PROTOCOL_MAX || !Number.isInteger(protocolVersion)) {
+    const text = `Protocol version '${protocolVersion}' too ${isLow ? "low" : "high"}. ${range}`;
+    throw new RangeError(text, { cause: { option: "protocolVersion" } });
   }
   if (!(userEventSizeLimit <= USER_EVENT_BYTES_HARD_LIMIT && userEventSizeLimit >= 0)) {
     throw new RangeError(
       `user event size limit exceeds limit of ${USER_EVENT_BYTES_HARD_LIMIT} bytes`,
+      { cause: { option: "userEventSizeLimit" } },
     );
   }
   for (const [option, [, least, greatest]] of Object.entries(NUMBERS)) {

@@ -163,7 +163,12 @@ export type SerfReport = Readonly<
   /** "Received install-key query": a member asks for a key operation. */
   | { kind: "key-query-received"; operation: "install" | "use" | "remove" | "list" }
   /** The key operation was carried out on this member, or refused with a message. */
-  | { kind: "key-operation"; operation: "install" | "use" | "remove" | "list"; failure?: string }
+  | {
+      kind: "key-operation";
+      operation: "install" | "use" | "remove" | "list";
+      failure?: string;
+      hasNoKeyring?: true;
+    }
   | { kind: "coordinate-rejected"; name: string; message: string }
   /** This member has stopped. */
   | { kind: "shut-down"; reason: "requested" | "name-conflict" }

@@ -162,14 +162,14 @@ function checkTexts(options: SwimOptions): void {
 
 function checkIdentity(options: SwimOptions): void {
   const nameBytes = encodeName(options.name).length;
+  const nameError = (text: string): RangeError =>
+    new RangeError(`name is ${text}`, { cause: { option: "name" } });
   if (nameBytes === 0 || nameBytes > options.nameBytesLimit) {
-    throw new RangeError(
-      `name is ${nameBytes} bytes long: give 1 to ${options.nameBytesLimit} bytes`,
-    );
+    throw nameError(`${nameBytes} bytes long: give 1 to ${options.nameBytesLimit} bytes`);
   }
   // Other members with this option would refuse this member.
   if (options.refuseControlCharacters && hasControlCharacter(options.name)) {
-    throw new RangeError(`name is ${JSON.stringify(options.name)}: leave control characters out`);
+    throw nameError(`${JSON.stringify(options.name)}: leave control characters out`);
   }
   const { address, port } = options.advertiseEndpoint;
   let bytes: Uint8Array;

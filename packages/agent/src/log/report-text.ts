@@ -201,7 +201,7 @@ const SERF_TEXTS: Texts<SerfReport> = {
     `Received ${report.operation}-key${report.operation === "list" ? "s" : ""} query`,
   "key-operation"(report) {
     if (report.failure === undefined) return `Succeeded to ${KEY_WORDS[report.operation]}`;
-    return report.failure.endsWith("(encryption not enabled)")
+    return report.hasNoKeyring === true
       ? report.failure
       : `Failed to ${KEY_WORDS[report.operation]}: ${report.failure}`;
   },

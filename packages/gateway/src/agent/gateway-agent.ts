@@ -6,7 +6,13 @@
  */
 import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
-import { type RpcAnswer, RpcError, type RpcKeyOutcome, type RpcMember } from "@x/agent/rpc-client";
+import {
+  NO_ROOM,
+  type RpcAnswer,
+  RpcError,
+  type RpcKeyOutcome,
+  type RpcMember,
+} from "@x/agent/rpc-client";
 import type { CatalogueView } from "@x/serf/services";
 import type { AgentLink, ServiceCalls } from "@x/agent/services";
 import type { Coordinate } from "@x/vivaldi";
@@ -121,7 +127,7 @@ export interface GatewayAgent {
     readonly set: Readonly<Record<string, string>>;
     readonly deleted: readonly string[];
   }): Promise<void>;
-  /** Rejects with an error for which `isNoRoom` is true if events come faster than they can be sent. */
+  /** Rejects with the `refusal` `no-room` if events come faster than they can be sent. */
   userEvent(
     name: string,
     payload: Uint8Array,
@@ -138,14 +144,7 @@ export interface GatewayAgent {
   close(): Promise<void>;
 }
 
-/** The text with which an agent refuses an event that it has no room for. */
-const NO_ROOM = "no room for the event";
-
-/** Whether an event was refused only for now, so that the sender should try again later. */
-export function isNoRoom(error: unknown): boolean {
-  return error instanceof RpcError && error.code === "remote" && error.message.startsWith(NO_ROOM);
-}
-
+/** The refusal of an event that the agent need not be asked about. */
 export function noRoomError(): RpcError {
   return new RpcError("remote", `${NO_ROOM}: earlier ones are still waiting to be sent`);
 }

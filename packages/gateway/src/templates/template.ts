@@ -26,8 +26,13 @@ import { templateScope } from "./template-scope.ts";
 
 /** The search for members that make a template fail may take as long as this many renderings. */
 const SEARCH_RENDERINGS = 3;
-const DECODED_TEXT =
-  "a decoded text could be more than one word: quote it (| word, | shell, | json)";
+
+/** The template writes a text that it has decoded, and whose member is therefore unknown. */
+class DecodedTextError extends RangeError {
+  constructor() {
+    super("a decoded text could be more than one word: quote it (| word, | shell, | json)");
+  }
+}
 
 export interface TemplateOptions {
   /** Whether the result is HTML or XML, for which `escape` quotes a text. Default: no. */
@@ -124,30 +129,30 @@ export class Template {
       return { ...this.#renderGuarded(scene), failures: [] };
     } catch (error) {
       const nobody = this.#renderGuarded(only(scene, () => false));
-      const failures = this.#findFailures(scene);
-      if (failures.length === 0) throw error;
-      const names = new Set(failures.map(({ member }) => member));
-      const rest = this.#renderGuarded(only(scene, (name) => !names.has(name)));
+      const errors = this.#findErrors(scene);
+      if (errors.size === 0) throw error;
+      const rest = this.#renderGuarded(only(scene, (name) => !errors.has(name)));
       // If it reaches a limit for every member that it lists, the mistake may be in the template.
-      const isByText = failures.every(({ message }) => message.startsWith(DECODED_TEXT));
+      const isByText = [...errors.values()].every(isDecodedText);
       if (!isByText && rest.text === nobody.text) throw error;
+      const failures = Array.from(errors, ([member, { message }]) => ({ member, message }));
       return { ...rest, failures };
     }
   }
 
-  /** Renders each member alone. @returns nothing if that takes too long. */
-  #findFailures({ members, self }: Scene): readonly MemberFailure[] {
+  /** Renders each member alone. @returns the errors by member; none if that takes too long. */
+  #findErrors({ members, self }: Scene): ReadonlyMap<string, Error> {
     const endMs = performance.now() + SEARCH_RENDERINGS * this.#renderMs;
-    const failures: MemberFailure[] = [];
+    const errors = new Map<string, Error>();
     for (const shown of members) {
-      if (performance.now() > endMs) return [];
+      if (performance.now() > endMs) return new Map();
       try {
         this.#renderGuarded({ members: [asAlive(shown)], self });
       } catch (error) {
-        failures.push({ member: shown.member.name, message: (error as Error).message });
+        errors.set(shown.member.name, error as Error);
       }
     }
-    return failures;
+    return errors;
   }
 
   /** Renders the template, without the members whose texts would reach the file unquoted. */
@@ -188,9 +193,14 @@ export class Template {
   /** Lists are returned unchanged. The engine writes their items one after the other. */
   #checkOutput(value: unknown): string {
     for (const origin of originsIn(value)) {
-      if (origin === undefined) throw new RangeError(DECODED_TEXT);
+      if (origin === undefined) throw new DecodedTextError();
       this.#refused.push(origin);
     }
     return value as string;
   }
+}
+
+/** The engine wraps the errors of a rendering. */
+function isDecodedText(error: Error): boolean {
+  return "originalError" in error && error.originalError instanceof DecodedTextError;
 }

@@ -1,7 +1,7 @@
 import { Agent, AgentLog, defaultAgentConfig, Metrics } from "@x/agent";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ScriptedBackend } from "../../../agent/test/support/scripted-backend.ts";
-import { type GatewayAgent, isNoRoom } from "../../src/agent/gateway-agent.ts";
+import type { GatewayAgent } from "../../src/agent/gateway-agent.ts";
 import { LocalAgent, type LocalAgentParts } from "../../src/agent/local-agent.ts";
 import { RemoteAgent } from "../../src/agent/remote-agent.ts";
 import { FEED_RECORD_LIMIT, type FeedReader } from "../../src/records/record-feed.ts";
@@ -158,7 +158,7 @@ it("refuses an event for which the agent in this process has no room", async () 
 
   const sent = local.userEvent("deploy", new Uint8Array(), { coalesce: false });
 
-  await expect(sent).rejects.toSatisfy(isNoRoom);
+  await expect(sent).rejects.toMatchObject({ code: "remote", refusal: "no-room" });
   expect(full.calls).toEqual([]);
   await local.close();
 });

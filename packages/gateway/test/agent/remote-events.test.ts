@@ -1,6 +1,5 @@
-import type { RpcClient } from "@x/agent/rpc-client";
+import type { RpcClient, RpcError } from "@x/agent/rpc-client";
 import { expect, it } from "vitest";
-import { isNoRoom } from "../../src/agent/gateway-agent.ts";
 import { RemoteEvents } from "../../src/agent/remote-events.ts";
 
 it("refuses events while the agent leaves earlier ones waiting, and takes them again afterwards", async () => {
@@ -9,13 +8,13 @@ it("refuses events while the agent leaves earlier ones waiting, and takes them a
   const client = { userEvent: () => room, closed: new Promise(() => {}) } as unknown as RpcClient;
   const events = new RemoteEvents(() => Promise.resolve(client));
   const send = () => events.send(["deploy", new Uint8Array(), { coalesce: false }], undefined);
-  const errors: unknown[] = [];
+  const errors: RpcError[] = [];
 
   await expect
     .poll(
       () => {
-        send().catch((error: unknown) => errors.push(error));
-        return errors.some(isNoRoom);
+        send().catch((error: RpcError) => errors.push(error));
+        return errors.some(({ refusal }) => refusal === "no-room");
       },
       { timeout: 30_000 },
     )

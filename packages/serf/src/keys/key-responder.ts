@@ -68,7 +68,7 @@ export class KeyResponder {
         operation === "list"
           ? "Keyring is empty (encryption not enabled)"
           : "No keyring to modify (encryption not enabled)";
-      this.#finish(operation, query, false, text, nowMs);
+      this.#finish(operation, query, false, text, nowMs, { hasNoKeyring: true });
     } else if (operation === "list") this.#list(query, keyring, nowMs);
     else if (this.#waiting.length >= WAITING_LIMIT) {
       this.#finish(operation, query, false, "too many key operations are waiting", nowMs);
@@ -129,10 +129,12 @@ export class KeyResponder {
     result: boolean,
     message: string,
     nowMs: number,
+    facts: { readonly hasNoKeyring?: true } = {},
   ): void {
     this.#context.report({
       kind: "key-operation",
       operation,
+      ...facts,
       ...(result ? {} : { failure: message === "" ? "the request cannot be read" : message }),
     });
     const answer = encodeSerfMessage({

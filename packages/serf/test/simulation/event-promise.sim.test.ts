@@ -4,6 +4,9 @@ import { describe, expect, it } from "vitest";
 import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { StreamingCluster, streamThroughFault } from "./event-stream.ts";
 
+/** RPC carries no code, so clients know this refusal by the start of its text. */
+const NO_ROOM: unknown = expect.stringMatching(/^no room for the event/);
+
 const fromFirst = (): string => "m0";
 /** The cluster gives each member its own. */
 const ANY = { address: "10.0.0.1", port: 7_946 };
@@ -203,7 +206,7 @@ describe("a sender above the rate", () => {
 
     expect(() => {
       for (; acceptedCount < 5_000; acceptedCount += 1) cluster.send("m0", 9_000);
-    }).toThrow(expect.objectContaining({ code: "event-limit" }));
+    }).toThrow(expect.objectContaining({ code: "event-limit", message: NO_ROOM }));
     cluster.call("m0", (core, nowMs) => core.shutdown(nowMs));
 
     expect(cluster.losses).toEqual([`m0 unsent ${acceptedCount}`]);

@@ -9,7 +9,7 @@ import type { ReloadOutcome } from "../../config/running-config.ts";
 import type { ShownConfig } from "../../config/shown-config.ts";
 import type { Readiness } from "../../readiness.ts";
 import { forwardedCalls, type ServiceCalls } from "../service-calls.ts";
-import { commandCodecs, recordCodecs, UNSUPPORTED_COMMAND } from "../codec/command.ts";
+import { commandCodecs, recordCodecs } from "../codec/command.ts";
 import type {
   CommandName,
   KeysResponse,
@@ -43,7 +43,7 @@ import {
 } from "./client-records.ts";
 import type { RpcAnswer, RpcEvent, RpcKeyOutcome, RpcMember } from "./client-records.ts";
 import { RepeatedBody } from "./repeated-body.ts";
-import { RpcError } from "./rpc-error.ts";
+import { refusalOf, RpcError } from "./rpc-error.ts";
 import type { Cancellable, RpcSession } from "./rpc-session.ts";
 import type { Subscription } from "./subscription.ts";
 
@@ -374,8 +374,8 @@ export class RpcClient implements AsyncDisposable {
     const trial = isKnown === true ? undefined : await this.#connectAgain?.(options);
     try {
       const { error, body } = await (trial ?? this.#session).call(command, request, options);
-      this.#isKnown.set(command, error !== UNSUPPORTED_COMMAND);
-      if (error === UNSUPPORTED_COMMAND) return undefined;
+      this.#isKnown.set(command, refusalOf(error) !== "unsupported-command");
+      if (this.#isKnown.get(command) === false) return undefined;
       if (error !== "" || body === undefined || body === null) throw new RpcError("remote", error);
       return body;
     } finally {

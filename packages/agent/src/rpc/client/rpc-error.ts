@@ -1,3 +1,5 @@
+import { NO_ROOM, UNSUPPORTED_COMMAND } from "../codec/command.ts";
+
 /** Why an RPC call failed. Use the code, not the text, to distinguish errors. */
 export type RpcErrorCode =
   /** The connection could not be opened. */
@@ -15,6 +17,19 @@ export type RpcErrorCode =
   /** Too many calls are waiting for their answers. */
   | "too-many-calls";
 
+/** The refusals of an agent that a client can act on. Later versions may add more. */
+export type RpcRefusal =
+  /** Events come faster than the agent can send them. Send this one again later. */
+  | "no-room"
+  /** The agent does not have the command. */
+  | "unsupported-command";
+
+/** The protocol carries only the text of a refusal. This is the one place that reads it. */
+export function refusalOf(text: string): RpcRefusal | undefined {
+  if (text === UNSUPPORTED_COMMAND) return "unsupported-command";
+  return text.startsWith(NO_ROOM) ? "no-room" : undefined;
+}
+
 /** Every failure of this client except an abort by the caller's `AbortSignal`. */
 export class RpcError extends Error {
   override readonly name = "RpcError";
@@ -23,5 +38,10 @@ export class RpcError extends Error {
   constructor(code: RpcErrorCode, message: string, options?: { readonly cause?: unknown }) {
     super(message, options);
     this.code = code;
+  }
+
+  /** For the code `remote`: why the agent refused, if this client knows the reason. */
+  get refusal(): RpcRefusal | undefined {
+    return this.code === "remote" ? refusalOf(this.message) : undefined;
   }
 }

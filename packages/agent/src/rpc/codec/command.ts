@@ -29,6 +29,9 @@ export const AUTHENTICATION_REQUIRED = "Authentication required";
 /** After this error, the agent closes the connection. Source: RPC specification §4. */
 export const UNSUPPORTED_COMMAND = "Unsupported command";
 
+/** The start of the error for an event that the member refuses with the code `event-limit`. @internal */
+export const NO_ROOM = "no room for the event";
+
 /** The types that a description can name, and their values in a program. */
 interface Types {
   readonly text: string;

@@ -1,7 +1,7 @@
 /** Routes for events and log lines. */
 import { eventKinds, isValidFilter, matchesFilter, parseEventFilters } from "@x/agent/flags";
+import { RpcError } from "@x/agent/rpc-client";
 import * as z from "zod";
-import { isNoRoom } from "../../agent/gateway-agent.ts";
 import type { RecordFilter } from "../../records/record-feed.ts";
 import { HttpProblem } from "../problem.ts";
 import { type Route, route } from "../route.ts";
@@ -76,7 +76,7 @@ const sendRoute = route({
     try {
       await agent.userEvent(name, payloadBytes(body) ?? new Uint8Array(), { coalesce });
     } catch (error) {
-      if (!isNoRoom(error)) throw error;
+      if (!(error instanceof RpcError) || error.refusal !== "no-room") throw error;
       const text =
         "The agent has no room for more events, and has not sent this one: send it again in a second";
       throw new HttpProblem(429, text, { headers: { "retry-after": "1" } });

@@ -6,6 +6,7 @@
 import type { AgentEventHandler, LossEvent } from "../../../agent-event.ts";
 import { SerfError, type QueryEvent, type Tags } from "@x/serf";
 import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
+import type { AddressOutcome } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import { AgentError } from "../../../agent-error.ts";
 import { AgentStats } from "./agent-stats.ts";
@@ -125,10 +126,12 @@ export class AgentBackend implements RpcBackend {
     const replay = !options.ignoreOldEvents;
     this.#log("INFO", `joining: [${addresses.join(" ")}] replay: ${replay}`);
     if (addresses.length === 0) return 0;
+    let unresolved: readonly AddressOutcome[] = [];
     try {
       const count = await this.#parts.serf.join(addresses, {
         ...options,
         onOutcomes: (outcomes) => {
+          unresolved = outcomes.filter(({ kind }) => kind === "unresolved");
           options.onOutcomes?.(outcomes);
           this.#parts.onJoinOutcomes?.(outcomes);
         },
@@ -137,8 +140,8 @@ export class AgentBackend implements RpcBackend {
       if (count > 0) this.#parts.onJoined?.();
       return count;
     } catch (error) {
-      for (const text of error instanceof SerfError ? error.failures : []) {
-        if (text.startsWith("Failed to resolve")) this.#log("WARN", text, "memberlist");
+      for (const { text, message } of unresolved) {
+        this.#log("WARN", `Failed to resolve ${text}: ${message}`, "memberlist");
       }
       const failure = joinFailure(error);
       this.#log("WARN", `error joining: ${failure.message}`);
