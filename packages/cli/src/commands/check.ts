@@ -2,6 +2,7 @@
 import { harmless, valueFlag } from "@x/agent/flags";
 import { agentAddress, connectionFlags, errorText, fail } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
+import { serviceFlag } from "../service-flag.ts";
 import { usage } from "../usage.ts";
 
 const CONFIG_LIST = "config";
@@ -15,12 +16,7 @@ export const checkCommand: Command = {
     "such as HashiCorp's. SIGHUP reads the files again. When it is stopped it sets every service " +
     "critical; if it is killed, the last states stay.",
   flags: [
-    valueFlag(
-      "list",
-      "service",
-      "name:port[:/path]",
-      "Service to check with a TCP connection, or an HTTP GET of the path. May be repeated.",
-    ),
+    serviceFlag,
     valueFlag("list", "config-file", "path", "JSON file with the key services. May be repeated.", {
       sharedList: CONFIG_LIST,
     }),

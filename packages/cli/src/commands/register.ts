@@ -4,6 +4,7 @@ import { objectOfText, readDefinitionFiles, wordOf } from "@x/agent/services/int
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";
 import { withLateFlags } from "../late-flags.ts";
+import { serviceFlag } from "../service-flag.ts";
 import { usage } from "../usage.ts";
 
 /** `serf register`. */
@@ -14,12 +15,7 @@ export const registerCommand: Command = {
     "Adds instances of services to the running agent, or replaces those with the same ids. A file " +
     "has the key services, or Consul's key service. Script checks are refused.",
   flags: [
-    valueFlag(
-      "list",
-      "service",
-      "name:port[:/path]",
-      "Service to check with a TCP connection, or an HTTP GET of the path. May be repeated.",
-    ),
+    serviceFlag,
     valueFlag("text", "id", "id", "The id of the instance of -service. Default: its name."),
     ...connectionFlags,
   ],

@@ -1,0 +1,10 @@
+/** The flag with which `serf check` and `serf register` name a service without a file. */
+import { type FlagSpec, valueFlag } from "@x/agent/flags";
+
+/** `-service`. */
+export const serviceFlag: FlagSpec = valueFlag(
+  "list",
+  "service",
+  "name:port[:/path]",
+  "Service to check with a TCP connection, or an HTTP GET of the path. May be repeated.",
+);
