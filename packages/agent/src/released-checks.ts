@@ -7,7 +7,7 @@
  * @packageDocumentation
  */
 import type { Tags } from "@x/serf";
-import { type Announcement, DOCUMENT_TAG, isStateTag } from "@x/serf/services";
+import { type Announcement, answerBytes, DOCUMENT_TAG, isStateTag } from "@x/serf/services";
 import { readConfigFiles } from "./config/config-file.ts";
 import { joinHostPort } from "./go-text/host-port.ts";
 import type { LogLevel } from "./log/log-level.ts";
@@ -19,7 +19,6 @@ import {
   readDefinitions,
 } from "./services/definitions/instance-definition.ts";
 import { Announcer, requireDrainRoom } from "./services/own/announcer.ts";
-import { answerBytes } from "./services/own/answer-room.ts";
 import { OwnInstances } from "./services/own/own-instances.ts";
 import { type RemoteChecksOptions, RemoteInstances } from "./services/own/remote-instances.ts";
 

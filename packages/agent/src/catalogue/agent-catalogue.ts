@@ -9,6 +9,7 @@ import {
   type CatalogueView,
   DOCUMENT_QUERY,
   type MemberNews,
+  respondWithin,
   type TaggedMember,
 } from "@x/serf/services";
 import { CatalogueDriver, type CatalogueDriverOptions, START_WAIT_MS } from "@x/serf/services/node";
@@ -17,9 +18,6 @@ import type { AgentLink, Readiness } from "../readiness.ts";
 
 /** How long an agent with unknown settings has to find its cluster again, in milliseconds. */
 export const REJOIN_MS = 60_000;
-
-/** What the answer to a direct query has room for. */
-const PAGE_BYTES = 65_536;
 
 const READY: AgentLink = { isReady: true, isAnswering: true, fault: "" };
 const NO_LIST = notReady("the agent has not listed its members yet");
@@ -105,14 +103,9 @@ export class AgentCatalogue<Member extends TaggedMember> {
 
   /** Answers a query of the own member for a document of another one. */
   answer(query: QueryEvent): void {
-    if (query.name !== DOCUMENT_QUERY || query.sourceNode !== this.catalogue.self) return;
-    const answer =
-      query.isDirect === true ? this.#driver.answer(query.payload, PAGE_BYTES) : undefined;
-    try {
-      if (answer !== undefined) query.respond(answer);
-    } catch {
-      // Its time is over. The asker goes on, as it does beside an agent without the document.
-    }
+    const { name, sourceNode, isDirect, payload } = query;
+    if (name !== DOCUMENT_QUERY || sourceNode !== this.catalogue.self || isDirect !== true) return;
+    respondWithin(query, sourceNode, (byteLimit) => this.#driver.answer(payload, byteLimit));
   }
 
   close(): void {

@@ -27,6 +27,7 @@ export {
   fetchInstanceDetails,
   fetchMemberDrain,
   INSTANCE_QUERY,
+  SERVICE_QUERIES,
 } from "./instance-query.ts";
 export type { InstanceDetails } from "./instance-query.ts";
 export type { AskCluster, CheckAnswers, CheckQuery } from "./check-query.ts";

@@ -4,12 +4,15 @@
  * Its payload is the id, or empty for the member itself. An answer is a line of JSON, and then the
  * output of the checks. Times come with the member's own clock, so they can be shifted to the reader's.
  */
-import { DOCUMENT_TAG, type ServiceInstance } from "@x/serf/services";
+import { DOCUMENT_QUERY, DOCUMENT_TAG, type ServiceInstance } from "@x/serf/services";
 import type { Drain } from "../rpc/service-calls.ts";
-import { type AskCluster, askMember, fetchPlainOutputs } from "./check-query.ts";
+import { type AskCluster, askMember, CHECK_QUERY, fetchPlainOutputs } from "./check-query.ts";
 
 /** The name of the query. */
 export const INSTANCE_QUERY = "serf.instance";
+
+/** The names of all queries about services. @internal */
+export const SERVICE_QUERIES: readonly string[] = [CHECK_QUERY, INSTANCE_QUERY, DOCUMENT_QUERY];
 
 /** Members of earlier releases do not answer, so this is also how long they delay a reader. */
 const ANSWER_TIMEOUT_MS = 1_000;

@@ -5,17 +5,22 @@
  * The tags of the instances overrule all others, and are never stored.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type QueryEvent, SerfError, type Tags } from "@x/serf";
+import type { QueryEvent, Tags } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
-import { DOCUMENT_TAG, isSameService, serviceTagName, type TagChange } from "@x/serf/services";
+import {
+  DOCUMENT_TAG,
+  isSameService,
+  respondWithin,
+  serviceTagName,
+  type TagChange,
+} from "@x/serf/services";
 import { AgentError } from "../agent-error.ts";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { drainOf, findById } from "../drain-targets.ts";
 import { type Environment, rpcEnvironment } from "../handler/rpc-environment.ts";
 import { limitLines, type WriteLine } from "../log/line-limit.ts";
 import type { ServiceCalls } from "../rpc/service-calls.ts";
-import { detailsAnswer, INSTANCE_QUERY } from "../services/instance-query.ts";
-import { answerBytes, SERVICE_QUERIES } from "../services/own/answer-room.ts";
+import { detailsAnswer, INSTANCE_QUERY, SERVICE_QUERIES } from "../services/instance-query.ts";
 import { LIST_TAG } from "../services/own/checked-list.ts";
 import { SURVIVES_KEY } from "../tag-drains.ts";
 import type { AgentInstances } from "./agent-instances.ts";
@@ -42,8 +47,6 @@ export interface ServicesHost {
   readonly services: ServiceCalls;
 }
 
-/** An answer to a query that came straight from its asker may be this long. */
-const DIRECT_ANSWER_BYTES = 96_000;
 /** Scripts that needed the RPC port delay the start at most this long. */
 const RETRY_WAIT_MS = 2_000;
 
@@ -243,22 +246,13 @@ export class OwnServices {
   /** @returns whether the query has asked about this agent's instances or drains. */
   answers(query: QueryEvent): boolean {
     if (this.#host === undefined || !SERVICE_QUERIES.includes(query.name)) return false;
-    for (const byteLimit of [DIRECT_ANSWER_BYTES, answerBytes(this.#host.serf.localMember.name)]) {
-      const answer =
-        this.#instances?.running.answer(query, byteLimit) ?? this.#drainAnswer(query, byteLimit);
-      if (answer === undefined) return false;
-      try {
-        query.respond(answer);
-        break;
-      } catch (error) {
-        // A query that came by gossip takes only a short answer.
-        if (error instanceof SerfError && error.code === "response-too-large") continue;
-        // Any member can send queries whose time has run out, so this must not fill the log.
-        this.#log("DEBUG", `Failed to answer ${query.name}: ${(error as Error).message}`);
-        break;
-      }
-    }
-    return true;
+    return respondWithin(
+      query,
+      this.#host.serf.localMember.name,
+      (limit) => this.#instances?.running.answer(query, limit) ?? this.#drainAnswer(query, limit),
+      // Any member can send queries whose time has run out, so this must not fill the log.
+      ({ message }) => this.#log("DEBUG", `Failed to answer ${query.name}: ${message}`),
+    );
   }
 
   /** Stops the checks, and saves the last reports. */

@@ -2,7 +2,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { joinHostPort } from "@x/agent/flags";
 import type { RpcClient, RpcEvent, RpcMember } from "@x/agent/rpc-client";
-import { CHECK_QUERY, DOCUMENT_QUERY, followServices, INSTANCE_QUERY } from "@x/agent/services";
+import { followServices, SERVICE_QUERIES } from "@x/agent/services";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
@@ -16,7 +16,6 @@ import { shownText } from "../format/shown-text.ts";
 const REFRESH_MS = 2_000;
 /** How long the first screen waits for the documents of members, in milliseconds. */
 const DOCUMENTS_MS = 2_000;
-const OWN_QUERIES: readonly string[] = [CHECK_QUERY, DOCUMENT_QUERY, INSTANCE_QUERY];
 const EVENT_COUNT = 5;
 /** For how many members round-trip times are shown, since each needs a call. */
 const RTT_COUNT = 100;
@@ -80,7 +79,7 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
 
 async function follow(stream: AsyncIterable<RpcEvent>, events: string[]): Promise<void> {
   for await (const event of stream) {
-    if (event.kind === "query" && OWN_QUERIES.includes(event.name)) continue;
+    if (event.kind === "query" && SERVICE_QUERIES.includes(event.name)) continue;
     events.push(`${new Date().toTimeString().slice(0, 8)}  ${eventText(event)}`);
     if (events.length > EVENT_COUNT) events.shift();
   }

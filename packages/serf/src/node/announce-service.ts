@@ -5,8 +5,8 @@ import type { Clock } from "@x/swim/node";
 import { argumentKinds, checkArgument, checkOptions } from "../core/arguments.ts";
 import { SerfError } from "../errors.ts";
 import type { Tags } from "../member.ts";
-import type { SerfEvent } from "../serf-event.ts";
 import { announcement } from "../services/announcement.ts";
+import { respondWithin } from "../services/answer-room.ts";
 import { DOCUMENT_QUERY, documentAnswer, type HashedDocument } from "../services/document-query.ts";
 import { instanceFields } from "../services/instance-fields.ts";
 import { readServiceTag, startDrain } from "../services/service-tags.ts";
@@ -40,9 +40,6 @@ const DEFAULT_DRAIN_MS = 1_500;
 const DEFAULT_FINISH_MS = 10_000;
 /** How often idle connections are closed while a server finishes its requests. */
 const IDLE_CHECK_MS = 100;
-/** The longest page of a document: in the answer to a direct query, and to one that was gossiped. */
-const DIRECT_PAGE_BYTES = 96_000;
-const GOSSIPED_PAGE_BYTES = 768;
 
 const { number, record, text, texts } = argumentKinds;
 const KINDS = {
@@ -112,7 +109,7 @@ async function announce(serf: StartedSerf, options: AnnounceServiceOptions): Pro
       `${JSON.stringify(service)} is a second service of this member: give both only a name and a port`,
     );
   }
-  if (DOCUMENT_TAG in tags) void serveDocument(serf.events(), document);
+  if (DOCUMENT_TAG in tags) void serveDocument(serf, document);
   await serf.updateTags({ set: tags }).catch(ignoreSlowGossip);
 }
 
@@ -124,20 +121,11 @@ function portOf(server: Server | undefined): number | undefined {
   );
 }
 
-async function serveDocument(
-  events: AsyncIterable<SerfEvent | { readonly kind: "overflow" }>,
-  document: HashedDocument,
-): Promise<void> {
-  for await (const event of events) {
+async function serveDocument(serf: StartedSerf, document: HashedDocument): Promise<void> {
+  const { name } = serf.localMember;
+  for await (const event of serf.events()) {
     if (event.kind !== "query" || event.name !== DOCUMENT_QUERY) continue;
-    const pageBytes = event.isDirect === true ? DIRECT_PAGE_BYTES : GOSSIPED_PAGE_BYTES;
-    const answer = documentAnswer(event.payload, document, pageBytes);
-    try {
-      if (answer !== undefined) event.respond(answer);
-    } catch (error) {
-      // It came too late. The reader asks again.
-      if (!(error instanceof SerfError)) throw error;
-    }
+    respondWithin(event, name, (byteLimit) => documentAnswer(event.payload, document, byteLimit));
   }
 }
 

@@ -6,6 +6,7 @@
  * delays them by up to three seconds.
  */
 import type { Tags } from "@x/serf";
+import { answerBytes } from "@x/serf/services";
 import { drainsInTags, wordOf } from "../../drain-targets.ts";
 import { rpcEnvironment } from "../../handler/rpc-environment.ts";
 import type { LogLevel } from "../../log/log-level.ts";
@@ -14,8 +15,8 @@ import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 import type { AskCluster } from "../check-query.ts";
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
+import { SERVICE_QUERIES } from "../instance-query.ts";
 import { requireDrainRoom } from "./announcer.ts";
-import { answerBytes, SERVICE_QUERIES } from "./answer-room.ts";
 import { LIST_TAG } from "./checked-list.ts";
 import { OwnInstances } from "./own-instances.ts";
 import { SharedTags, type TagPlan } from "./shared-tags.ts";
