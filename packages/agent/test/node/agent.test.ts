@@ -293,4 +293,13 @@ describe("Agent", () => {
       expect.objectContaining({ name: "AgentError", message: text }) as Error,
     );
   });
+
+  it.each([
+    ["nodeName", { nodeName: "a b", validateNodeNames: true }],
+    ["nodeName", { nodeName: "n".repeat(5_000) }],
+    ["tags", { tags: { a: "x".repeat(600) } }],
+    ["userEventSizeLimit", { userEventSizeLimit: 100_000 }],
+  ])("names %s as the cause of a failed start", async (field, change) => {
+    await expect(start(change)).rejects.toMatchObject({ field });
+  });
 });

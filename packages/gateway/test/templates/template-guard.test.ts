@@ -70,6 +70,15 @@ describe("the guard of a template", () => {
     expect(leaks).toEqual([]);
   });
 
+  it("leaves out the member with an unquoted decoded text, also if it is the only one", () => {
+    const only = [member("bad", { x: "b%0a" })];
+
+    expect(each("{{ m.tags.x | url_decode }}", only)).toMatchObject({
+      text: "",
+      failures: [{ member: "bad" }],
+    });
+  });
+
   it("keeps a decoded text that is quoted, and what the template itself decodes", () => {
     expect(each("{{ m.tags.x | url_decode | json }}", pair("a", "b%0a")).text).toBe('"b\\n""a"');
     expect(each("{{ '%09' | url_decode }}{{ 0 | date: '%S %S' }}", [member("a")]).text).toBe(
