@@ -9,6 +9,7 @@ import { networkInterfaces } from "node:os";
 import { argumentKinds, checkArgument } from "@x/swim";
 import { configuredAddresses } from "@x/swim/internal";
 import { lookupHost } from "@x/swim/node";
+import { isLinkLocal, withoutZone } from "@x/swim/address";
 import type { AgentConfig } from "./config/agent-config.ts";
 import { parsePort, splitHostOptionalPort } from "./go-text/host-port.ts";
 
@@ -66,7 +67,7 @@ async function resolve(field: "bind" | "advertise", text: string): Promise<Resol
     const { host, port } = splitHostOptionalPort(text);
     const number = parsePort(port);
     if (host === "") return { address: "0.0.0.0", port: number };
-    if (isIP(host.split("%")[0] ?? "") !== 0) return { address: host, port: number };
+    if (isIP(withoutZone(host)) !== 0) return { address: host, port: number };
     return { address: await resolveHost(host), port: number };
   } catch (error) {
     throw new NetworkError(`Invalid ${field} address: ${(error as Error).message}`, {
@@ -102,10 +103,6 @@ function isWildcard(address: string): boolean {
   return address === "0.0.0.0" || address === "::";
 }
 
-function isLinkLocal(address: string): boolean {
-  return address.startsWith("169.254.") || /^fe[89ab]/i.test(address);
-}
-
 /**
  * For a wildcard bind address, takes the interface's first usable address. Any other bind address
  * must belong to the interface.
@@ -118,7 +115,7 @@ function bindToInterface(
   if (addresses.length === 0) throw interfaceError(`Interface '${name}' has no addresses`);
   if (!isWildcard(bind.address)) {
     // Addresses with a zone are listed without the zone.
-    if (!addresses.includes(bind.address.split("%")[0] ?? "")) {
+    if (!addresses.includes(withoutZone(bind.address))) {
       throw interfaceError(`Interface '${name}' has no '${bind.address}' address`);
     }
     return { bind, notice: `Using interface '${name}' address '${bind.address}'` };
