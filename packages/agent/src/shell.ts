@@ -42,7 +42,7 @@ export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
   /** Stops the command after this time; 0 = never. */
   readonly timeoutMs: number;
   readonly signal?: AbortSignal | undefined;
-  /** Stopping reaches all that the command has started. SIGKILL follows SIGTERM. Default SIGKILL. */
+  /** Sent to all that the command has started. SIGKILL follows SIGTERM at the end. Default SIGKILL. */
   readonly stopSignal?: "SIGKILL" | "SIGTERM";
   /** The longest wait for a stopped command. Default: until it has ended. */
   readonly stopWaitMs?: number;
@@ -51,7 +51,7 @@ export interface ShellRun extends Pick<ShellOptions, "env" | "mergesOutput"> {
    * closed the output.
    */
   readonly leftovers: "kill" | "leave" | "wait";
-  /** Otherwise they may write for ever, so the output is read for this long at most. Default 1,000. */
+  /** Without `wait`: how long the output is read at most after the command's end. Default 1,000. */
   readonly lastOutputMs?: number;
   /** The failure of a command that was stopped by `timeoutMs`. */
   readonly timeoutText: string;

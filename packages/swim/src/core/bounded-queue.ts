@@ -6,17 +6,16 @@
  *
  * This file imports nothing, since every command loads it.
  *
- * @internal
  * @packageDocumentation
  */
 
-/** How much may wait. A limit that is absent does not apply. */
+/** How much may wait. A limit that is absent does not apply. @internal */
 export interface QueueLimits {
   readonly count?: number;
   readonly bytes?: number;
 }
 
-/** What became of an offered item. `first-dropped` is the first loss since the queue was empty. */
+/** What became of an offered item. `first-dropped` is the first loss since the queue was empty. @internal */
 export type OfferOutcome = "dropped" | "first-dropped" | "queued";
 
 /** Moving the waiting items to the front is worth it only after so many were taken. */
@@ -25,6 +24,8 @@ const COMPACT_COUNT = 1_024;
 /**
  * First in, first out. When it is full, `offer` drops the new item and `displace` the oldest ones.
  * Adding and taking an item take constant time on average.
+ *
+ * @internal
  */
 export class BoundedQueue<Item> {
   readonly #countLimit: number;
@@ -116,7 +117,11 @@ export class BoundedQueue<Item> {
 
 type Next<Item> = IteratorResult<Item, undefined>;
 
-/** A queue whose reader waits for items. Several calls of `next` may wait; they are served in order. */
+/**
+ * A queue whose reader waits for items. Several calls of `next` may wait; they are served in order.
+ *
+ * @internal
+ */
 export class AwaitedQueue<Item> {
   /** The items that the reader has not asked for yet. */
   readonly waiting: BoundedQueue<Item>;
