@@ -1,7 +1,6 @@
 /** Connects the agent program to this process. */
 import type { AgentWorld } from "./agent-world.ts";
 import { BoundedOutput } from "./bounded-output.ts";
-import { gatherOutput } from "./gathered-output.ts";
 import { redirectWarnings, surviveSideFaults } from "./process-faults.ts";
 
 /** The signal for the metrics dump. Windows has no USR1. Source: agent specification §7. */
@@ -22,28 +21,23 @@ export interface ProcessWorld extends AgentWorld {
 /** @param usage - returns the help text for invalid arguments. Only called to print it. */
 export function processWorld(usage: () => string): ProcessWorld {
   let reportFault: ((text: string) => void) | undefined;
-  const opened = new Map<"stdout" | "stderr", BoundedOutput>();
-  const open = (name: "stdout" | "stderr"): BoundedOutput => {
-    const onLoss = (count: number): void =>
-      reportFault?.(`The reader of ${name} was too slow: ${count} lines were dropped`);
-    const bounded = opened.get(name) ?? new BoundedOutput(process[name], onLoss);
-    opened.set(name, bounded);
-    return bounded;
-  };
+  const opened: { stdout?: BoundedOutput; stderr?: BoundedOutput } = {};
+  const open = (name: "stdout" | "stderr"): BoundedOutput =>
+    (opened[name] ??= new BoundedOutput(process[name], (count) =>
+      reportFault?.(`The reader of ${name} was too slow: ${count} lines were dropped`),
+    ));
+  process.on("exit", () => opened.stdout?.flush());
   // One that comes during the start waits until the program listens.
   const early = new Set<NodeJS.Signals>();
   for (const signal of KEPT_SIGNALS) process.on(signal, () => early.add(signal));
-  const output = gatherOutput((text) => open("stdout").write(text));
   return {
-    writeOut: output.write,
-    async written() {
-      output.release();
-      await open("stdout").written(LAST_OUTPUT_MS);
-    },
+    writeOut: (text) => open("stdout").write(text),
+    written: () => open("stdout").written(LAST_OUTPUT_MS),
     writeErr(text) {
       // On a terminal, an error stands below the text that came before it.
-      output.release();
+      opened.stdout?.flush();
       open("stderr").write(text);
+      open("stderr").flush();
     },
     get usage(): string {
       return usage();

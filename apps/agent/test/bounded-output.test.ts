@@ -1,17 +1,36 @@
 import { once } from "node:events";
 import { PassThrough } from "node:stream";
+import { setImmediate as nextTurn } from "node:timers/promises";
 import { describe, expect, it } from "vitest";
 import { BoundedOutput, OUTPUT_BYTES_LIMIT } from "../src/bounded-output.ts";
 
 const line = `${"x".repeat(1_023)}\n`;
 
 describe("BoundedOutput", () => {
+  it("writes the text of one turn together: at its end, or when it is flushed", async () => {
+    const stream = new PassThrough({ objectMode: true });
+    const output = new BoundedOutput(stream, () => {});
+
+    output.write("one\n");
+    output.write("two\n");
+    await nextTurn();
+    output.write("three\n");
+    output.flush();
+    output.write("four\n");
+    await nextTurn();
+
+    expect(await stream.end().toArray()).toEqual(["one\ntwo\n", "three\n", "four\n"]);
+  });
+
   it("drops lines while its reader hangs, and then says how many", async () => {
     const stream = new PassThrough();
     const losses: number[] = [];
     const output = new BoundedOutput(stream, (count) => losses.push(count));
 
-    for (let count = 0; count < 5_000; count += 1) output.write(line + line);
+    for (let count = 0; count < 5_000; count += 1) {
+      output.write(line + line);
+      output.flush();
+    }
     expect(stream.writableLength).toBeLessThanOrEqual(OUTPUT_BYTES_LIMIT + 2 * line.length);
     let readBytes = 0;
     stream.on("data", (bytes: Buffer) => (readBytes += bytes.length));

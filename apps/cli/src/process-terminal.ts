@@ -12,9 +12,6 @@ export interface ProcessTerminal extends Terminal {
 
 /**
  * If the program that reads the output ends, this one ends too, without an error message.
- *
- * Standard output is opened at the first write. That takes Node some milliseconds, which an agent
- * needs for its start.
  */
 export function processTerminal(): ProcessTerminal {
   let interrupt: AbortSignal | undefined;
