@@ -12,7 +12,7 @@ import { dashboardFiles } from "../../apps/dashboard/build.mjs";
 import { Notices, NOTICES_FILE } from "./notices.mjs";
 import { isMain, manifestOf, packageFolders, root } from "./workspace.mjs";
 
-const loader = join(root, "tools", "run", "load-bundle.cjs");
+const LOADER = { name: "load-bundle.cjs", entry: "./tools/run/load-bundle.cjs" };
 
 /**
  * The parts that only some agents and commands need. A bundle is made of its `entry`. Other bundles
@@ -42,12 +42,25 @@ const PARTS = [
   },
 ];
 
+/** The commands that need a large library. Every other command would have to compile it too. */
+const LARGE_COMMANDS = ["doctor", "drain", "services", "top"].map((command) => ({
+  name: `${command}-command.cjs`,
+  entry: `./packages/cli/src/commands/${command}.ts`,
+  loadedBy: new RegExp(`^\\./commands/${command}\\.ts$`),
+}));
+
 const PROGRAMS = {
   serf: {
     app: "cli",
     bundles: [
       { name: "serf.cjs", entry: "./apps/cli/src/main.ts" },
       { name: "agent.cjs", entry: "./apps/cli/src/agent-bundle.ts", loadedBy: /^@x\/agent-app$/ },
+      {
+        name: "agent-flags.cjs",
+        entry: "./apps/cli/src/agent-flag-commands.ts",
+        loadedBy: /^\.\/agent-flag-commands\.ts$/,
+      },
+      ...LARGE_COMMANDS,
       ...PARTS,
     ],
   },
@@ -61,11 +74,10 @@ const PROGRAMS = {
 export async function bundleProgram(program, folder = folderOf(program)) {
   const { bundles } = PROGRAMS[program];
   const notices = new Notices();
-  const made = await Promise.all(bundles.map((own) => bundle(own, bundles, notices)));
+  const made = await Promise.all([...bundles, LOADER].map((own) => bundle(own, bundles, notices)));
   fs.mkdirSync(folder, { recursive: true, mode: 0o755 });
-  for (const { path, contents } of made.flat()) replaceFile(join(folder, basename(path)), contents);
   replaceFile(join(folder, NOTICES_FILE), notices.text());
-  replaceFile(join(folder, basename(loader)), fs.readFileSync(loader));
+  for (const { path, contents } of made.flat()) replaceFile(join(folder, basename(path)), contents);
 }
 
 function folderOf(program) {

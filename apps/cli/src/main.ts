@@ -1,19 +1,18 @@
 /** The `serf` program: the commands of `@x/cli` and `agent`. */
 import { exactWords } from "@x/agent/flags";
 import { type CommandEntry, runCli } from "@x/cli";
-import { agentCommand } from "./agent-command.ts";
 import { processTerminal } from "./process-terminal.ts";
 
 const agentEntry: CommandEntry = {
   name: "agent",
   synopsis: "Runs a Serf agent",
-  load: () => Promise.resolve(agentCommand(() => import("@x/agent-app"))),
+  load: async () => (await import("./agent-flag-commands.ts")).lazyAgentCommand,
 };
 
 const validateEntry: CommandEntry = {
   name: "validate",
   synopsis: "Checks the flags and files of an agent without starting it",
-  load: async () => (await import("./validate-command.ts")).validateCommand,
+  load: async () => (await import("./agent-flag-commands.ts")).validateCommand,
 };
 
 const terminal = processTerminal();

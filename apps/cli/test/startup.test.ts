@@ -20,8 +20,8 @@ async function loadedWith(...entryPoints: string[]): Promise<string[]> {
     plugins: [
       {
         name: "on-demand",
-        setup: ({ onResolve }) =>
-          onResolve({ filter: /./ }, ({ kind }) =>
+        setup: (bundler) =>
+          bundler.onResolve({ filter: /./ }, ({ kind }) =>
             kind === "dynamic-import" ? { external: true } : undefined,
           ),
       },
@@ -48,7 +48,7 @@ describe("serf members", async () => {
         /^packages\/agent\/src\/(?!config\/|formats|go-text\/|rpc\/|event-filter|log\/log-(line|level))/,
       ),
     ).toEqual([]);
-    expect(matching(/load-config|rpc\/server/)).toEqual([]);
+    expect(matching(/load-config|agent-flags|rpc\/server/)).toEqual([]);
   });
 
   it("loads its own command and no other", () => {

@@ -3,6 +3,7 @@
  */
 import { goQuote } from "@x/agent/flags";
 import type { RpcClient } from "@x/agent/rpc-client";
+import { estimatedRttSeconds } from "@x/vivaldi";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { usage } from "../usage.ts";
@@ -38,8 +39,6 @@ async function estimate(client: RpcClient, invocation: Invocation): Promise<numb
   if (from === undefined) return unknown(invocation, first);
   const to = await client.coordinate(second);
   if (to === undefined) return unknown(invocation, second);
-  // Loaded only here, since the other commands do not need it.
-  const { estimatedRttSeconds } = await import("@x/vivaldi");
   const milliseconds = (estimatedRttSeconds(from, to) * 1000).toFixed(3);
   terminal.writeOut(`Estimated ${first} <-> ${second} rtt: ${milliseconds} ms\n`);
   return 0;

@@ -1,5 +1,5 @@
 /** Shows the program and version of each member. The reference does not have this command. */
-import type { MemberProgram } from "@x/agent/doctor";
+import { fetchPrograms, type MemberProgram } from "@x/agent/doctor";
 import { joinHostPort, jsonText } from "@x/agent/flags";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { connectionFlags, withAgent } from "../agent-connection.ts";
@@ -35,7 +35,6 @@ export const versionsCommand: Command = {
   run: (invocation) =>
     withFormat(invocation, (format) =>
       withAgent(invocation, "Error asking for versions", async (client) => {
-        const { fetchPrograms } = await import("@x/agent/doctor");
         const members = (await client.members()).filter(({ status }) => status !== "left");
         const alive = members.filter(({ status }) => status === "alive").map(({ name }) => name);
         const programs = await fetchPrograms((query) => client.query(query), alive);
