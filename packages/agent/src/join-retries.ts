@@ -2,13 +2,8 @@
  * Runs the search of `@x/swim` (`join-search.ts`) for `retry_join`. It adds the agent's sources of addresses
  * (`join-sources.ts`), its log lines, and reloads.
  */
-import {
-  type FirstAttempts,
-  type JoinList,
-  JoinSearch,
-  type SearchingMember,
-  type SearchJoinOptions,
-} from "@x/swim/internal";
+import { isDeepStrictEqual } from "node:util";
+import { type FirstAttempts, JoinSearch, type SearchingMember } from "@x/swim/internal";
 import { type AddressOutcome, longDelay } from "@x/swim/node";
 import type { CompleteAgentConfig } from "./config/agent-config.ts";
 import { readJoinList } from "./join-sources.ts";
@@ -17,10 +12,14 @@ import { outcomeText } from "./readiness-watch.ts";
 import { attemptLine } from "./retry-join.ts";
 
 /** The configuration values that it uses. */
-export type RetryConfig = Pick<
-  CompleteAgentConfig,
-  "retryJoin" | "retryIntervalMs" | "retryMaxAttempts" | "retryJoinOnce" | "replayOnJoin"
->;
+const KEYS = [
+  "retryJoin",
+  "retryIntervalMs",
+  "retryMaxAttempts",
+  "retryJoinOnce",
+  "replayOnJoin",
+] as const;
+type RetryConfig = Pick<CompleteAgentConfig, (typeof KEYS)[number]>;
 
 type Outcomes = readonly AddressOutcome[];
 
@@ -63,7 +62,7 @@ export class JoinRetries {
   reload(config: RetryConfig): void {
     const previous = this.#config;
     this.#config = config;
-    const isSame = JSON.stringify(pick(config)) === JSON.stringify(pick(previous));
+    const isSame = KEYS.every((key) => isDeepStrictEqual(config[key], previous[key]));
     if (isSame || this.#search === undefined) return;
     const tried = this.#search.isAttempting ? [] : previous.retryJoin;
     this.stop();
@@ -84,11 +83,16 @@ export class JoinRetries {
 
   /** @param first - the entries that are tried at once. */
   #start(first: readonly string[]): void {
-    const { log, member, onExhausted } = this.#options;
+    const { join, log, member, onExhausted } = this.#options;
     const { replayOnJoin, retryIntervalMs, retryJoin, retryJoinOnce } = this.#config;
     const attempts: FirstAttempts = {
       readList: (signal) => readJoinList(first, { signal }),
-      join: (list, options) => this.#join(list, options),
+      async join({ addresses, unresolved }, { onOutcomes }) {
+        const failures = unresolved.map(({ text, message }) => `${text}: ${message}`);
+        if (addresses.length === 0) throw new Error(failures.join("; "));
+        for (const failure of failures) log("WARN", `Cannot look up members to join: ${failure}`);
+        return join(addresses, { ignoreOldEvents: !replayOnJoin, onOutcomes });
+      },
       maxAttempts: this.#config.retryMaxAttempts,
       onStep(step) {
         log(...attemptLine(step, replayOnJoin));
@@ -109,17 +113,6 @@ export class JoinRetries {
     });
   }
 
-  async #join(
-    { addresses, unresolved }: JoinList,
-    { onOutcomes }: SearchJoinOptions,
-  ): Promise<number> {
-    const { join, log } = this.#options;
-    const failures = unresolved.map(({ text, message }) => `${text}: ${message}`);
-    if (addresses.length === 0) throw new Error(failures.join("; "));
-    for (const failure of failures) log("WARN", `Cannot look up members to join: ${failure}`);
-    return join(addresses, { ignoreOldEvents: !this.#config.replayOnJoin, onOutcomes });
-  }
-
   /** Only changes are logged above DEBUG, since a seed may be away for weeks. */
   #logRound(outcomes: Outcomes): void {
     const before = new Set(this.#outcomes.map(outcomeText));
@@ -137,9 +130,4 @@ export class JoinRetries {
     this.#outcomes = outcomes;
     this.#options.onOutcomes(outcomes);
   }
-}
-
-function pick(config: RetryConfig): readonly unknown[] {
-  const { retryJoin, retryIntervalMs, retryMaxAttempts, retryJoinOnce, replayOnJoin } = config;
-  return [retryJoin, retryIntervalMs, retryMaxAttempts, retryJoinOnce, replayOnJoin];
 }

@@ -1,5 +1,5 @@
 /** Lets a member of Serf use the search of `@x/swim/node`: for the option `retryJoin`, and for the agent. */
-import { type SearchingMember, type SearchJoinOptions, startRetryJoin } from "@x/swim/internal";
+import { type FirstAttempts, type SearchingMember, startRetryJoin } from "@x/swim/internal";
 import type { Transport } from "@x/swim/node";
 import type { RunningSerf } from "./running-serf.ts";
 import type { StartSerfOptions } from "./start-options.ts";
@@ -30,8 +30,8 @@ export function startSerfRetryJoin(
 ): void {
   if (options.retryJoin === undefined) return;
   const { ignoreOldEvents = true } = options;
-  const joinFirst = (addresses: readonly string[], joinOptions: SearchJoinOptions) =>
+  const joinFirst: FirstAttempts["join"] = ({ addresses }, joinOptions) =>
     serf.join(addresses, { ...joinOptions, ignoreOldEvents });
-  const search = startRetryJoin({ ...searchingSerf(serf), joinFirst }, transport, options);
+  const search = startRetryJoin(searchingSerf(serf), joinFirst, transport, options);
   void serf.closed.then(() => search.stop());
 }

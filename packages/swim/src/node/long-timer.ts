@@ -49,9 +49,14 @@ export function startLongTimer(
  * Resolves after `delayMs`, or at once when `signal` is aborted.
  *
  * @internal
+ * @param startTimer - that of a test network, if its time counts.
  * @returns whether the whole time has passed.
  */
-export function longDelay(delayMs: number, signal?: AbortSignal): Promise<boolean> {
+export function longDelay(
+  delayMs: number,
+  signal?: AbortSignal,
+  startTimer: (callback: () => void, delayMs: number) => LongTimer = startLongTimer,
+): Promise<boolean> {
   return new Promise((resolve) => {
     if (signal?.aborted === true) {
       resolve(false);
@@ -61,7 +66,7 @@ export function longDelay(delayMs: number, signal?: AbortSignal): Promise<boolea
       timer.cancel();
       resolve(false);
     };
-    const timer = startLongTimer(() => {
+    const timer = startTimer(() => {
       signal?.removeEventListener("abort", stop);
       resolve(true);
     }, delayMs);

@@ -4,19 +4,20 @@
  * Read next: `joining/join-search.ts`, which the agent uses too.
  */
 import { isIPv6 } from "node:net";
+import { endpointText } from "../address.ts";
 import { parseJoinAddress } from "../calls/address-syntax.ts";
 import { argumentKinds, checkArgument, type ArgumentKind } from "../core/arguments.ts";
-import { type Clock, systemClock } from "./clock.ts";
+import { systemClock } from "./clock.ts";
 import { joinResolver } from "./join-resolver.ts";
 import { type AddressOutcome, unresolvedOutcome } from "./joining/address-outcome.ts";
 import {
+  type FirstAttempts,
   type JoinList,
   JoinSearch,
   type SearchingMember,
-  type SearchJoinOptions,
 } from "./joining/join-search.ts";
+import { longDelay } from "./long-timer.ts";
 import { lookupSrv, type SrvLookupOptions } from "./srv-lookup.ts";
-import { endpointText } from "../address.ts";
 import { messageOf } from "./thrown.ts";
 import type { Transport } from "./transport.ts";
 
@@ -90,17 +91,13 @@ export function hasRetryJoin({ retryJoin = [] }: RetryJoinOptions): boolean {
   return typeof retryJoin === "function" || retryJoin.length > 0;
 }
 
-/** A member, and how it makes its first join. */
-export interface RetryingMember extends Omit<SearchingMember, "resolve"> {
-  joinFirst(addresses: readonly string[], options: SearchJoinOptions): Promise<number>;
-}
-
 /** The options of a start that the search uses. */
 export type RetryJoinSetup = RetryJoinOptions & SrvLookupOptions;
 
-/** The caller stops the search when the member leaves or closes. */
+/** Makes its first attempts with `join`. The caller stops it when the member leaves or closes. */
 export function startRetryJoin(
-  member: RetryingMember,
+  member: Omit<SearchingMember, "resolve">,
+  join: FirstAttempts["join"],
   transport: Transport,
   options: RetryJoinSetup,
 ): JoinSearch {
@@ -108,31 +105,13 @@ export function startRetryJoin(
   const readList = (signal: AbortSignal): Promise<JoinList> => currentList(options, signal);
   return new JoinSearch({
     member: { ...member, resolve: joinResolver(transport, options.dnsConfigPath) },
-    attempts: {
-      readList,
-      join: ({ addresses }, joinOptions) => member.joinFirst(addresses, joinOptions),
-      maxAttempts: 0,
-    },
+    attempts: { readList, join, maxAttempts: 0 },
     readList,
     // An error of the program's callback must not look like a failed join.
     onOutcomes: (outcomes) => queueMicrotask(() => options.onRetryJoin?.(outcomes)),
     intervalMs: options.retryJoinIntervalMs ?? DEFAULT_INTERVAL_MS,
-    wait: (ms, signal) => delay(clock, ms, signal),
+    wait: (ms, signal) => longDelay(ms, signal, (end) => clock.startTimer(end, ms)),
     random,
-  });
-}
-
-/** Resolves after this time, or as soon as the signal is aborted. */
-function delay(clock: Clock, delayMs: number, signal: AbortSignal): Promise<void> {
-  if (signal.aborted) return Promise.resolve();
-  return new Promise((resolve) => {
-    const end = (): void => {
-      timer.cancel();
-      signal.removeEventListener("abort", end);
-      resolve();
-    };
-    const timer = clock.startTimer(end, delayMs);
-    signal.addEventListener("abort", end);
   });
 }
 

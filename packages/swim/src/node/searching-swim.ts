@@ -1,7 +1,8 @@
 /** Runs the option `retryJoin` for a member that `startSwim` has started. */
 import type { Endpoint } from "../endpoint.ts";
 import { addressKey } from "./joining/address-outcome.ts";
-import { type RetryingMember, type RetryJoinSetup, startRetryJoin } from "./retry-join.ts";
+import type { FirstAttempts, SearchingMember } from "./joining/join-search.ts";
+import { type RetryJoinSetup, startRetryJoin } from "./retry-join.ts";
 import type { RunningSwim } from "./running-swim.ts";
 import type { Transport } from "./transport.ts";
 
@@ -30,7 +31,7 @@ export function startSwimRetryJoin(
     }
     search.stop();
   };
-  const member: RetryingMember = {
+  const member: Omit<SearchingMember, "resolve"> = {
     endpoint: swim.localMember.endpoint,
     liveCount: () => swim.members.length,
     endpoints: () => ({
@@ -38,8 +39,8 @@ export function startSwimRetryJoin(
       left: [...left.values()],
     }),
     join: (addresses, joinOptions) => swim.join(addresses, joinOptions),
-    joinFirst: (addresses, joinOptions) => swim.join(addresses, joinOptions),
   };
-  const search = startRetryJoin(member, transport, options);
+  const joinFirst: FirstAttempts["join"] = (list, each) => swim.join(list.addresses, each);
+  const search = startRetryJoin(member, joinFirst, transport, options);
   void follow();
 }

@@ -21,7 +21,6 @@ export {
   JoinSearch,
   type JoinList,
   type SearchingMember,
-  type SearchJoinOptions,
 } from "../joining/join-search.ts";
 export { checkRetryJoin, hasRetryJoin, retryJoinKinds, startRetryJoin } from "../retry-join.ts";
 export { swimOptionNames } from "../../option-defaults.ts";
