@@ -54,7 +54,8 @@ describe("what npm installs from the git URL", () => {
   const versionOf = (caches: string): string =>
     execFileSync(process.execPath, [join(installed, "apps/cli/bin/serf.js"), "version"], {
       encoding: "utf8",
-      env: { ...process.env, XDG_CACHE_HOME: caches },
+      // Then the cache has only the bundles.
+      env: { ...process.env, XDG_CACHE_HOME: caches, NODE_DISABLE_COMPILE_CACHE: "1" },
     });
   const versionText = /^\d+\.\d+\.\d+\nAgent Protocol: 5/;
   const emptyFolder = (name: string): string => {
