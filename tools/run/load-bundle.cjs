@@ -43,7 +43,7 @@ function takeSource(name) {
  */
 function useCompileCache() {
   if (!Module.flushCompileCache || process.env.NODE_DISABLE_COMPILE_CACHE) return false;
-  // They imitate Node's functions, but Bun's `_compile` ignores our `require`.
+  // These two imitate Node's functions, but Bun's `_compile` ignores our `require`.
   if (process.versions.bun || process.versions.deno) return false;
   const folder = privateCache("compiled");
   if (folder === undefined || !hasRoom(dirname(folder))) return false;
