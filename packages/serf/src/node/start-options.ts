@@ -60,7 +60,7 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   readonly swim?: Partial<Omit<SwimOptionsInput, "name" | "meta" | "keyring" | "profile">>;
   /** Replaces the sockets on `bind`. `serf.close()` closes it. */
   readonly transport?: Transport;
-  /** The first name server in this file is asked over TCP. Default `/etc/resolv.conf`. */
+  /** A join asks the first name server in this file. Default `/etc/resolv.conf`. */
   readonly dnsConfigPath?: string;
   /** Events that may wait for each reader of `events()`, within 16 MiB. Default 16,384. */
   readonly eventBufferLimit?: number;
