@@ -7,7 +7,7 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { parseArgs } from "node:util";
 import { type ApiAnswer, type ConsulApi, ConsulLab, idsIn } from "../../interop/src/consul-api.ts";
-import { condaProgram } from "../../interop/src/consul-programs.ts";
+import { condaProgram } from "../../interop/src/conda-programs.ts";
 import { machine, shown, table, today, writeBlocks } from "./pages.ts";
 import { summarize } from "./statistics.ts";
 

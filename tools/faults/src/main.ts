@@ -18,7 +18,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
 import { machine, today, writeBlocks } from "../../bench/src/pages.ts";
-import { condaProgram } from "../../interop/src/consul-programs.ts";
+import { condaProgram } from "../../interop/src/conda-programs.ts";
 import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
 import { SeededRandom } from "../../simulator/src/seeded-random.ts";
 import { badDayTable } from "./bad-day/bad-day-table.ts";

@@ -4,7 +4,7 @@ import { rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 import { promisify } from "node:util";
 import { expect, it } from "vitest";
-import { condaProgram } from "../../interop/src/consul-programs.ts";
+import { condaProgram } from "../../interop/src/conda-programs.ts";
 import { programOnPath } from "../../interop/src/programs.ts";
 
 const main = fileURLToPath(new URL("../src/main.ts", import.meta.url));

@@ -3,7 +3,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { AgentGroup, type AgentProcess, freePort, until } from "./agent-process.ts";
-import { quietConsul } from "./consul-programs.ts";
+import { quietConsul } from "./conda-programs.ts";
 import { ourProgram } from "./programs.ts";
 import { RunningProgram } from "./running-program.ts";
 

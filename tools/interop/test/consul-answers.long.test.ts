@@ -7,7 +7,7 @@ import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { patienceMs } from "../src/agent-process.ts";
 import { type ApiAnswer, type ConsulApi, ConsulLab } from "../src/consul-api.ts";
-import { condaProgram } from "../src/consul-programs.ts";
+import { condaProgram } from "../src/conda-programs.ts";
 import { outputOf } from "../src/running-program.ts";
 
 const consul = condaProgram("consul") ?? "";

@@ -8,7 +8,7 @@ import Consul from "consul";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
 import { freePort, patienceMs } from "../src/agent-process.ts";
 import { ConsulLab, type OurMember, type ServiceEntry } from "../src/consul-api.ts";
-import { condaProgram, quietTraefik } from "../src/consul-programs.ts";
+import { condaProgram, quietTraefik } from "../src/conda-programs.ts";
 import { ourProgram } from "../src/programs.ts";
 import { WebService } from "../src/web-service.ts";
 

@@ -10,7 +10,7 @@ import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
 import { afterAll, describe, expect, it } from "vitest";
 import { freePort, until } from "../src/agent-process.ts";
-import { condaProgram } from "../src/consul-programs.ts";
+import { condaProgram } from "../src/conda-programs.ts";
 import { ourProgram, programOnPath } from "../src/programs.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));

@@ -1,6 +1,6 @@
 /** Disturbs the site of each product while requests flow, and counts those that fail. */
 import { join } from "node:path";
-import { condaProgram } from "../../../interop/src/consul-programs.ts";
+import { condaProgram } from "../../../interop/src/conda-programs.ts";
 import { ourProgram, referenceProgram } from "../../../interop/src/programs.ts";
 import { pause } from "../cluster.ts";
 import type { TestHost } from "../test-network.ts";

@@ -1,7 +1,7 @@
 /** Traefik on the balancer, which asks the agent there through Consul's API. */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { condaProgram } from "../../../interop/src/consul-programs.ts";
+import { condaProgram } from "../../../interop/src/conda-programs.ts";
 import { adapted } from "../../../interop/src/recipe-cluster.ts";
 import type { Machine } from "./machine.ts";
 import type { Target } from "./traffic.ts";

@@ -1,4 +1,4 @@
-/** Consul, and the tools that read it. `../conda-forge.yml` says how to install them. */
+/** Consul, the tools that read it, and a newer Node. `../conda-forge.yml` says how to install them. */
 import { existsSync } from "node:fs";
 import { fileURLToPath } from "node:url";
 
@@ -7,7 +7,9 @@ import { fileURLToPath } from "node:url";
  *
  * Absent, its tests are skipped loudly; under `CI` that is an error.
  */
-export function condaProgram(name: "consul" | "prometheus" | "traefik"): string | undefined {
+export function condaProgram(
+  name: "consul" | "node" | "prometheus" | "traefik",
+): string | undefined {
   const executable = fileURLToPath(new URL(`../../../.cache/conda/bin/${name}`, import.meta.url));
   if (existsSync(executable)) return executable;
   const advice = `no ${name} in .cache/conda; install it as tools/interop/conda-forge.yml says`;

@@ -4,10 +4,13 @@ import module from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
+import { condaProgram } from "../../../tools/interop/src/conda-programs.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 
-const { executable, words } = ourProgram();
-const hasCache = "flushCompileCache" in module && executable === process.execPath;
+const { words } = ourProgram();
+const node = "flushCompileCache" in module ? process.execPath : condaProgram("node");
+// The program as one file has no script, and no such cache.
+const hasCache = node !== undefined && words.length > 0;
 const NOBODY = 65_534;
 
 function emptyHome(): string {
@@ -19,7 +22,7 @@ function emptyHome(): string {
 /** Runs a command, which must work in any case. @returns the files that are then in `home`. */
 function filesAfterCommand(home: string, more: NodeJS.ProcessEnv = {}): string[] {
   const options = { env: { HOME: home, ...more }, encoding: "utf8", timeout: 60_000 } as const;
-  const { status, stdout, stderr } = spawnSync(executable, [...words, "version"], options);
+  const { status, stdout, stderr } = spawnSync(node ?? "", [...words, "version"], options);
   expect([status, stderr]).toEqual([0, ""]);
   expect(stdout).toContain("Agent Protocol");
   return fs
