@@ -3,7 +3,8 @@
  *
  * Source: agent specification §3.
  */
-import { type AgentNetwork, type CompleteAgentConfig, joinHostPort } from "@x/agent";
+import type { AgentNetwork, CompleteAgentConfig } from "@x/agent";
+import { joinHostPort } from "@x/agent/formats";
 import type { RunningGateway } from "./gateway.ts";
 
 /** The colon after each label is the 32nd character of its line. */

@@ -4,11 +4,11 @@ import {
   type CompleteAgentConfig,
   defaultAgentConfig,
   type ExaminedConfig,
-  joinHostPort,
   NetworkError,
   type ResolvedAddress,
   resolveNetwork,
 } from "@x/agent";
+import { joinHostPort } from "@x/agent/formats";
 
 const KEYS = {
   bind: "bind",

@@ -1,6 +1,7 @@
 /** Connects the commands to this process. */
 import { fstatSync, readFileSync, statSync } from "node:fs";
-import { hideSecrets, readInputFile } from "@x/agent/flags";
+import { hideSecrets } from "@x/agent/flags";
+import { readInputFile } from "@x/agent/formats";
 import { encodeText } from "@x/agent/rpc-client";
 import type { Terminal } from "@x/cli";
 

@@ -1,6 +1,7 @@
 /** The command `serf validate`. The reference does not have it. */
 import type { Command } from "@x/cli";
-import { agentFlags, harmless, hideSecrets } from "@x/agent/flags";
+import { agentFlags, hideSecrets } from "@x/agent/flags";
+import { harmless } from "@x/agent/formats";
 
 /** It loads the agent program, so that both judge a configuration alike. */
 export const validateCommand: Command = {

@@ -44,9 +44,7 @@ describe("serf members", async () => {
       ),
     ).toEqual([]);
     expect(
-      matching(
-        /^packages\/agent\/src\/(?!config\/|formats|go-text\/|rpc\/|event-filter|log\/log-(line|level))/,
-      ),
+      matching(/^packages\/agent\/src\/(?!config\/|formats\/|rpc\/|log\/log-(line|level))/),
     ).toEqual([]);
     expect(matching(/load-config|agent-flags|rpc\/server/)).toEqual([]);
   });

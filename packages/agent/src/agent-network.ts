@@ -11,7 +11,7 @@ import { configuredAddresses } from "@x/swim/internal";
 import { lookupHost } from "@x/swim/node";
 import { isLinkLocal, withoutZone } from "@x/swim/address";
 import type { AgentConfig } from "./config/agent-config.ts";
-import { parsePort, splitHostOptionalPort } from "./go-text/host-port.ts";
+import { parsePort, splitHostOptionalPort } from "./formats/host-port.ts";
 
 /** A resolved address and port. */
 export interface ResolvedAddress {

@@ -19,7 +19,7 @@ import { setUpAgent } from "./agent-setup.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 
 import { reloadedConfig } from "./config/running-config.ts";
-import { parsePort, splitHostPort } from "./go-text/host-port.ts";
+import { parsePort, splitHostPort } from "./formats/host-port.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
 import { reportedEvent, type EventOrLoss } from "./agent-event.ts";
 import { EventFanout } from "./event-fanout.ts";

@@ -10,7 +10,7 @@ import { AgentError } from "./agent-error.ts";
 import { readKeyring, readTags } from "./agent-setup.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 import { completeConfig } from "./config/complete-config.ts";
-import { parsePort, splitHostPort } from "./go-text/host-port.ts";
+import { parsePort, splitHostPort } from "./formats/host-port.ts";
 import { parseUnixAddress } from "./rpc/unix-address.ts";
 import { writeFault } from "./config/written-file.ts";
 import { drainFilePath, readDrainFile } from "./state/drain-file.ts";

@@ -1,7 +1,7 @@
 /** What a drain is about, how its tag reads, and how it is named to people. */
 import type { Tags } from "@x/serf";
 import { drainTagName, type InstanceFields, isDrainTag, isSameService } from "@x/serf/services";
-import { didYouMean } from "./config/did-you-mean.ts";
+import { didYouMean } from "./formats/did-you-mean.ts";
 import { type Drain, type DrainTarget, ServiceError } from "./rpc/service-calls.ts";
 
 /** How many names an error lists. */

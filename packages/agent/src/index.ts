@@ -22,7 +22,7 @@ export { defaultAgentConfig, defaultRpcAddress } from "./config/config-keys.ts";
 export type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 export { agentFlags } from "./config/agent-flags.ts";
 export { errnoText, readTextFile } from "@x/serf/node";
-export { joinHostPort } from "./go-text/host-port.ts";
+export { joinHostPort } from "@x/swim/address";
 export { ConfigError, examineConfig, loadConfig } from "./config/load-config.ts";
 export type { ExaminedConfig, LoadedConfig, LoadOptions } from "./config/load-config.ts";
 export { configChanges, reloadedConfig } from "./config/running-config.ts";

@@ -13,8 +13,8 @@ import { resolve } from "node:path";
 import { errnoText, refuseSpecialFile } from "@x/serf/node";
 import { type JoinList, lookupSrv, unresolvedOutcome } from "@x/swim/internal";
 import { type AddressOutcome, decodeText } from "@x/swim/node";
-import { readInputFile } from "./config/input-file.ts";
-import { joinHostPort } from "./go-text/host-port.ts";
+import { joinHostPort } from "@x/swim/address";
+import { readInputFile } from "./formats/input-file.ts";
 import { commandOutput } from "./join-command.ts";
 
 /**

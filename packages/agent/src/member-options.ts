@@ -5,9 +5,9 @@
 import type { SerfReport } from "@x/serf";
 import type { SnapshotRecoveryReport, SnapshotReport, StartSerfOptions } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
+import { joinHostPort } from "@x/swim/address";
 import type { CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentSetup } from "./agent-setup.ts";
-import { joinHostPort } from "./go-text/host-port.ts";
 import type { LogLevel } from "./log/log-level.ts";
 import { ReportLog } from "./log/report-log.ts";
 import { CoreMetrics } from "./telemetry/core-metrics.ts";

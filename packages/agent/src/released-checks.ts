@@ -8,8 +8,8 @@
  */
 import type { Tags } from "@x/serf";
 import { type Announcement, answerBytes, DOCUMENT_TAG, isStateTag } from "@x/serf/services";
+import { joinHostPort } from "@x/swim/address";
 import { readConfigFiles } from "./config/config-file.ts";
-import { joinHostPort } from "./go-text/host-port.ts";
 import type { LogLevel } from "./log/log-level.ts";
 import type { CheckEntry, ServiceEntry } from "./service-entry.ts";
 import { CHECK_QUERY } from "./services/check-query.ts";

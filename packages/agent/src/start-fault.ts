@@ -5,9 +5,9 @@
  */
 import { errnoText } from "@x/serf/node";
 import { SwimError } from "@x/swim";
+import { joinHostPort } from "@x/swim/address";
 import type { ResolvedAddress } from "./agent-network.ts";
 import type { AgentConfig } from "./config/agent-config.ts";
-import { joinHostPort } from "./go-text/host-port.ts";
 
 /** The text, and the configuration value that caused the error, if there is one. */
 export interface StartFault {

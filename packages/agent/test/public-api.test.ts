@@ -46,8 +46,6 @@ describe("@x/agent", () => {
       "FlagError",
       "TagError",
       "agentFlags",
-      "certificateDates",
-      "certificateFault",
       "didYouMean",
       "eventKinds",
       "exactWords",

@@ -1,5 +1,5 @@
 /** Hints on what to do next. They follow the reference's texts, which scripts match. */
-import { parseTag, TagError } from "@x/agent/flags";
+import { parseTag, TagError } from "@x/agent/formats";
 import type { Invocation } from "./command.ts";
 import type { Terminal } from "./terminal.ts";
 

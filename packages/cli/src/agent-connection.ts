@@ -3,7 +3,8 @@
  *
  * Source: CLI specification §3.
  */
-import { type FlagSpec, readSecret, valueFlag } from "@x/agent/flags";
+import { type FlagSpec, valueFlag } from "@x/agent/flags";
+import { readSecret } from "@x/agent/formats";
 import { connectRpc, DEFAULT_RPC_ADDRESS, RpcError, type RpcClient } from "@x/agent/rpc-client";
 import { exitFailure, type Invocation, textFlag } from "./command.ts";
 import { shownText } from "./format/shown-text.ts";

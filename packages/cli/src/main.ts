@@ -3,7 +3,8 @@
  *
  * Source: CLI specification §1.
  */
-import { didYouMean, flagAdvice, FlagError, parseFlags } from "@x/agent/flags";
+import { flagAdvice, FlagError, parseFlags } from "@x/agent/flags";
+import { didYouMean } from "@x/agent/formats";
 import { writeHelp } from "./advice.ts";
 import {
   type Command,

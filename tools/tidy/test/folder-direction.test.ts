@@ -56,14 +56,13 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
   },
   "packages/agent": {
     folders: [
-      "go-text",
+      "formats",
       "rpc",
       "log",
       "handler",
       "rpc/codec",
       "config/settings",
       "config",
-      "formats",
       "discovery",
       "rpc/client",
       "catalogue",

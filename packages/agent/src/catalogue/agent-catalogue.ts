@@ -13,7 +13,7 @@ import {
   type TaggedMember,
 } from "@x/serf/services";
 import { CatalogueDriver, type CatalogueDriverOptions, START_WAIT_MS } from "@x/serf/services/node";
-import { harmless } from "../log/log-line.ts";
+import { harmless } from "../formats/harmless.ts";
 import type { AgentLink, Readiness } from "../readiness.ts";
 
 /** How long an agent with unknown settings has to find its cluster again, in milliseconds. */

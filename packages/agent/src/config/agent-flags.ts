@@ -5,11 +5,11 @@
  */
 import { fieldKeys } from "./config-keys.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
-import { DurationError, parseDuration } from "../go-text/duration.ts";
+import { DurationError, parseDuration } from "../formats/duration.ts";
 import { type FlagKind, type FlagSpec, parseFlags, valueFlag } from "./flag-syntax.ts";
 import { flagName, isSet, type Setting, type SettingKind } from "./settings/setting.ts";
 import { shownDefault } from "./shown-config.ts";
-import { parseTag, TagError } from "./tag-text.ts";
+import { parseTag, TagError } from "../formats/tag-text.ts";
 
 /** Files and directories share one list, which keeps the order in which they were given. */
 const CONFIG_LIST = { sharedList: "config" } as const;

@@ -8,7 +8,7 @@ import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { settings } from "./config-keys.ts";
 import { PACKET_BYTES } from "./settings/network.ts";
 import type { ValueOrigins } from "./value-origin.ts";
-import { AddressError, parsePort, splitHostOptionalPort } from "../go-text/host-port.ts";
+import { AddressError, parsePort, splitHostOptionalPort } from "../formats/host-port.ts";
 import { InvalidHandlerError, parseHandlerSpec } from "../handler/handler-spec.ts";
 import { isLogLevel, logLevels } from "../log/log-level.ts";
 import { facilityNumber } from "../log/syslog.ts";

@@ -7,8 +7,8 @@
  *
  * Source: CLI specification §2.
  */
-import { DurationError, parseDuration } from "../go-text/duration.ts";
-import { goQuote, parseBooleanText, parseIntegerText } from "../go-text/literals.ts";
+import { DurationError, parseDuration } from "../formats/duration.ts";
+import { goQuote, parseBooleanText, parseIntegerText } from "../formats/literals.ts";
 
 export { goQuote };
 

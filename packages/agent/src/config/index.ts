@@ -1,20 +1,20 @@
 /**
- * The syntax of flags, tags, durations, addresses, event filters and JSON, for every command of the
- * `serf` program.
+ * `@x/agent/flags`: the command line of the `serf` program.
+ *
+ * What it exports from `formats/` and `@x/swim/address` was released here, and so stays. New code takes
+ * it from `@x/agent/formats`.
  *
  * @packageDocumentation
  */
 export { agentFlags } from "./agent-flags.ts";
-export { certificateDates, certificateFault } from "./certificate-dates.ts";
-export type { CertificateDates } from "./certificate-dates.ts";
-export { didYouMean } from "./did-you-mean.ts";
+export { didYouMean } from "../formats/did-you-mean.ts";
 export { exactWords } from "./exact-words.ts";
 export { flagAdvice, flagHelp, wrapText } from "./flag-help.ts";
-export { DurationError, parseDuration } from "../go-text/duration.ts";
-export type { Duration } from "../go-text/duration.ts";
-export { joinHostPort } from "../go-text/host-port.ts";
-export { jsonText, sortedKeys, unicodeJson } from "../go-text/json.ts";
-export { goQuote, parseBooleanText, parseIntegerText } from "../go-text/literals.ts";
+export { DurationError, parseDuration } from "../formats/duration.ts";
+export type { Duration } from "../formats/duration.ts";
+export { joinHostPort } from "@x/swim/address";
+export { jsonText, sortedKeys, unicodeJson } from "../formats/json.ts";
+export { goQuote, parseBooleanText, parseIntegerText } from "../formats/literals.ts";
 export { FlagError, parseFlags, valueFlag } from "./flag-syntax.ts";
 export type { FlagKind, FlagSpec, ParsedFlags } from "./flag-syntax.ts";
 export {
@@ -23,9 +23,9 @@ export {
   matchesFilter,
   namedKinds,
   parseEventFilters,
-} from "../event-filter.ts";
-export { harmless } from "../log/log-line.ts";
-export { readInputFile, readSecret } from "./input-file.ts";
+} from "../formats/event-filter.ts";
+export { harmless } from "../formats/harmless.ts";
+export { readInputFile, readSecret } from "../formats/input-file.ts";
 export { programVersion } from "./program-version.ts";
 export { hideSecrets, readEncryptWord } from "./secret-words.ts";
-export { parseTag, TagError } from "./tag-text.ts";
+export { parseTag, TagError } from "../formats/tag-text.ts";

@@ -5,7 +5,7 @@
  * file (`@PATH`) or on standard input (`-`), and a typed key is hidden at once.
  */
 import { readFileSync, writeFileSync } from "node:fs";
-import { isSource, readSecret } from "./input-file.ts";
+import { isSource, readSecret } from "../formats/input-file.ts";
 
 const SECRET_FLAG = /^--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)$/;
 const SECRET_PAIR = /^(--?(?:encrypt|install|use|remove|rpc-auth|http-read-token)=)(.+)$/s;

@@ -10,9 +10,8 @@
  * Source: agent specification §10.
  */
 import type { MulticastDNS, QueryPacket, RemoteInfoOutgoing, ResponsePacket } from "multicast-dns";
-import { isLinkLocal } from "@x/swim/address";
+import { isLinkLocal, joinHostPort } from "@x/swim/address";
 import { AttachedNetworks } from "@x/swim/internal";
-import { joinHostPort } from "../go-text/host-port.ts";
 import { limitLines } from "../log/line-limit.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { type IpFamily, multicastGroups, openMulticast } from "./mdns-sockets.ts";

@@ -10,28 +10,24 @@
 
 // Values in the syntax of the reference, which is Go's.
 export { joinHostPort } from "@x/swim/address";
-export { type Duration, DurationError, parseDuration } from "../go-text/duration.ts";
-export { jsonText, sortedKeys, unicodeJson } from "../go-text/json.ts";
-export { goQuote, parseBooleanText, parseIntegerText } from "../go-text/literals.ts";
+export { type Duration, DurationError, parseDuration } from "./duration.ts";
+export { jsonText, sortedKeys, unicodeJson } from "./json.ts";
+export { goQuote, parseBooleanText, parseIntegerText } from "./literals.ts";
 
 // Tags and filters for events.
-export { parseTag, TagError } from "../config/tag-text.ts";
+export { parseTag, TagError } from "./tag-text.ts";
 export {
   eventKinds,
   isValidFilter,
   matchesFilter,
   namedKinds,
   parseEventFilters,
-} from "../event-filter.ts";
+} from "./event-filter.ts";
 
 // Words for people.
-export { didYouMean } from "../config/did-you-mean.ts";
-export { harmless } from "../go-text/harmless.ts";
+export { didYouMean } from "./did-you-mean.ts";
+export { harmless } from "./harmless.ts";
 
 // Files that a user names.
-export {
-  type CertificateDates,
-  certificateDates,
-  certificateFault,
-} from "../config/certificate-dates.ts";
-export { readInputFile, readSecret } from "../config/input-file.ts";
+export { type CertificateDates, certificateDates, certificateFault } from "./certificate-dates.ts";
+export { readInputFile, readSecret } from "./input-file.ts";

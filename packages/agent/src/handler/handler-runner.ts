@@ -10,7 +10,7 @@
 import { eventBytes, type Member } from "@x/serf";
 import { BoundedQueue } from "@x/swim/queue/internal";
 import type { EventOrLoss } from "../agent-event.ts";
-import { matchesFilter } from "../event-filter.ts";
+import { matchesFilter } from "../formats/event-filter.ts";
 import { shownName } from "../log/log-line.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import type { ShellOutcome } from "../shell.ts";

@@ -6,7 +6,7 @@
  *
  * Source: agent specification §4.
  */
-import { harmless } from "../go-text/harmless.ts";
+import { harmless } from "../formats/harmless.ts";
 import type { LogLevel } from "./log-level.ts";
 
 /** The part of the agent that writes a line. */
@@ -65,5 +65,3 @@ export function shortened(text: string, limit: number): string {
 export function shownName(name: string): string {
   return shortened(oneLine(name), SHOWN_NAME_LIMIT);
 }
-
-export { harmless };

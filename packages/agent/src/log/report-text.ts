@@ -5,7 +5,7 @@
  */
 import type { SerfReport } from "@x/serf";
 import type { Endpoint, SwimReport } from "@x/swim";
-import { joinHostPort } from "../go-text/host-port.ts";
+import { joinHostPort } from "@x/swim/address";
 
 type Texts<Report extends { readonly kind: string }> = {
   readonly [Kind in Report["kind"]]: (report: Extract<Report, { readonly kind: Kind }>) => string;

@@ -9,7 +9,8 @@ import { connect } from "node:net";
 import type { Writable } from "node:stream";
 import type { LogSink } from "./agent-log.ts";
 import { LineOutput } from "./line-output.ts";
-import { harmless, type LogRecord } from "./log-line.ts";
+import type { LogRecord } from "./log-line.ts";
+import { harmless } from "../formats/harmless.ts";
 import type { LogLevel } from "./log-level.ts";
 import { findLogger, startLogger } from "./logger-program.ts";
 

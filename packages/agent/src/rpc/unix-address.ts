@@ -7,7 +7,7 @@
  *
  * Node has no socket files on Windows. There the path names a pipe: `unix:\\.\pipe\serf`.
  */
-import { AddressError } from "../go-text/host-port.ts";
+import { AddressError } from "../formats/host-port.ts";
 
 /** A socket in the file system. */
 export interface UnixAddress {

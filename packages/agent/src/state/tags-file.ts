@@ -5,7 +5,7 @@
  */
 import { errnoText, readJson, readTextFile, refuseSpecialFile, replaceFile } from "@x/serf/node";
 import type { DecodedText } from "@x/swim/node";
-import { jsonText, sortedKeys } from "../go-text/json.ts";
+import { jsonText, sortedKeys } from "../formats/json.ts";
 
 const NEW_FILE_MODE = 0o600;
 

@@ -6,7 +6,7 @@
 import { createSocket, type Socket as DatagramSocket } from "node:dgram";
 import type { LookupAddress } from "node:dns";
 import { connect, isIP, type Socket } from "node:net";
-import { AddressError, parsePort, splitHostPort } from "../go-text/host-port.ts";
+import { AddressError, parsePort, splitHostPort } from "../formats/host-port.ts";
 import type { MetricKind, MetricSink } from "./metrics.ts";
 
 /** Lines are combined in packets of at most this many bytes. */

@@ -4,7 +4,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, describe, expect, it } from "vitest";
-import { readSecret } from "../../src/config/input-file.ts";
+import { readSecret } from "../../src/formats/input-file.ts";
 import { maskSecrets, readEncryptWord } from "../../src/config/secret-words.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "secret-words-"));

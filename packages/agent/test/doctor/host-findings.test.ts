@@ -5,7 +5,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { certificateDates } from "../../src/config/certificate-dates.ts";
+import { certificateDates } from "../../src/formats/certificate-dates.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { findAgentProcess } from "../../src/doctor/collect/agent-process.ts";
 import { type AgentProcess, watchHost } from "../../src/doctor/collect/host.ts";

@@ -1,5 +1,6 @@
 /** Runs the checks of services beside an agent that cannot run them itself. */
-import { harmless, valueFlag } from "@x/agent/flags";
+import { valueFlag } from "@x/agent/flags";
+import { harmless } from "@x/agent/formats";
 import { agentAddress, connectionFlags, errorText, fail } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { serviceFlag } from "../service-flag.ts";

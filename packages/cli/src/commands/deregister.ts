@@ -1,5 +1,5 @@
 /** Removes a registered instance from a running agent. */
-import { harmless } from "@x/agent/flags";
+import { harmless } from "@x/agent/formats";
 import { wordOf } from "@x/agent/services/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";

@@ -1,5 +1,5 @@
 /** Finds problems of the cluster and their solutions. The reference does not have this command. */
-import { jsonText } from "@x/agent/flags";
+import { jsonText } from "@x/agent/formats";
 import type { Diagnosis, Finding } from "@x/agent/doctor";
 import { agentAddress, connectionFlags, withAgent } from "../agent-connection.ts";
 import { type Command, exitFailure, formatFlag } from "../command.ts";

@@ -1,7 +1,8 @@
 /** Takes the agent's member, one of its services or one instance out of use and back. */
 import { userInfo } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
-import { harmless, valueFlag } from "@x/agent/flags";
+import { valueFlag } from "@x/agent/flags";
+import { harmless } from "@x/agent/formats";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { DEFAULT_DRAIN_REASON, type DrainTarget, followServices } from "@x/agent/services";
 import { covers, targetText, wordOf } from "@x/agent/services/internal";

@@ -1,5 +1,5 @@
 /** Shows statistics about an agent. Source: CLI specification §5.10. */
-import { jsonText, sortedKeys } from "@x/agent/flags";
+import { jsonText, sortedKeys } from "@x/agent/formats";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag, textFlag } from "../command.ts";
 import { shownJson, shownText, withoutLineBreaks } from "../format/shown-text.ts";

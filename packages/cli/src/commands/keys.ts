@@ -3,7 +3,8 @@
  *
  * Source: CLI specification §5.11.
  */
-import { harmless, jsonText, readSecret, sortedKeys, valueFlag } from "@x/agent/flags";
+import { valueFlag } from "@x/agent/flags";
+import { harmless, jsonText, readSecret, sortedKeys } from "@x/agent/formats";
 import type { RpcClient, RpcKeyOutcome } from "@x/agent/rpc-client";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, formatFlag, textFlag } from "../command.ts";

@@ -1,7 +1,8 @@
 /**
  * Lists members. Source: CLI specification §5.1.
  */
-import { didYouMean, jsonText, type ParsedFlags, valueFlag } from "@x/agent/flags";
+import { type ParsedFlags, valueFlag } from "@x/agent/flags";
+import { didYouMean, jsonText } from "@x/agent/formats";
 import { memberJson, type MembersFilter, type RpcClient } from "@x/agent/rpc-client";
 import { readTags } from "../advice.ts";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";

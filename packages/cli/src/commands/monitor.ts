@@ -1,5 +1,6 @@
 /** Shows new events and log lines of an agent. Source: CLI specification §5.13. */
-import { jsonText, valueFlag } from "@x/agent/flags";
+import { valueFlag } from "@x/agent/flags";
+import { jsonText } from "@x/agent/formats";
 import {
   decodeText,
   type RpcClient,

@@ -1,5 +1,6 @@
 /** Sends a query to the cluster, and collects the answers. Source: CLI specification §5.6. */
-import { jsonText, sortedKeys, valueFlag } from "@x/agent/flags";
+import { valueFlag } from "@x/agent/flags";
+import { jsonText, sortedKeys } from "@x/agent/formats";
 import { decodeText, type RpcAnswer, type RpcClient, type RpcQuery } from "@x/agent/rpc-client";
 import { readTags } from "../advice.ts";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";

@@ -1,5 +1,6 @@
 /** Adds instances to a running agent. */
-import { harmless, valueFlag } from "@x/agent/flags";
+import { valueFlag } from "@x/agent/flags";
+import { harmless } from "@x/agent/formats";
 import { objectOfText, readDefinitionFiles, wordOf } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";

@@ -1,5 +1,5 @@
 /** Makes an agent read its configuration again. The reference does not have this command. */
-import { jsonText } from "@x/agent/flags";
+import { jsonText } from "@x/agent/formats";
 import type { ReloadOutcome } from "@x/agent/rpc-client";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, exitFailure, formatFlag } from "../command.ts";

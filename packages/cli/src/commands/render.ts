@@ -1,6 +1,7 @@
 /** Writes configuration files from templates, and updates them when members change. */
 import { resolve } from "node:path";
-import { DurationError, parseDuration, valueFlag } from "@x/agent/flags";
+import { valueFlag } from "@x/agent/flags";
+import { DurationError, parseDuration } from "@x/agent/formats";
 import type { GatewayAgent, RemoteAgent, TemplateJob, TemplateRunnerOptions } from "@x/gateway";
 import { connectionFlags, errorText, fail } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, textFlag } from "../command.ts";

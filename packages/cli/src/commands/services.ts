@@ -1,5 +1,5 @@
 /** Lists the services of a cluster, or the instances of one. */
-import { didYouMean, jsonText } from "@x/agent/flags";
+import { didYouMean, jsonText } from "@x/agent/formats";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
 import {
   type CatalogueView,

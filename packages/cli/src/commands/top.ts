@@ -1,6 +1,6 @@
 /** Shows an overview of the cluster in a terminal, and updates it. */
 import { setTimeout as delay } from "node:timers/promises";
-import { joinHostPort } from "@x/agent/flags";
+import { joinHostPort } from "@x/agent/formats";
 import type { RpcClient, RpcEvent, RpcMember } from "@x/agent/rpc-client";
 import { followServices, SERVICE_QUERIES } from "@x/agent/services";
 import { estimatedRttSeconds } from "@x/vivaldi";

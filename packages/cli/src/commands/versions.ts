@@ -1,6 +1,6 @@
 /** Shows the program and version of each member. The reference does not have this command. */
 import { fetchPrograms, type MemberProgram } from "@x/agent/doctor";
-import { joinHostPort, jsonText } from "@x/agent/flags";
+import { joinHostPort, jsonText } from "@x/agent/formats";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { connectionFlags, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag } from "../command.ts";

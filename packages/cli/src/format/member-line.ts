@@ -3,7 +3,7 @@
  *
  * Source: CLI specification §5.1.
  */
-import { joinHostPort, sortedKeys } from "@x/agent/flags";
+import { joinHostPort, sortedKeys } from "@x/agent/formats";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { formatColumns } from "./columns.ts";
 

@@ -1,5 +1,5 @@
 /** How `serf services` and `serf top` show services and their instances. */
-import { harmless } from "@x/agent/flags";
+import { harmless } from "@x/agent/formats";
 import {
   type CatalogueService,
   type InstanceJson,

@@ -6,7 +6,7 @@
  */
 import type { MetricsSnapshot } from "@x/agent";
 import { diagnose, type Diagnosis } from "@x/agent/doctor";
-import { namedKinds } from "@x/agent/flags";
+import { namedKinds } from "@x/agent/formats";
 import {
   connectRpc,
   type RpcClient,

@@ -1,6 +1,6 @@
 /** The requests about the answering agent. They need no list of members that can be trusted. */
 import type { InstanceEntry } from "@x/agent";
-import { joinHostPort } from "@x/agent/flags";
+import { joinHostPort } from "@x/agent/formats";
 import type { CheckState } from "@x/serf/services";
 import type { Answer } from "../http/exchange.ts";
 import { HttpProblem } from "../http/problem.ts";

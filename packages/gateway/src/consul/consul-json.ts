@@ -3,7 +3,7 @@
  *
  * Source: the answers of Consul 1.7.3. tools/interop/test/consul-answers.long.test.ts compares them.
  */
-import { sortedKeys } from "@x/agent/flags";
+import { sortedKeys } from "@x/agent/formats";
 import { type InstanceFields, isDrainTag, isStateTag, readServiceTag } from "@x/serf/services";
 import { createHash } from "node:crypto";
 import type { ClusterMember } from "../agent/gateway-agent.ts";

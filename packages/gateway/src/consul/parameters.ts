@@ -1,5 +1,5 @@
 /** Reads the parameters of Consul's requests. Like Consul, it ignores those that it does not know. */
-import { DurationError, parseBooleanText, parseDuration } from "@x/agent/flags";
+import { DurationError, parseBooleanText, parseDuration } from "@x/agent/formats";
 import { HttpProblem } from "../http/problem.ts";
 
 /** How long a request waits without `wait`, and at most, in milliseconds. These are Consul's. */

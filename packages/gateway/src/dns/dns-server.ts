@@ -1,16 +1,17 @@
 /** Answers DNS queries about members, over UDP and TCP. */
 import { isIP } from "node:net";
-import { joinHostPort } from "@x/agent/flags";
+import { joinHostPort } from "@x/agent/formats";
 import { RpcError } from "@x/agent/rpc-client";
 import { TokenBucket } from "@x/swim";
 import { addressBytes } from "@x/swim/wire";
+import { isLoopback } from "@x/swim/address";
+import { AttachedNetworks } from "@x/swim/internal";
 import type { ClusterCatalogue, GatewayAgent } from "../agent/gateway-agent.ts";
 import { trustedCatalogue } from "../agent/trusted-list.ts";
 import type { ListenAddress } from "../listen-address.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import { type AnswerWay, DnsResponder } from "./dns-responder.ts";
 import { FarRate } from "./far-rate.ts";
-import { isLoopback, OwnNetworks } from "./own-networks.ts";
 import { listenForQuestions, type TcpListener } from "./tcp-questions.ts";
 import { UdpSockets } from "./udp-sockets.ts";
 
@@ -97,7 +98,7 @@ async function listen(
 
 /** Gives the responder the agent's list, and decides how much each client gets. */
 class Answers {
-  readonly networks = new OwnNetworks();
+  readonly networks = new AttachedNetworks();
   readonly #agent: GatewayAgent;
   readonly #responder: DnsResponder;
   readonly #rate = new FarRate();

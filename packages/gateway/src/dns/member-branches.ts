@@ -2,7 +2,7 @@
  * The records of members. The names are like those of Consul, so that existing resolver configurations
  * work.
  */
-import { sortedKeys } from "@x/agent/flags";
+import { sortedKeys } from "@x/agent/formats";
 import { isDrained, readPort } from "@x/serf/services";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import { lastResortMembers } from "../agent/served-instances.ts";

@@ -1,5 +1,5 @@
 /** A request and its answer as plain data, between the server and the application. */
-import { jsonText } from "@x/agent/flags";
+import { jsonText } from "@x/agent/formats";
 import { type HttpProblem, statusTitle } from "./problem.ts";
 import type { RecordStream } from "./record-stream.ts";
 

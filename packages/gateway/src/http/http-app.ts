@@ -4,7 +4,7 @@
  * Every request passes the same checks: the host and the page that it comes from, the token and its
  * rights, the size limits, the schema.
  */
-import { jsonText } from "@x/agent/flags";
+import { jsonText } from "@x/agent/formats";
 import type { RecordSource } from "../records/record-feed.ts";
 import {
   type Answer,

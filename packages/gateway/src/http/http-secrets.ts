@@ -1,5 +1,5 @@
 /** Reads the read token and the certificate of a server from their files. */
-import { certificateFault, readInputFile, readSecret } from "@x/agent/flags";
+import { certificateFault, readInputFile, readSecret } from "@x/agent/formats";
 import { decodeText } from "@x/swim/text";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { stat } from "node:fs/promises";

@@ -1,5 +1,5 @@
 /** Starts an HTTP or HTTPS server with limits for its clients. */
-import { joinHostPort } from "@x/agent/flags";
+import { joinHostPort } from "@x/agent/formats";
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { type AddressInfo, isIP, type Server as Listener, type Socket } from "node:net";

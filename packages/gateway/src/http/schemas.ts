@@ -1,5 +1,5 @@
 /** Fields that several requests and answers share. */
-import { DurationError, parseDuration, parseTag, TagError } from "@x/agent/flags";
+import { DurationError, parseDuration, parseTag, TagError } from "@x/agent/formats";
 import * as z from "zod";
 
 /** A payload as text, or as base64 if it is not UTF-8. Requests that have both are refused. */

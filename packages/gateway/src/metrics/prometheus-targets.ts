@@ -3,7 +3,7 @@
  *
  * Source: https://prometheus.io/docs/prometheus/latest/http_sd/
  */
-import { joinHostPort, sortedKeys } from "@x/agent/flags";
+import { joinHostPort, sortedKeys } from "@x/agent/formats";
 import { readPort } from "@x/serf/services";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import { filterMembers } from "../agent/member-filter.ts";

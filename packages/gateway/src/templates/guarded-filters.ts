@@ -2,7 +2,7 @@
  * The filters of templates. Texts of members stay marked through all of them, except those that
  * quote (`member-text.ts`).
  */
-import { joinHostPort } from "@x/agent/flags";
+import { joinHostPort } from "@x/agent/formats";
 import { encodeName } from "@x/swim/wire";
 import type { FilterImplOptions, Liquid } from "liquidjs";
 import { guarded, MemberText, type Origins, originsIn, plain } from "./member-text.ts";

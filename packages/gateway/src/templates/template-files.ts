@@ -4,7 +4,7 @@ import type { Stats } from "node:fs";
 import { rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { readInputFile } from "@x/agent/flags";
+import { readInputFile } from "@x/agent/formats";
 import { errnoText } from "@x/serf/node";
 import { decodeText } from "@x/swim/node";
 import { templateLimits } from "./render-limits.ts";

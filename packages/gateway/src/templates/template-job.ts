@@ -1,6 +1,6 @@
 /** One template with its output file, and the command that runs after a change. */
 import { readFile, rm, writeFile } from "node:fs/promises";
-import { goQuote, harmless } from "@x/agent/flags";
+import { goQuote, harmless } from "@x/agent/formats";
 import { shellWord } from "@x/agent/shell";
 import { replaceFile } from "@x/serf/node";
 import { isDrained } from "@x/serf/services";

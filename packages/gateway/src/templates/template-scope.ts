@@ -1,5 +1,5 @@
 /** What a template can read: `members`, `services` and `self`. Texts that members have chosen are marked. */
-import { sortedKeys } from "@x/agent/flags";
+import { sortedKeys } from "@x/agent/formats";
 import { memberJson, type MemberJson } from "@x/agent/rpc-client";
 import { instanceAddress, type LastResort } from "@x/serf/services";
 import type { ClusterMember } from "../agent/gateway-agent.ts";

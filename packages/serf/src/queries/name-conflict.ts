@@ -13,7 +13,7 @@
  */
 import type { Member as SwimMember } from "@x/swim";
 import { canonicalAddress, encodeName, WireError } from "@x/swim/wire";
-import { endpointText } from "../core/endpoint-text.ts";
+import { endpointText } from "@x/swim/address";
 import { SerfError } from "../errors.ts";
 import type { Queries } from "./query.ts";
 import type { SerfContext } from "../serf-context.ts";

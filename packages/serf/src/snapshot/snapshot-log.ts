@@ -12,7 +12,7 @@
  */
 import { encodeName } from "@x/swim/wire";
 import type { Coordinate } from "@x/vivaldi";
-import { endpointText } from "../core/endpoint-text.ts";
+import { endpointText } from "@x/swim/address";
 import { IMPOSSIBLE_TIME } from "../core/lamport-clock.ts";
 import type { Member } from "../member.ts";
 import type { RunPosition } from "../serf-context.ts";

@@ -13,7 +13,7 @@ export { RunningSwim, type Cancellable, type Target, type Timed } from "./runnin
 export type { Overflow, SubscribeOptions } from "./event-buffer.ts";
 export type { LoopDelay } from "./loop-delay.ts";
 export type { Clock } from "./clock.ts";
-export { endpointText } from "./stream-failure.ts";
+export { endpointText } from "../address.ts";
 
 // Finding a cluster.
 export type { FindAddresses, RetryJoinOptions } from "./retry-join.ts";

@@ -10,7 +10,7 @@
  * Source: behaviour specification §9.
  */
 import type { Endpoint } from "../core/protocol-core.ts";
-import { endpointText } from "./stream-failure.ts";
+import { endpointText } from "../address.ts";
 
 /** One question. */
 export interface ServerQuery {

@@ -28,8 +28,6 @@ const KNOWN: Readonly<Record<string, readonly [StreamFailure["code"], string]>> 
 /** What the connection did when it failed. */
 export type StreamPhase = "dial" | "read" | "write";
 
-export { endpointText } from "../address.ts";
-
 /** @returns the failure an error of a socket means. */
 export function streamFailure(error: Error, phase: StreamPhase, remote: Endpoint): StreamFailure {
   const [code, words] = KNOWN[errorCode(error)] ?? ["aborted", error.message];

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
-import { dialTimeout, endpointText, streamFailure } from "../../src/node/stream-failure.ts";
+import { dialTimeout, streamFailure } from "../../src/node/stream-failure.ts";
+import { endpointText } from "../../src/address.ts";
 import { errorCode } from "../../src/node/thrown.ts";
 
 const REMOTE = { address: "10.0.0.1", port: 7_946 };

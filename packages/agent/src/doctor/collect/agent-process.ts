@@ -12,7 +12,7 @@ import { readAgentFlags } from "../../config/agent-flags.ts";
 import { readConfigFiles } from "../../config/config-file.ts";
 import { defaultAgentConfig } from "../../config/config-keys.ts";
 import { mergeConfig } from "../../config/config-merge.ts";
-import { parsePort, splitHostPort } from "../../go-text/host-port.ts";
+import { parsePort, splitHostPort } from "../../formats/host-port.ts";
 import { ownAddresses } from "./examine.ts";
 import type { AgentProcess } from "./host.ts";
 

@@ -6,7 +6,7 @@
 import { readdir, readFile, readlink } from "node:fs/promises";
 import { resolve } from "node:path";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
-import { certificateDates } from "../../config/certificate-dates.ts";
+import { certificateDates } from "../../formats/certificate-dates.ts";
 import { type OtherWriter, writeFault } from "../../config/written-file.ts";
 import type { Examination, Host } from "../facts/examination.ts";
 

@@ -1,7 +1,7 @@
 /** The facts that an examination collects. The rules read nothing else. */
 import type { MissingDocument, ServiceJson } from "@x/serf/services";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
-import type { CertificateDates } from "../../config/certificate-dates.ts";
+import type { CertificateDates } from "../../formats/certificate-dates.ts";
 import type { WriteFault } from "../../config/written-file.ts";
 import type { Readiness } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";

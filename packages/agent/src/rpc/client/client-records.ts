@@ -1,9 +1,9 @@
 /** The data that the client returns, and how it is decoded from the records of the protocol. */
 import { addressText as addressOf } from "@x/swim/wire";
 import type { Coordinate } from "@x/vivaldi";
-import { eventKinds } from "../../event-filter.ts";
-import { joinHostPort } from "../../go-text/host-port.ts";
-import { sortedKeys } from "../../go-text/json.ts";
+import { joinHostPort } from "@x/swim/address";
+import { eventKinds } from "../../formats/event-filter.ts";
+import { sortedKeys } from "../../formats/json.ts";
 import { recordCodecs } from "../codec/command.ts";
 import type {
   AnswerRecord,

@@ -1,7 +1,7 @@
 /** Where a check finds an instance whose entry names no host. */
 import { isIPv6 } from "node:net";
 import { networkInterfaces } from "node:os";
-import { joinHostPort } from "../../go-text/host-port.ts";
+import { joinHostPort } from "@x/swim/address";
 import type { CheckDefinition } from "../definitions/check-definition.ts";
 
 /**

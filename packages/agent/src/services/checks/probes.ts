@@ -1,6 +1,6 @@
 /** One run of a check: an HTTP request, a TCP connection or a script. The results are Consul's. */
 import type { CheckState } from "@x/serf/services";
-import { joinHostPort } from "../../go-text/host-port.ts";
+import { joinHostPort } from "@x/swim/address";
 import { runScript, type ScriptRun } from "../../handler/script-runner.ts";
 import type { Probe } from "../definitions/check-definition.ts";
 import { cutOutput, endOfOutput } from "./check-output.ts";

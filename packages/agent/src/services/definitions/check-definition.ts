@@ -4,7 +4,7 @@
  * To add a kind, add it to `CheckKind`. The compiler then names every place that must know it.
  */
 import { type CheckState, readPort } from "@x/serf/services";
-import { AddressError, splitHostPort } from "../../go-text/host-port.ts";
+import { AddressError, splitHostPort } from "../../formats/host-port.ts";
 import { shellWord } from "../../shell.ts";
 import {
   EntryFields,

@@ -1,6 +1,6 @@
 /** Reads the values of one object of a definition, and collects all their faults. */
-import { didYouMean } from "../../config/did-you-mean.ts";
-import { DurationError, parseDuration } from "../../go-text/duration.ts";
+import { didYouMean } from "../../formats/did-you-mean.ts";
+import { DurationError, parseDuration } from "../../formats/duration.ts";
 
 /** The keys of one kind of object. */
 export interface KnownKeys {

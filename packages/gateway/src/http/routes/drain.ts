@@ -1,5 +1,5 @@
 /** Routes for draining the agent's own member. */
-import { DurationError, parseDuration } from "@x/agent/flags";
+import { DurationError, parseDuration } from "@x/agent/formats";
 import { isInstanceName, type ServiceCalls, ServiceError, tagDrains } from "@x/agent/services";
 import * as z from "zod";
 import type { GatewayAgent } from "../../agent/gateway-agent.ts";

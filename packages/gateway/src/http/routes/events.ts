@@ -1,5 +1,5 @@
 /** Routes for events and log lines. */
-import { eventKinds, isValidFilter, matchesFilter, parseEventFilters } from "@x/agent/flags";
+import { eventKinds, isValidFilter, matchesFilter, parseEventFilters } from "@x/agent/formats";
 import { RpcError } from "@x/agent/rpc-client";
 import * as z from "zod";
 import type { RecordFilter } from "../../records/record-feed.ts";

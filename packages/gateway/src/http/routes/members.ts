@@ -1,5 +1,5 @@
 /** Routes for members and their coordinates. */
-import { jsonText } from "@x/agent/flags";
+import { jsonText } from "@x/agent/formats";
 import { memberJson } from "@x/agent/rpc-client";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import * as z from "zod";

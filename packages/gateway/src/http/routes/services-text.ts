@@ -4,7 +4,7 @@
  * The text of a service is kept until the service changes, and is made in small pieces, between which
  * the process answers DNS questions and pings.
  */
-import { jsonText } from "@x/agent/flags";
+import { jsonText } from "@x/agent/formats";
 import { type CatalogueService, instanceJson, serviceJson } from "@x/serf/services";
 import { Turns } from "../turns.ts";
 

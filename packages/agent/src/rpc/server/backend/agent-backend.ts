@@ -11,7 +11,7 @@ import type { Coordinate } from "@x/vivaldi";
 import { AgentError } from "../../../agent-error.ts";
 import { AgentStats } from "./agent-stats.ts";
 import type { OperatorCommands } from "./operator-commands.ts";
-import { goQuote } from "../../../go-text/literals.ts";
+import { goQuote } from "../../../formats/literals.ts";
 import type { HandlerSpec } from "../../../handler/handler-spec.ts";
 import type { AgentLog } from "../../../log/agent-log.ts";
 import { LineLimit } from "../../../log/line-limit.ts";

@@ -7,7 +7,7 @@
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
 import { errnoText, type RunningQuery } from "@x/serf/node";
-import { joinHostPort } from "../../../go-text/host-port.ts";
+import { joinHostPort } from "@x/swim/address";
 import type { ConnectionLimits } from "../streams/connection-limits.ts";
 import type { AuthGate } from "./auth-gate.ts";
 import type { PublishedEvent } from "../streams/event-stream.ts";

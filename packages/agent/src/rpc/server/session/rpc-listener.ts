@@ -5,7 +5,7 @@ import { dirname } from "node:path";
 import { errnoText } from "@x/serf/node";
 import { lookupHost } from "@x/swim/node";
 import { withoutZone } from "@x/swim/address";
-import { splitHostPort } from "../../../go-text/host-port.ts";
+import { splitHostPort } from "../../../formats/host-port.ts";
 import type { UnixAddress } from "../../unix-address.ts";
 
 /** @param host - IP address or host name; empty = all interfaces. @throws the system's error. */

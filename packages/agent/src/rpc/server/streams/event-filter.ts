@@ -1,6 +1,6 @@
 /** Selects the events of a stream. Source: RPC specification §6. */
 import type { EventOrLoss } from "../../../agent-event.ts";
-import { isValidFilter, matchesFilter, parseEventFilters } from "../../../event-filter.ts";
+import { isValidFilter, matchesFilter, parseEventFilters } from "../../../formats/event-filter.ts";
 
 /**
  * How many items a filter may have. Each is compared with each event, so a long filter slows the

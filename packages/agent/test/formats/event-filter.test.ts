@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { isValidFilter, matchesFilter, parseEventFilters } from "../src/event-filter.ts";
+import { isValidFilter, matchesFilter, parseEventFilters } from "../../src/formats/event-filter.ts";
 
 describe("isValidFilter", () => {
   it.each([

@@ -4,7 +4,7 @@
  * Source: agent specification §1 (address forms) and §2 (error texts).
  */
 import { isIPv6 } from "node:net";
-import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/address";
+import { isMalformedIpv4, splitAddress } from "@x/swim/address";
 import { servicePort } from "./service-port.ts";
 
 /** The text is not an address. `message` is the reference's. */
@@ -91,5 +91,3 @@ export function parsePort(port: string): number {
   if (known === undefined) throw new AddressError(`lookup tcp/${port}: unknown port`);
   return known;
 }
-
-export { joinHostPort };

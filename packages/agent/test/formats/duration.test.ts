@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DurationError, parseDuration } from "../../src/go-text/duration.ts";
+import { DurationError, parseDuration } from "../../src/formats/duration.ts";
 
 describe("parseDuration (agent specification §1)", () => {
   it.each([

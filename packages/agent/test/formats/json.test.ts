@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { jsonText, sortedKeys } from "../../src/go-text/json.ts";
+import { jsonText, sortedKeys } from "../../src/formats/json.ts";
 
 describe("jsonText (CLI specification §4)", () => {
   it("indents by two blanks, and keeps null, nesting and empty objects", () => {

@@ -1,2 +1,0 @@
-export { isLoopback } from "@x/swim/address";
-export { AttachedNetworks as OwnNetworks } from "@x/swim/internal";

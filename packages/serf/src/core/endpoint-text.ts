@@ -1,1 +1,0 @@
-export { endpointText } from "@x/swim/address";
