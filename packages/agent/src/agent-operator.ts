@@ -1,6 +1,6 @@
 /** Carries out `serf reload`, `serf config` and `serf doctor` in an agent. */
 import { AgentError } from "./agent-error.ts";
-import type { AgentParts } from "./agent-parts.ts";
+import type { AgentParts } from "./start/agent-parts.ts";
 import { shownConfig } from "./config/shown-config.ts";
 import type { AgentDoctor, ExaminedAgent } from "./doctor/agent-doctor.ts";
 import type { OperatorCommands } from "./rpc/server/backend/operator-commands.ts";

@@ -2,22 +2,22 @@
  * The long-running Serf node: configuration, scripts, RPC, discovery.
  *
  * Read the sources in this order: `agent.ts` (the parts and their order), `config/load-config.ts`
- * (the configuration), `handler/handler-runner.ts` (scripts), `rpc/server/rpc-server.ts` (the RPC
+ * (the configuration), `handler/handler-runner.ts` (scripts), `rpc/server/session/rpc-server.ts` (the RPC
  * port). RPC clients use `@x/agent/rpc-client`, which loads nothing else.
  *
  * @packageDocumentation
  */
 export { Agent } from "./agent.ts";
-export type { AgentEvent, PartitionEvent, SuspicionEvent } from "./agent-event.ts";
-export type { AgentStartOptions } from "./agent-defaults.ts";
-export type { AgentParts } from "./agent-parts.ts";
+export type { AgentEvent, PartitionEvent, SuspicionEvent } from "./events/agent-event.ts";
+export type { AgentStartOptions } from "./start/agent-defaults.ts";
+export type { AgentParts } from "./start/agent-parts.ts";
 export { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
 export type { AgentBackendParts } from "./rpc/server/backend/agent-backend.ts";
 export { AgentError } from "./agent-error.ts";
 export type { AgentErrorCode } from "./agent-error.ts";
-export { NetworkError, resolveNetwork } from "./agent-network.ts";
-export type { AgentNetwork, ResolvedAddress } from "./agent-network.ts";
-export { checkSetup } from "./check-setup.ts";
+export { NetworkError, resolveNetwork } from "./config/agent-network.ts";
+export type { AgentNetwork, ResolvedAddress } from "./config/agent-network.ts";
+export { checkSetup } from "./start/check-setup.ts";
 export { defaultAgentConfig, defaultRpcAddress } from "./config/config-keys.ts";
 export type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 export { agentFlags } from "./config/agent-flags.ts";
@@ -27,7 +27,7 @@ export { ConfigError, examineConfig, loadConfig } from "./config/load-config.ts"
 export type { ExaminedConfig, LoadedConfig, LoadOptions } from "./config/load-config.ts";
 export { configChanges, reloadedConfig } from "./config/running-config.ts";
 export type { ConfigChanges, ReloadOutcome } from "./config/running-config.ts";
-export { EventFanout } from "./event-fanout.ts";
+export { EventFanout } from "./events/event-fanout.ts";
 export { AgentLog } from "./log/agent-log.ts";
 export type { AgentLogOptions, LogSink } from "./log/agent-log.ts";
 export { limitLines, type WriteLine } from "./log/line-limit.ts";
@@ -36,8 +36,8 @@ export type { LogLevel } from "./log/log-level.ts";
 export { formatLogJson } from "./log/log-line.ts";
 export { openSyslog } from "./log/syslog.ts";
 export type { Readiness } from "./readiness.ts";
-export { retryJoin } from "./retry-join.ts";
-export type { RetryJoinOptions } from "./retry-join.ts";
+export { retryJoin } from "./joining/retry-join.ts";
+export type { RetryJoinOptions } from "./joining/retry-join.ts";
 export { startRpcServer } from "./rpc/server/session/rpc-server.ts";
 export type {
   RpcServer,
@@ -45,7 +45,12 @@ export type {
   RpcServerOptions,
 } from "./rpc/server/session/rpc-server.ts";
 export type { RpcBackend } from "./rpc/server/backend/rpc-backend.ts";
-export type { CheckEntry, InstanceEntry, ServiceEntry, ServiceInput } from "./service-entry.ts";
+export type {
+  CheckEntry,
+  InstanceEntry,
+  ServiceEntry,
+  ServiceInput,
+} from "./formats/service-entry.ts";
 export { checkServices, serviceWarnings } from "./state/check-services.ts";
 export { Metrics } from "./telemetry/metrics.ts";
 export type {

@@ -11,7 +11,7 @@ import { type Announcement, answerBytes, DOCUMENT_TAG, isStateTag } from "@x/ser
 import { joinHostPort } from "@x/swim/address";
 import { readConfigFiles } from "./config/config-file.ts";
 import type { LogLevel } from "./log/log-level.ts";
-import type { CheckEntry, ServiceEntry } from "./service-entry.ts";
+import type { CheckEntry, ServiceEntry } from "./formats/service-entry.ts";
 import { CHECK_QUERY } from "./services/check-query.ts";
 import type { CheckDefinition } from "./services/definitions/check-definition.ts";
 import {

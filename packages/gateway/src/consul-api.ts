@@ -1,5 +1,5 @@
 /** The way into `consul/`. It loads that folder only when its server is started. */
-import type { HttpServerOptions, ReloadableHttpServer } from "./http/http-server.ts";
+import type { HttpServerOptions, ReloadableHttpServer } from "./http/server/http-server.ts";
 
 export interface ConsulApiOptions extends HttpServerOptions {
   /** The name of the only datacenter, as `parseDatacenter` gives it. */

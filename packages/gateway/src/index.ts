@@ -27,8 +27,12 @@ export { parseDnsDomain } from "./dns/zone.ts";
 export { httpLimits } from "./http/http-limits.ts";
 export { checkCertificateDates, readHttpSecrets } from "./http/http-secrets.ts";
 export type { HttpSecrets, HttpSecretSources, TlsIdentity } from "./http/http-secrets.ts";
-export { checkHttpAccess, startHttpServer } from "./http/http-server.ts";
-export type { HttpServer, HttpServerOptions, ReloadableHttpServer } from "./http/http-server.ts";
+export { checkHttpAccess, startHttpServer } from "./http/server/http-server.ts";
+export type {
+  HttpServer,
+  HttpServerOptions,
+  ReloadableHttpServer,
+} from "./http/server/http-server.ts";
 export { parseListenAddress } from "./listen-address.ts";
 export type { ListenAddress } from "./listen-address.ts";
 export { TemplateJob } from "./templates/template-job.ts";

@@ -1,7 +1,7 @@
 /** What does the way through the driver and the kernel cost, with no protocol in between? */
 import { bench, describe } from "vitest";
-import { NodeDriver } from "../src/node/node-driver.ts";
-import { SocketTransport } from "../src/node/socket-transport.ts";
+import { NodeDriver } from "../src/node/driver/node-driver.ts";
+import { SocketTransport } from "../src/node/transport/socket-transport.ts";
 import { ToyCore } from "../test/node/support/toy-core.ts";
 
 const ROUND_TRIPS = 1_000;

@@ -6,8 +6,8 @@
  */
 import { createCipheriv, createSecretKey, randomFillSync, webcrypto } from "node:crypto";
 import { bench, describe } from "vitest";
-import { nodeAead } from "../src/node/aes-gcm.ts";
-import { fillRandom } from "../src/node/random-pool.ts";
+import { nodeAead } from "../src/node/runtime/aes-gcm.ts";
+import { fillRandom } from "../src/node/runtime/random-pool.ts";
 import { openPacket, sealPacket } from "../src/wire/packet.ts";
 import { packetSettings } from "../test/support/packet-settings.ts";
 

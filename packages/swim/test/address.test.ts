@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { isLinkLocal, unmappedAddress, withoutZone, withZone } from "../src/address.ts";
-import { AttachedNetworks } from "../src/node/attached-networks.ts";
+import { AttachedNetworks } from "../src/node/addresses/attached-networks.ts";
 
 describe("unmappedAddress", () => {
   it.each([

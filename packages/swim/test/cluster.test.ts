@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Keyring, type SwimOptionsInput } from "@x/swim";
-import { nodeAead } from "../src/node/aes-gcm.ts";
+import { nodeAead } from "../src/node/runtime/aes-gcm.ts";
 import { Cluster, type ClusterMember } from "./support/cluster.ts";
 
 type Settings = Partial<SwimOptionsInput>;

@@ -3,8 +3,8 @@
  * the program itself uses.
  */
 import { commandBodies } from "../../../packages/agent/src/rpc/codec/command.ts";
-import { apiRoutes } from "../../../packages/gateway/src/http/http-app.ts";
-import { openApiDocument } from "../../../packages/gateway/src/http/openapi.ts";
+import { apiRoutes } from "../../../packages/gateway/src/http/server/http-app.ts";
+import { openApiDocument } from "../../../packages/gateway/src/http/server/openapi.ts";
 import { markdownTable } from "./markdown-table.ts";
 
 /** A JSON schema, as far as the page shows it. */

@@ -9,11 +9,11 @@
  */
 import { eventBytes, type Member } from "@x/serf";
 import { BoundedQueue } from "@x/swim/queue/internal";
-import type { EventOrLoss } from "../agent-event.ts";
+import type { EventOrLoss } from "../events/agent-event.ts";
 import { matchesFilter } from "../formats/event-filter.ts";
 import { shownName } from "../log/log-line.ts";
 import type { LogLevel } from "../log/log-level.ts";
-import type { ShellOutcome } from "../shell.ts";
+import type { ShellOutcome } from "../shell/shell.ts";
 import { AnswerOrder, type AnswerTurn } from "./answer-order.ts";
 import type { HandlerSpec } from "./handler-spec.ts";
 import type { Environment } from "./rpc-environment.ts";

@@ -4,7 +4,7 @@
  * Source: agent specification §6.
  */
 import type { Member } from "@x/serf";
-import type { EventOrLoss } from "../agent-event.ts";
+import type { EventOrLoss } from "../events/agent-event.ts";
 
 /** A variable ends at a NUL, so all NULs are removed. */
 function withoutNul(text: string): string {

@@ -3,7 +3,7 @@
  *
  * Source: agent specification §6.
  */
-import type { EventOrLoss } from "../agent-event.ts";
+import type { EventOrLoss } from "../events/agent-event.ts";
 import { encodeName } from "@x/swim/wire";
 
 /**

@@ -3,7 +3,7 @@
  *
  * Source: agent specification §6.
  */
-import { runShell, type ShellOutcome, type ShellRun } from "../shell.ts";
+import { runShell, type ShellOutcome, type ShellRun } from "../shell/shell.ts";
 import type { Environment } from "./rpc-environment.ts";
 
 /** Only the last bytes of a script's output are kept, up to this number. */

@@ -1,6 +1,6 @@
 /** What a program can ask of an agent about the instances of that agent's own member. */
 import type { AnnouncedState, CheckState, InstanceFields } from "@x/serf/services";
-import type { ServiceInput } from "../service-entry.ts";
+import type { ServiceInput } from "../formats/service-entry.ts";
 
 /** Why a call has failed. The list may grow. */
 export type ServiceErrorCode =

@@ -16,7 +16,7 @@ import {
   ServiceError,
   type Warned,
 } from "../rpc/service-calls.ts";
-import type { ServiceInput } from "../service-entry.ts";
+import type { ServiceInput } from "../formats/service-entry.ts";
 import type { AskCluster } from "../services/check-query.ts";
 import { instancesInTags, restartWarnings, SURVIVES_KEY } from "../tag-drains.ts";
 import type { OwnServices } from "./own-services.ts";

@@ -1,7 +1,7 @@
 /** The address that a member will announce. Its checks need it before the member has started. */
 import { SwimError } from "@x/swim";
 import { advertisedAddress } from "@x/swim/node";
-import type { AgentNetwork } from "../agent-network.ts";
+import type { AgentNetwork } from "../config/agent-network.ts";
 
 export function futureAddress({ bind, advertise }: AgentNetwork): string {
   try {

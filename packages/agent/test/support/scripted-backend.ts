@@ -2,7 +2,7 @@ import type { Member, QueryEvent, Tags } from "@x/serf";
 import type { KeyOutcome, QueryAnswer, RunningQuery } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
 import type { LogLevel } from "../../src/log/log-level.ts";
-import type { AgentEvent } from "../../src/agent-event.ts";
+import type { AgentEvent } from "../../src/events/agent-event.ts";
 import type {
   BackendKeys,
   BackendQuery,

@@ -24,7 +24,7 @@ import {
   type ReloadableHttpServer,
   type ServedApp,
   serveHttp,
-} from "../http/http-server.ts";
+} from "../http/server/http-server.ts";
 import { HttpProblem } from "../http/problem.ts";
 import { parseJson, readBody } from "../http/request-input.ts";
 import { parseTarget, RouteTable } from "../http/request-target.ts";

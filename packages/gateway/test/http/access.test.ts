@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { RequestHeaders } from "../../src/http/exchange.ts";
-import { apiRoutes, HttpApp } from "../../src/http/http-app.ts";
+import { apiRoutes, HttpApp } from "../../src/http/server/http-app.ts";
 import type { HttpGateOptions } from "../../src/http/http-gate.ts";
 import { DescribedApi } from "../support/described-api.ts";
 import { member } from "../support/members.ts";

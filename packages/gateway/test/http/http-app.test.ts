@@ -1,7 +1,7 @@
 import { RpcError } from "@x/agent/rpc-client";
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { beforeEach, describe, expect, it } from "vitest";
-import { HttpApp } from "../../src/http/http-app.ts";
+import { HttpApp } from "../../src/http/server/http-app.ts";
 import type { HttpGateOptions } from "../../src/http/http-gate.ts";
 import { eventFilter } from "../../src/http/routes/events.ts";
 import { DescribedApi } from "../support/described-api.ts";

@@ -1,7 +1,7 @@
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { setTimeout as delay } from "node:timers/promises";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { startHttpServer } from "../../src/http/http-server.ts";
+import { startHttpServer } from "../../src/http/server/http-server.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 import { serve, soon } from "../support/served-agent.ts";

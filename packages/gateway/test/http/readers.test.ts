@@ -1,5 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
-import { HttpApp } from "../../src/http/http-app.ts";
+import { HttpApp } from "../../src/http/server/http-app.ts";
 import { DescribedApi } from "../support/described-api.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 import { serve, soon } from "../support/served-agent.ts";

@@ -1,6 +1,6 @@
 import { beforeEach, describe, expect, it } from "vitest";
 import type { GatewayAgent } from "../../src/agent/gateway-agent.ts";
-import { HttpApp } from "../../src/http/http-app.ts";
+import { HttpApp } from "../../src/http/server/http-app.ts";
 import { DescribedApi } from "../support/described-api.ts";
 import { member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bundledUiFiles } from "../../src/http/ui-files.ts";
+import { bundledUiFiles } from "../../src/http/server/ui-files.ts";
 
 describe("a dashboard that is part of the program", () => {
   const files = bundledUiFiles({ "index.html": "<p>Zürich</p>", "dashboard.js": "start()" });

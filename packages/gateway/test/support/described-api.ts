@@ -1,7 +1,7 @@
 import { Ajv2020 } from "ajv/dist/2020.js";
 import { Readable } from "node:stream";
 import type { RequestHeaders } from "../../src/http/exchange.ts";
-import type { HttpApp } from "../../src/http/http-app.ts";
+import type { HttpApp } from "../../src/http/server/http-app.ts";
 
 interface Content {
   readonly schema: object;

@@ -4,7 +4,7 @@ import {
   type HttpServerOptions,
   type ReloadableHttpServer,
   startHttpServer,
-} from "../../src/http/http-server.ts";
+} from "../../src/http/server/http-server.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
 import { member } from "./members.ts";
 import { ScriptedAgent } from "./scripted-agent.ts";

@@ -10,13 +10,13 @@
 // A member.
 export { startSwim, type StartSwimOptions } from "./start-swim.ts";
 export { RunningSwim, type Cancellable, type Target, type Timed } from "./running-swim.ts";
-export type { Overflow, SubscribeOptions } from "./event-buffer.ts";
-export type { LoopDelay } from "./loop-delay.ts";
-export type { Clock } from "./clock.ts";
+export type { Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
+export type { LoopDelay } from "./driver/loop-delay.ts";
+export type { Clock } from "./runtime/clock.ts";
 export { endpointText } from "../address.ts";
 
 // Finding a cluster.
-export type { FindAddresses, RetryJoinOptions } from "./retry-join.ts";
+export type { FindAddresses, RetryJoinOptions } from "./joining/retry-join.ts";
 export type { AddressOutcome, AddressOutcomeKind } from "./joining/address-outcome.ts";
 
 // Carrying its traffic.
@@ -25,8 +25,8 @@ export type {
   TransportHandler,
   TransportReport,
   TransportSimulation,
-} from "./transport.ts";
-export { SocketTransport, type SocketTransportOptions } from "./socket-transport.ts";
-export { defaultTcpStreamLimits, type TcpStreamLimits } from "./tcp-streams.ts";
+} from "./transport/transport.ts";
+export { SocketTransport, type SocketTransportOptions } from "./transport/socket-transport.ts";
+export { defaultTcpStreamLimits, type TcpStreamLimits } from "./transport/tcp-streams.ts";
 
 export * from "./released-internals.ts";

@@ -7,16 +7,21 @@ export {
   whereFound,
   type AdvertisedAddressOptions,
   type WhereFound,
-} from "./advertised-address.ts";
-export { nodeAead, prepareAead } from "./aes-gcm.ts";
+} from "./addresses/advertised-address.ts";
+export { nodeAead, prepareAead } from "./runtime/aes-gcm.ts";
 export { isMalformedIpv4 } from "../address.ts";
-export { parseBindAddress, type BindAddress } from "./bind-address.ts";
-export { decodeText, type DecodedText } from "./decode-text.ts";
-export { EventBuffer } from "./event-buffer.ts";
-export { lookupHost, malformedIpv4Advice } from "./host-lookup.ts";
-export { longDelay, startLongTimer, type LongTimer, type LongTimerOptions } from "./long-timer.ts";
-export { NodeDriver, type DriverListener } from "./node-driver.ts";
-export { PendingCalls } from "./pending-calls.ts";
-export type { InterfaceAddress } from "./private-address.ts";
-export { fillRandom } from "./random-pool.ts";
-export { resolveJoinAddress, type ResolveOptions } from "./resolve-join-address.ts";
+export { parseBindAddress, type BindAddress } from "./addresses/bind-address.ts";
+export { decodeText, type DecodedText } from "./runtime/decode-text.ts";
+export { EventBuffer } from "./driver/event-buffer.ts";
+export { lookupHost, malformedIpv4Advice } from "./lookup/host-lookup.ts";
+export {
+  longDelay,
+  startLongTimer,
+  type LongTimer,
+  type LongTimerOptions,
+} from "./runtime/long-timer.ts";
+export { NodeDriver, type DriverListener } from "./driver/node-driver.ts";
+export { PendingCalls } from "./driver/pending-calls.ts";
+export type { InterfaceAddress } from "./addresses/private-address.ts";
+export { fillRandom } from "./runtime/random-pool.ts";
+export { resolveJoinAddress, type ResolveOptions } from "./lookup/resolve-join-address.ts";

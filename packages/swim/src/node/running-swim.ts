@@ -23,18 +23,18 @@ import type { PingOutcome, Recipient } from "../calls/direct-messages.ts";
 import type { Swim } from "../swim.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import type { SwimReport } from "../swim-report.ts";
-import type { Clock } from "./clock.ts";
-import { ClusterWait } from "./cluster-wait.ts";
+import type { Clock } from "./runtime/clock.ts";
+import { ClusterWait } from "./joining/cluster-wait.ts";
 import {
   type AddressOutcome,
   addressOutcomes,
   unresolvedOutcome,
 } from "./joining/address-outcome.ts";
-import type { EventBuffer, Overflow, SubscribeOptions } from "./event-buffer.ts";
-import type { JoinResolver } from "./join-resolver.ts";
-import type { LoopDelay } from "./loop-delay.ts";
-import type { NodeDriver } from "./node-driver.ts";
-import { PendingCalls } from "./pending-calls.ts";
+import type { EventBuffer, Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
+import type { JoinResolver } from "./lookup/join-resolver.ts";
+import type { LoopDelay } from "./driver/loop-delay.ts";
+import type { NodeDriver } from "./driver/node-driver.ts";
+import { PendingCalls } from "./driver/pending-calls.ts";
 
 export interface Cancellable {
   readonly signal?: AbortSignal;

@@ -2,9 +2,9 @@
 import type { Endpoint } from "../endpoint.ts";
 import { addressKey } from "./joining/address-outcome.ts";
 import type { FirstAttempts, SearchingMember } from "./joining/join-search.ts";
-import { type RetryJoinSetup, startRetryJoin } from "./retry-join.ts";
+import { type RetryJoinSetup, startRetryJoin } from "./joining/retry-join.ts";
 import type { RunningSwim } from "./running-swim.ts";
-import type { Transport } from "./transport.ts";
+import type { Transport } from "./transport/transport.ts";
 
 /** How many addresses of members that left are remembered; the latest ones. */
 const LEFT_ADDRESS_LIMIT = 1_024;

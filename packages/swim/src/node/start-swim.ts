@@ -18,26 +18,26 @@ import type { SwimEvent } from "../swim-event.ts";
 import { resolveSwimOptions } from "../option-defaults.ts";
 import type { SwimOptions, SwimOptionsInput } from "../swim-options.ts";
 import type { SwimReport } from "../swim-report.ts";
-import { whereFound } from "./advertised-address.ts";
-import { nodeAead } from "./aes-gcm.ts";
-import { parseBindAddress } from "./bind-address.ts";
-import { systemClock } from "./clock.ts";
-import { ClusterWait } from "./cluster-wait.ts";
-import { EventBuffer } from "./event-buffer.ts";
-import { joinResolver } from "./join-resolver.ts";
-import { NodeDriver, type DriverListener } from "./node-driver.ts";
-import { fillRandom } from "./random-pool.ts";
+import { whereFound } from "./addresses/advertised-address.ts";
+import { nodeAead } from "./runtime/aes-gcm.ts";
+import { parseBindAddress } from "./addresses/bind-address.ts";
+import { systemClock } from "./runtime/clock.ts";
+import { ClusterWait } from "./joining/cluster-wait.ts";
+import { EventBuffer } from "./driver/event-buffer.ts";
+import { joinResolver } from "./lookup/join-resolver.ts";
+import { NodeDriver, type DriverListener } from "./driver/node-driver.ts";
+import { fillRandom } from "./runtime/random-pool.ts";
 import { RunningSwim } from "./running-swim.ts";
 import {
   checkRetryJoin,
   hasRetryJoin,
   retryJoinKinds,
   type RetryJoinOptions,
-} from "./retry-join.ts";
+} from "./joining/retry-join.ts";
 import { startSwimRetryJoin } from "./searching-swim.ts";
-import { SocketTransport } from "./socket-transport.ts";
+import { SocketTransport } from "./transport/socket-transport.ts";
 import { endpointText } from "../address.ts";
-import type { Transport, TransportReport } from "./transport.ts";
+import type { Transport, TransportReport } from "./transport/transport.ts";
 
 /** All options of the protocol, and where to listen. All are optional. */
 export interface StartSwimOptions

@@ -4,14 +4,14 @@ import {
   advertisedAddress,
   mustNameSource,
   whereFound,
-} from "../../src/node/advertised-address.ts";
-import { parseBindAddress } from "../../src/node/bind-address.ts";
+} from "../../src/node/addresses/advertised-address.ts";
+import { parseBindAddress } from "../../src/node/addresses/bind-address.ts";
 import {
   defaultRouteInterface,
   machineAddresses,
   routeCommandInterface,
   type InterfaceAddress,
-} from "../../src/node/private-address.ts";
+} from "../../src/node/addresses/private-address.ts";
 
 const on = (interfaceName: string, address: string, prefixBits: number): InterfaceAddress => ({
   interfaceName,

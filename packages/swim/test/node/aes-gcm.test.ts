@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { nodeAead, prepareAead } from "../../src/node/aes-gcm.ts";
+import { nodeAead, prepareAead } from "../../src/node/runtime/aes-gcm.ts";
 
 const nonce = new Uint8Array(12).fill(3);
 const bytes: fc.Arbitrary<Uint8Array> = fc.uint8Array({ maxLength: 200 });

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { isCoreFault } from "../../src/node/core-fault.ts";
-import { NodeDriver } from "../../src/node/node-driver.ts";
+import { isCoreFault } from "../../src/node/driver/core-fault.ts";
+import { NodeDriver } from "../../src/node/driver/node-driver.ts";
 import { HandTransport } from "./support/hand-transport.ts";
 import { ToyCore } from "./support/toy-core.ts";
 

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { EventBuffer, type Overflow } from "../../src/node/event-buffer.ts";
+import { EventBuffer, type Overflow } from "../../src/node/driver/event-buffer.ts";
 
 type Item = number | Overflow;
 

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { isMalformedIpv4 } from "../../src/address.ts";
-import { ipv4First, lookupHost } from "../../src/node/host-lookup.ts";
+import { ipv4First, lookupHost } from "../../src/node/lookup/host-lookup.ts";
 
 describe("ipv4First", () => {
   it("puts 127.0.0.1 before ::1, as people mean localhost, and keeps the order otherwise", () => {

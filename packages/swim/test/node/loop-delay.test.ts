@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { LoopDelayMeter } from "../../src/node/loop-delay.ts";
+import { LoopDelayMeter } from "../../src/node/driver/loop-delay.ts";
 
 describe("LoopDelayMeter", () => {
   it("knows nothing at first", () => {

@@ -1,9 +1,9 @@
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryTransport, type MemoryNetwork } from "../../examples/memory-transport.ts";
 import { InvariantError } from "../../src/errors.ts";
-import { NodeDriver, type DriverListener } from "../../src/node/node-driver.ts";
-import { SocketTransport } from "../../src/node/socket-transport.ts";
-import type { TransportReport } from "../../src/node/transport.ts";
+import { NodeDriver, type DriverListener } from "../../src/node/driver/node-driver.ts";
+import { SocketTransport } from "../../src/node/transport/socket-transport.ts";
+import type { TransportReport } from "../../src/node/transport/transport.ts";
 import { HandTransport } from "./support/hand-transport.ts";
 import { ToyCore } from "./support/toy-core.ts";
 import { turns, until } from "./support/until.ts";

@@ -1,11 +1,14 @@
 import { describe, expect, it } from "vitest";
 import { advertisedAddress, startSwim } from "@x/swim/node";
-import { parseIfconfigAddresses, parseIpAddresses } from "../../src/node/idle-addresses.ts";
+import {
+  parseIfconfigAddresses,
+  parseIpAddresses,
+} from "../../src/node/addresses/idle-addresses.ts";
 import {
   choosePublicAddress,
   defaultIpv6RouteInterface,
   temporaryAddresses,
-} from "../../src/node/private-address.ts";
+} from "../../src/node/addresses/private-address.ts";
 
 const on = (interfaceName: string, address: string) => ({ interfaceName, address, prefixBits: 64 });
 

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { PendingCalls } from "../../src/node/pending-calls.ts";
+import { PendingCalls } from "../../src/node/driver/pending-calls.ts";
 
 describe("PendingCalls", () => {
   it("ends by the first answer, at once or later", async () => {

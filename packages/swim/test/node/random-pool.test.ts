@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { fillRandom } from "../../src/node/random-pool.ts";
+import { fillRandom } from "../../src/node/runtime/random-pool.ts";
 
 describe("fillRandom", () => {
   it("uses every byte only once, so that no nonce is used twice", () => {

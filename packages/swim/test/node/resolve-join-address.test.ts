@@ -3,8 +3,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { SwimError } from "../../src/errors.ts";
-import { resolveJoinAddress, type ResolveOptions } from "../../src/node/resolve-join-address.ts";
-import { firstNameServer } from "../../src/node/resolver-file.ts";
+import {
+  resolveJoinAddress,
+  type ResolveOptions,
+} from "../../src/node/lookup/resolve-join-address.ts";
+import { firstNameServer } from "../../src/node/lookup/resolver-file.ts";
 import type { JoinTarget } from "../../src/exchange/join.ts";
 import { A, AAAA, CNAME, FakeDnsServer, type Answer } from "./support/dns-server.ts";
 import { until } from "./support/until.ts";

@@ -9,7 +9,7 @@ import { endpointText } from "../../src/address.ts";
 import type { RunningSwim } from "../../src/node/running-swim.ts";
 import { startSwim, type StartSwimOptions } from "../../src/node/start-swim.ts";
 import type { SwimEvent } from "../../src/swim-event.ts";
-import type { Overflow } from "../../src/node/event-buffer.ts";
+import type { Overflow } from "../../src/node/driver/event-buffer.ts";
 import { until } from "./support/until.ts";
 
 /** The local profile, ten times as fast: a crash is known within a second. */

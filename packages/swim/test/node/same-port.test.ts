@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { bindSamePort, type SamePortOptions } from "../../src/node/same-port.ts";
+import { bindSamePort, type SamePortOptions } from "../../src/node/transport/same-port.ts";
 
 /** Sockets of a machine on which the second protocol's ports are taken a number of times. */
 function machine(takenTimes: number, code = "EADDRINUSE") {

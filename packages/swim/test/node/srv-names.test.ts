@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { parseResolverFile, searchedNames } from "../../src/node/resolver-file.ts";
+import { parseResolverFile, searchedNames } from "../../src/node/lookup/resolver-file.ts";
 
 describe("the names that an SRV lookup asks for (resolv.conf(5))", () => {
   const pod =

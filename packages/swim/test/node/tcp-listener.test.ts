@@ -1,7 +1,7 @@
 import { once } from "node:events";
 import { connect, createServer, type Server } from "node:net";
 import { describe, expect, it } from "vitest";
-import { TcpListener } from "../../src/node/tcp-listener.ts";
+import { TcpListener } from "../../src/node/transport/tcp-listener.ts";
 import { until } from "./support/until.ts";
 
 describe("TcpListener", () => {

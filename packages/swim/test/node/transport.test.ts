@@ -1,7 +1,7 @@
 import { networkInterfaces } from "node:os";
 import { describe } from "vitest";
 import { MemoryTransport, type MemoryNetwork } from "../../examples/memory-transport.ts";
-import { SocketTransport } from "../../src/node/socket-transport.ts";
+import { SocketTransport } from "../../src/node/transport/socket-transport.ts";
 import { createTestNetwork } from "../../src/node/testing/index.ts";
 import type { Endpoint } from "../../src/core/protocol-core.ts";
 import { describeTransport } from "./support/transport-suite.ts";

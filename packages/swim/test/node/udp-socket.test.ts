@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { enlargeReceiveBuffer } from "../../src/node/udp-socket.ts";
+import { enlargeReceiveBuffer } from "../../src/node/transport/udp-socket.ts";
 
 describe("enlargeReceiveBuffer", () => {
   it("halves what it asks for until the system accepts it (§14)", () => {

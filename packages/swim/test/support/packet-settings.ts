@@ -1,6 +1,6 @@
 /** Settings of a member for tests: plain unless told otherwise. */
 import { Keyring } from "../../src/keyring.ts";
-import { nodeAead } from "../../src/node/aes-gcm.ts";
+import { nodeAead } from "../../src/node/runtime/aes-gcm.ts";
 import { encodeName } from "../../src/wire/utf8.ts";
 import { defaultWireLimits, type WireLimits } from "../../src/wire/wire-limits.ts";
 import type { PacketSettings } from "../../src/wire/packet.ts";

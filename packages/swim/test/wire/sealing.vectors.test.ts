@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { Keyring } from "../../src/keyring.ts";
-import { nodeAead } from "../../src/node/aes-gcm.ts";
+import { nodeAead } from "../../src/node/runtime/aes-gcm.ts";
 import { maxSealOverheadBytes, open, seal, sealedBytes } from "../../src/wire/sealing.ts";
 import { WireError } from "../../src/wire/errors.ts";
 import { hex, readVectors, unhex } from "../support/vectors.ts";

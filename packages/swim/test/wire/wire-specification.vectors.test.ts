@@ -1,7 +1,7 @@
 /** The vectors printed in the wire specification itself (§14), which current reference members produce or accept. */
 import { describe, expect, it } from "vitest";
 import { Keyring } from "../../src/keyring.ts";
-import { nodeAead } from "../../src/node/aes-gcm.ts";
+import { nodeAead } from "../../src/node/runtime/aes-gcm.ts";
 import { compressEnvelope } from "../../src/wire/compression.ts";
 import type { DatagramMessage } from "../../src/wire/message.ts";
 import { decodeMessage, encodeMessage } from "../../src/wire/message-codec.ts";

@@ -4,7 +4,7 @@
  */
 import { RpcError } from "../../../../packages/agent/src/rpc/client/rpc-error.ts";
 import { filterMembers } from "../../../../packages/gateway/src/agent/member-filter.ts";
-import { apiRoutes } from "../../../../packages/gateway/src/http/http-app.ts";
+import { apiRoutes } from "../../../../packages/gateway/src/http/server/http-app.ts";
 import { problemAnswer } from "../../../../packages/gateway/src/http/exchange.ts";
 import { HttpProblem } from "../../../../packages/gateway/src/http/problem.ts";
 import { streamFormat } from "../../../../packages/gateway/src/http/record-stream.ts";

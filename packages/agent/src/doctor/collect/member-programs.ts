@@ -1,6 +1,6 @@
 /** Asks the members which program they run. `../version-query.ts` has the other side. */
 import type { RpcAnswer } from "../../rpc/client/client-records.ts";
-import { VERSION_QUERY, type VersionAnswer } from "../../version-query.ts";
+import { VERSION_QUERY, type VersionAnswer } from "../../telemetry/version-query.ts";
 
 /** What a member has said about itself. All texts come from that member. */
 export interface MemberProgram {

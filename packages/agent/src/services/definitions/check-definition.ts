@@ -5,7 +5,7 @@
  */
 import { type CheckState, readPort } from "@x/serf/services";
 import { AddressError, splitHostPort } from "../../formats/host-port.ts";
-import { shellWord } from "../../shell.ts";
+import { shellWord } from "../../shell/shell.ts";
 import {
   EntryFields,
   isObject,

@@ -8,7 +8,7 @@ import {
 } from "@x/serf/services";
 import { withoutBrackets } from "@x/swim/address";
 import { findById, wordOf } from "../../drain-targets.ts";
-import type { ServiceInput } from "../../service-entry.ts";
+import type { ServiceInput } from "../../formats/service-entry.ts";
 import { type CheckDefinition, readCheck } from "./check-definition.ts";
 import { EntryFields, isObject, isUnset, type KnownKeys } from "./entry-fields.ts";
 

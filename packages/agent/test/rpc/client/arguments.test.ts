@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { resolveNetwork } from "../../../src/agent-network.ts";
+import { resolveNetwork } from "../../../src/config/agent-network.ts";
 import { defaultAgentConfig } from "../../../src/config/config-keys.ts";
 import { loadConfig } from "../../../src/config/load-config.ts";
 import { connectRpc, type RpcClient } from "../../../src/rpc/client/index.ts";

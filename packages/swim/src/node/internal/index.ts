@@ -6,30 +6,35 @@
  */
 
 // Driving a core.
-export { systemClock } from "../clock.ts";
-export { isCoreFault } from "../core-fault.ts";
-export { errorCode, isError, messageOf } from "../thrown.ts";
+export { systemClock } from "../runtime/clock.ts";
+export { isCoreFault } from "../driver/core-fault.ts";
+export { errorCode, isError, messageOf } from "../runtime/thrown.ts";
 
 // Finding a cluster.
 export { addressOutcomes, unresolvedOutcome } from "../joining/address-outcome.ts";
-export { ClusterWait } from "../cluster-wait.ts";
-export { configuredAddresses } from "../idle-addresses.ts";
+export { ClusterWait } from "../joining/cluster-wait.ts";
+export { configuredAddresses } from "../addresses/idle-addresses.ts";
 export { repeatJoin, type AttemptStep } from "../joining/join-attempts.ts";
-export { joinResolver } from "../join-resolver.ts";
+export { joinResolver } from "../lookup/join-resolver.ts";
 export {
   type FirstAttempts,
   JoinSearch,
   type JoinList,
   type SearchingMember,
 } from "../joining/join-search.ts";
-export { checkRetryJoin, hasRetryJoin, retryJoinKinds, startRetryJoin } from "../retry-join.ts";
+export {
+  checkRetryJoin,
+  hasRetryJoin,
+  retryJoinKinds,
+  startRetryJoin,
+} from "../joining/retry-join.ts";
 export { swimOptionNames } from "../../option-defaults.ts";
-export { ipv4First, lookupHost } from "../host-lookup.ts";
-export { readResolverFile, searchedNames } from "../resolver-file.ts";
-export { lookupSrv } from "../srv-lookup.ts";
+export { ipv4First, lookupHost } from "../lookup/host-lookup.ts";
+export { readResolverFile, searchedNames } from "../lookup/resolver-file.ts";
+export { lookupSrv } from "../lookup/srv-lookup.ts";
 
 // Servers that answer only senders nearby.
-export { AttachedNetworks } from "../attached-networks.ts";
+export { AttachedNetworks } from "../addresses/attached-networks.ts";
 
 // Running another kind of member in a thread.
 export { MemberThread, type ThreadOptions } from "../thread/member-thread.ts";

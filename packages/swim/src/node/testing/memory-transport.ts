@@ -1,8 +1,8 @@
 /** The sockets of one process on a test network. */
 import type { Endpoint, StreamEvent, StreamFailure, StreamId } from "../../core/protocol-core.ts";
-import type { Clock } from "../clock.ts";
-import type { LongTimer } from "../long-timer.ts";
-import type { Transport, TransportHandler, TransportSimulation } from "../transport.ts";
+import type { Clock } from "../runtime/clock.ts";
+import type { LongTimer } from "../runtime/long-timer.ts";
+import type { Transport, TransportHandler, TransportSimulation } from "../transport/transport.ts";
 
 /** What a transport needs of its network. Hosts are named by their addresses. */
 export interface Wires extends TransportSimulation {

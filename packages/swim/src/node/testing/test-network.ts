@@ -10,8 +10,8 @@ import { parseJoinAddress } from "../../calls/address-syntax.ts";
 import { argumentKinds, checkArgument, checkOptions, shownValue } from "../../core/arguments.ts";
 import { SwimError } from "../../errors.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
-import type { Clock } from "../clock.ts";
-import type { Transport } from "../transport.ts";
+import type { Clock } from "../runtime/clock.ts";
+import type { Transport } from "../transport/transport.ts";
 import { MemoryTransport, type Wires } from "./memory-transport.ts";
 import { VirtualClock } from "./virtual-clock.ts";
 

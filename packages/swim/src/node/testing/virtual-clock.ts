@@ -1,8 +1,8 @@
 /** A time that stands still until a test moves it. What is due now happens without that. */
 import * as timers from "node:timers";
 import { TimerTable } from "../../core/timer-table.ts";
-import type { Clock } from "../clock.ts";
-import type { LongTimer } from "../long-timer.ts";
+import type { Clock } from "../runtime/clock.ts";
+import type { LongTimer } from "../runtime/long-timer.ts";
 
 /** Taken at once, so that the fake timers of a test runner do not stop the network. */
 const { setImmediate, setTimeout } = timers;

@@ -9,7 +9,7 @@ import { MessageChannel, receiveMessageOnPort, Worker } from "node:worker_thread
 import { argumentKinds, shownValue } from "../../core/arguments.ts";
 import { InvariantError, SwimError } from "../../errors.ts";
 import { KeyringError } from "../../keyring.ts";
-import { PendingCalls } from "../pending-calls.ts";
+import { PendingCalls } from "../driver/pending-calls.ts";
 import {
   Backlog,
   CallState,

@@ -1,7 +1,7 @@
 /** The code of the thread that `startSwimThread` starts. The build turns it into `#thread-code`. */
 import { Keyring } from "../../keyring.ts";
 import type { SwimEvent } from "../../swim-event.ts";
-import type { Overflow } from "../event-buffer.ts";
+import type { Overflow } from "../driver/event-buffer.ts";
 import type { RunningSwim } from "../running-swim.ts";
 import { startSwim, type StartSwimOptions } from "../start-swim.ts";
 import { serveProgram } from "./serve-program.ts";

@@ -5,7 +5,7 @@
  * later as a notice. The thread never blocks for the program: it calls back with notices.
  */
 import type { MessagePort } from "node:worker_threads";
-import { isError } from "../thrown.ts";
+import { isError } from "../runtime/thrown.ts";
 
 /** What a thread gets when it starts. */
 export interface ThreadData {

@@ -1,5 +1,5 @@
 /** A transport without a network. The test calls the handler itself. */
-import type { Transport, TransportHandler } from "../../../src/node/transport.ts";
+import type { Transport, TransportHandler } from "../../../src/node/transport/transport.ts";
 
 export class HandTransport implements Transport {
   readonly localEndpoint = { address: "192.0.2.77", port: 77 };

@@ -5,7 +5,11 @@ import type {
   StreamEvent,
   StreamId,
 } from "../../../src/core/protocol-core.ts";
-import type { Transport, TransportHandler, TransportReport } from "../../../src/node/transport.ts";
+import type {
+  Transport,
+  TransportHandler,
+  TransportReport,
+} from "../../../src/node/transport/transport.ts";
 import { until } from "./until.ts";
 
 export class Recorder implements TransportHandler {

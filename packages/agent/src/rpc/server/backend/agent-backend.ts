@@ -3,7 +3,7 @@
  *
  * Source: RPC specification §5.1 (rules and texts), agent specification §4 (log lines).
  */
-import type { AgentEventHandler, LossEvent } from "../../../agent-event.ts";
+import type { AgentEventHandler, LossEvent } from "../../../events/agent-event.ts";
 import { SerfError, type QueryEvent, type Tags } from "@x/serf";
 import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
 import type { AddressOutcome } from "@x/swim/node";
@@ -24,7 +24,7 @@ import type {
   RpcBackend,
   Unsubscribe,
 } from "./rpc-backend.ts";
-import type { EventFanout } from "../../../event-fanout.ts";
+import type { EventFanout } from "../../../events/event-fanout.ts";
 import type { Readiness } from "../../../readiness.ts";
 import type { ServiceCalls } from "../../service-calls.ts";
 import type { Metrics } from "../../../telemetry/metrics.ts";

@@ -8,7 +8,7 @@
 import type { Member, QueryEvent, Tags } from "@x/serf";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
-import type { AgentEventHandler, LossEvent } from "../../../agent-event.ts";
+import type { AgentEventHandler, LossEvent } from "../../../events/agent-event.ts";
 import type { LogLevel } from "../../../log/log-level.ts";
 import type { Readiness } from "../../../readiness.ts";
 import type { ServiceCalls } from "../../service-calls.ts";

@@ -2,7 +2,7 @@
 import { JsonError, readJson } from "@x/serf/node";
 import type { CheckState } from "@x/serf/services";
 import { type ServiceCalls, ServiceError } from "../../service-calls.ts";
-import type { ServiceInput } from "../../../service-entry.ts";
+import type { ServiceInput } from "../../../formats/service-entry.ts";
 import type { Request, ResponseBody, ServiceCommand } from "../../codec/command.ts";
 import { UNSUPPORTED_COMMAND } from "../../codec/command.ts";
 

@@ -8,7 +8,7 @@ import { createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
 import { joinHostPort, unmappedAddress } from "@x/swim/address";
-import type { EventOrLoss } from "../../../agent-event.ts";
+import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { AuthGate } from "./auth-gate.ts";
 import { ClientLink } from "./client-link.ts";
 import { StatsBody } from "../requests/stats-body.ts";

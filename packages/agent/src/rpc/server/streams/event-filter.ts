@@ -1,5 +1,5 @@
 /** Selects the events of a stream. Source: RPC specification §6. */
-import type { EventOrLoss } from "../../../agent-event.ts";
+import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { isValidFilter, matchesFilter, parseEventFilters } from "../../../formats/event-filter.ts";
 
 /**

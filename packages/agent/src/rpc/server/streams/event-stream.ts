@@ -12,7 +12,7 @@ import { recordCodecs } from "../../codec/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
 import type { PendingQueries } from "./pending-queries.ts";
-import type { EventOrLoss } from "../../../agent-event.ts";
+import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { toWireMember, toWirePayload } from "../requests/wire-records.ts";
 
 /** The most bytes of events that wait in one stream. It matters for queries, which may have 64 KiB each. */

@@ -5,7 +5,7 @@ import {
   CLIENT_LINE_LIMIT,
   joinFailure,
 } from "../../../../src/rpc/server/backend/agent-backend.ts";
-import { EventFanout } from "../../../../src/event-fanout.ts";
+import { EventFanout } from "../../../../src/events/event-fanout.ts";
 import { AgentLog } from "../../../../src/log/agent-log.ts";
 import { Metrics } from "../../../../src/telemetry/metrics.ts";
 import { FakeSerf } from "../../../support/fake-serf.ts";

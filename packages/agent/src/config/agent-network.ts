@@ -1,0 +1,131 @@
+/**
+ * Resolves the configured addresses: where the agent binds, and which address it announces.
+ *
+ * Source: agent specification §1 (address forms, `-iface`), §2 (texts).
+ */
+import { existsSync } from "node:fs";
+import { isIP } from "node:net";
+import { networkInterfaces } from "node:os";
+import { argumentKinds, checkArgument } from "@x/swim";
+import { configuredAddresses } from "@x/swim/internal";
+import { lookupHost } from "@x/swim/node";
+import { isLinkLocal, withoutZone } from "@x/swim/address";
+import type { AgentConfig } from "./agent-config.ts";
+import { parsePort, splitHostOptionalPort } from "../formats/host-port.ts";
+
+/** A resolved address and port. */
+export interface ResolvedAddress {
+  /** IP text; IPv6 without brackets. */
+  readonly address: string;
+  readonly port: number;
+}
+
+/** The resolved addresses of an agent. */
+export interface AgentNetwork {
+  readonly bind: ResolvedAddress;
+  /** Absent = derived from the bind address. */
+  readonly advertise?: ResolvedAddress;
+  /** For the start output: the address that `-iface` has chosen. */
+  readonly notice?: string;
+}
+
+/** `message` is the line for the operator. */
+export class NetworkError extends Error {
+  override readonly name = "NetworkError";
+  /** The configuration value that caused the error. */
+  readonly field: keyof AgentConfig | undefined;
+
+  constructor(message?: string, options?: ErrorOptions & { readonly field?: keyof AgentConfig }) {
+    super(message, options);
+    this.field = options?.field;
+  }
+}
+
+const NO_INTERFACE = "route ip+net: no such network interface";
+
+/** @throws {NetworkError} in the reference's words. */
+export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork> {
+  checkArgument("config", config, argumentKinds.record);
+  for (const field of ["bind", "advertise", "interfaceName", "mdnsInterface"] as const) {
+    checkArgument(`config.${field}`, config[field], argumentKinds.text);
+  }
+  const own = config.interfaceName === "" ? [] : interfaceAddresses(config.interfaceName);
+  if (config.mdnsInterface !== "" && networkInterfaces()[config.mdnsInterface] === undefined) {
+    throw new NetworkError(`Invalid mDNS network interface: ${NO_INTERFACE}`, {
+      field: "mdnsInterface",
+    });
+  }
+  const bind = await resolve("bind", config.bind);
+  const advertise =
+    config.advertise === "" ? {} : { advertise: await resolve("advertise", config.advertise) };
+  if (config.interfaceName === "") return { bind, ...advertise };
+  return { ...bindToInterface(config.interfaceName, own, bind), ...advertise };
+}
+
+async function resolve(field: "bind" | "advertise", text: string): Promise<ResolvedAddress> {
+  try {
+    const { host, port } = splitHostOptionalPort(text);
+    const number = parsePort(port);
+    if (host === "") return { address: "0.0.0.0", port: number };
+    if (isIP(withoutZone(host)) !== 0) return { address: host, port: number };
+    return { address: await resolveHost(host), port: number };
+  } catch (error) {
+    throw new NetworkError(`Invalid ${field} address: ${(error as Error).message}`, {
+      cause: error,
+      field,
+    });
+  }
+}
+
+/** The first address of the name. IPv4 is preferred. */
+async function resolveHost(host: string): Promise<string> {
+  const [address] = await lookupHost(host).catch(() => []);
+  if (address === undefined) throw new Error(`lookup ${host}: no such host`);
+  return address;
+}
+
+function interfaceError(message: string): NetworkError {
+  return new NetworkError(message, { field: "interfaceName" });
+}
+
+/** The addresses of an interface, also if it has no link yet. */
+function interfaceAddresses(name: string): readonly string[] {
+  const found =
+    networkInterfaces()[name] ??
+    configuredAddresses().filter(({ interfaceName }) => interfaceName === name);
+  if (found.length === 0 && !existsSync(`/sys/class/net/${name}/ifindex`)) {
+    throw interfaceError(`Invalid network interface: ${NO_INTERFACE}`);
+  }
+  return found.map(({ address }) => address);
+}
+
+function isWildcard(address: string): boolean {
+  return address === "0.0.0.0" || address === "::";
+}
+
+/**
+ * For a wildcard bind address, takes the interface's first usable address. Any other bind address
+ * must belong to the interface.
+ */
+function bindToInterface(
+  name: string,
+  addresses: readonly string[],
+  bind: ResolvedAddress,
+): { bind: ResolvedAddress; notice: string } {
+  if (addresses.length === 0) throw interfaceError(`Interface '${name}' has no addresses`);
+  if (!isWildcard(bind.address)) {
+    // Addresses with a zone are listed without the zone.
+    if (!addresses.includes(withoutZone(bind.address))) {
+      throw interfaceError(`Interface '${name}' has no '${bind.address}' address`);
+    }
+    return { bind, notice: `Using interface '${name}' address '${bind.address}'` };
+  }
+  const address = addresses.find((candidate) => !isLinkLocal(candidate));
+  if (address === undefined) {
+    throw interfaceError(`Failed to find usable address for interface '${name}'`);
+  }
+  return {
+    bind: { address, port: bind.port },
+    notice: `Using interface '${name}' address '${address}'`,
+  };
+}

@@ -1,0 +1,88 @@
+/**
+ * Passes the events of an agent to all listeners, in order.
+ *
+ * Source: agent specification §4 (`Received event`), §5.
+ */
+import type { AgentEventHandler, EventOrLoss, LossEvent } from "./agent-event.ts";
+import type { LogLevel } from "../log/log-level.ts";
+import { LineLimit } from "../log/line-limit.ts";
+import { shownName } from "../log/log-line.ts";
+
+/**
+ * How many log lines about user events and queries may appear within `EVENT_WINDOW_MS`. Further ones
+ * are counted.
+ */
+export const EVENT_LINE_LIMIT = 500;
+/** The period of that limit, in milliseconds. */
+export const EVENT_WINDOW_MS = 10_000;
+
+/** `member-join`, `user-event: deploy`, `query: load`. */
+export function eventText(event: EventOrLoss): string {
+  if (event.kind === "user") return `user-event: ${shownName(event.name)}`;
+  return event.kind === "query" ? `query: ${shownName(event.name)}` : event.kind;
+}
+
+/** Listeners are called synchronously, in the order of their subscription, and must not throw. */
+export class EventFanout {
+  readonly #handlers = new Set<AgentEventHandler>();
+  readonly #lossHandlers = new Set<(event: LossEvent) => void>();
+  readonly #log: (level: LogLevel, text: () => string) => void;
+  readonly #nowMs: () => number;
+  readonly #limit = new LineLimit(EVENT_LINE_LIMIT, EVENT_WINDOW_MS);
+
+  #isClosed = false;
+
+  /** @param nowMs - monotonic milliseconds. */
+  constructor(
+    log: (level: LogLevel, text: () => string) => void,
+    nowMs: () => number = () => performance.now(),
+  ) {
+    this.#log = log;
+    this.#nowMs = nowMs;
+  }
+
+  /** @returns a function that ends the subscription. */
+  subscribe(handler: AgentEventHandler): () => void {
+    this.#handlers.add(handler);
+    return () => {
+      this.#handlers.delete(handler);
+    };
+  }
+
+  /** As `subscribe`, for user events that have not reached this member. */
+  subscribeLosses(handler: (event: LossEvent) => void): () => void {
+    this.#lossHandlers.add(handler);
+    return () => void this.#lossHandlers.delete(handler);
+  }
+
+  /** Events that come later are ignored. */
+  close(): void {
+    this.#isClosed = true;
+    this.#handlers.clear();
+  }
+
+  handle(event: EventOrLoss): void {
+    if (this.#isClosed) return;
+    // A loss has a log line of its own.
+    if (event.kind === "user-events-lost") {
+      for (const handler of this.#lossHandlers) handler(event);
+      return;
+    }
+    // On a network that loses packets every member hears of many suspicions, and most are wrong.
+    const isSuspicion = event.kind === "member-suspected" || event.kind === "suspicion-refuted";
+    const level = isSuspicion ? "DEBUG" : "INFO";
+    if (this.#mayLog(event)) this.#log(level, () => `Received event: ${eventText(event)}`);
+    for (const handler of this.#handlers) handler(event);
+  }
+
+  /**
+   * Members may send user events and queries at any rate, so their lines are limited. Member events
+   * are always logged.
+   */
+  #mayLog(event: EventOrLoss): boolean {
+    if (event.kind !== "user" && event.kind !== "query") return true;
+    return this.#limit.allows("event", this.#nowMs(), (count) => {
+      this.#log("INFO", () => `Received ${count} more events and queries`);
+    });
+  }
+}

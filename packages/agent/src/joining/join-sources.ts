@@ -1,0 +1,105 @@
+/**
+ * Finds the addresses for `retry_join`. The lookups are repeated for each attempt.
+ *
+ * An entry is one of these:
+ *
+ *     10.0.0.1:7946               an address; the port may be left out
+ *     serf.example.com            a name, whose addresses are all tried (a headless service)
+ *     _serf._tcp.example.com      a name with SRV records
+ *     file:/etc/serf/seeds        a file with addresses, separated by blanks or line breaks
+ *     exec:/usr/bin/find-seeds    a command that prints addresses in the same way
+ */
+import { resolve } from "node:path";
+import { errnoText, refuseSpecialFile } from "@x/serf/node";
+import { type JoinList, lookupSrv, unresolvedOutcome } from "@x/swim/internal";
+import { type AddressOutcome, decodeText } from "@x/swim/node";
+import { joinHostPort } from "@x/swim/address";
+import { readInputFile } from "../formats/input-file.ts";
+import { commandOutput } from "./join-command.ts";
+
+/**
+ * At most this many addresses of one entry are used. A few members are enough to find all others.
+ */
+export const ADDRESS_LIMIT = 100;
+/** A command that takes longer is stopped, and the attempt continues without it. */
+const COMMAND_TIMEOUT_MS = 30_000;
+/** The most bytes of a file, or of the output of a command. */
+export const SOURCE_LIMIT_BYTES = 1_048_576;
+
+/** No address has more characters: a member's name, a host name, a port, and the marks between them. */
+const LONGEST_ADDRESS = 255 + 253 + 5 + 2;
+
+/** What lookups need from the system. */
+export interface JoinSourceOptions {
+  /** Absent = the system's resolver. */
+  readonly resolveSrv?: (
+    name: string,
+  ) => Promise<readonly { readonly name: string; readonly port: number }[]>;
+  /** Ends a command that still runs. */
+  readonly signal?: AbortSignal;
+  /** Returns numbers in [0, 1). Absent = `Math.random`. */
+  readonly random?: () => number;
+}
+
+/** Only with a path: `file:7946` is a host called `file`. */
+const SOURCE_PATTERN = /^(file|exec):(?!\d*$)(.+)$/s;
+
+/** Finds the current addresses. Never rejects: an entry whose lookup fails is in `unresolved`. */
+export async function readJoinList(
+  entries: readonly string[],
+  options: JoinSourceOptions = {},
+): Promise<JoinList> {
+  const unresolved: AddressOutcome[] = [];
+  const found = await Promise.all(
+    entries.map(async (entry) => {
+      try {
+        const words = await addressesOf(entry, options);
+        if (words.length === 0) throw new Error("no addresses");
+        // Each error about an address quotes it several times, at every attempt.
+        const addresses = words.filter((word) => word.length <= LONGEST_ADDRESS);
+        if (addresses.length < words.length) {
+          const fault = `a word of more than ${LONGEST_ADDRESS} characters is no address`;
+          unresolved.push(unresolvedOutcome(entry, fault));
+        }
+        return some(addresses, options.random ?? Math.random);
+      } catch (error) {
+        unresolved.push(unresolvedOutcome(entry, errnoText(error)));
+        return [];
+      }
+    }),
+  );
+  return { addresses: [...new Set(found.flat())], unresolved };
+}
+
+async function addressesOf(entry: string, options: JoinSourceOptions): Promise<readonly string[]> {
+  const [, kind, place = ""] = SOURCE_PATTERN.exec(entry) ?? [];
+  if (kind === "file") {
+    // Reading a pipe would never end. With a full path, `-` is not standard input.
+    await refuseSpecialFile(place);
+    return addressesIn(await readInputFile(resolve(place), SOURCE_LIMIT_BYTES));
+  }
+  if (kind === "exec") {
+    const limits = { timeoutMs: COMMAND_TIMEOUT_MS, limitBytes: SOURCE_LIMIT_BYTES };
+    return addressesIn(await commandOutput(place, { ...limits, signal: options.signal }));
+  }
+  if (!entry.startsWith("_")) return [entry];
+  const records = await (options.resolveSrv ?? lookupSrv)(entry);
+  return records.map(({ name, port }) => joinHostPort(name, port));
+}
+
+/** The words of a text, without comments, which begin with `#`. */
+function addressesIn(bytes: Uint8Array): readonly string[] {
+  return decodeText(bytes)
+    .text.replaceAll(/#.*$/gm, "")
+    .split(/[\s,]+/)
+    .filter((word) => word !== "");
+}
+
+/**
+ * Each attempt uses a random selection, so that live members are found in a long list of dead ones.
+ */
+function some(addresses: readonly string[], random: () => number): readonly string[] {
+  if (addresses.length <= ADDRESS_LIMIT) return addresses;
+  const start = Math.floor(random() * addresses.length);
+  return [...addresses.slice(start), ...addresses.slice(0, start)].slice(0, ADDRESS_LIMIT);
+}

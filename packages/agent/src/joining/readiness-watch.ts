@@ -1,0 +1,220 @@
+/**
+ * Finds out whether an agent's list of members can be trusted, and why not.
+ *
+ * A load balancer that used the list of an agent that has just started would lose all its servers.
+ * `ClusterWait` has the rule; this file adds what the agent knows about its joins.
+ */
+import type { Member, SerfReport } from "@x/serf";
+import type { RunningSerf } from "@x/serf/node";
+import type { SwimReport } from "@x/swim";
+import { ClusterWait } from "@x/swim/internal";
+import { type AddressOutcome, endpointText, startLongTimer } from "@x/swim/node";
+import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import type { LogLevel } from "../log/log-level.ts";
+import type { Readiness } from "../readiness.ts";
+import { durationText } from "./retry-join.ts";
+
+/** The settings that name addresses to join. */
+export type JoinSetting = "start_join" | "retry_join" | "discover";
+
+/** How many outcomes are kept for each setting; the latest ones. */
+export const OUTCOME_LIMIT = 256;
+/** How many addresses the reason names. */
+const NAMED_LIMIT = 3;
+
+const OUTCOME_WORDS: Readonly<Record<AddressOutcome["kind"], string>> = {
+  joined: "has answered",
+  "only-itself": "is this agent itself",
+  unresolved: "leads to no address",
+  unanswered: "does not answer",
+  refused: "refuses the connection",
+  "wrong-key": "has another encryption key",
+  "other-label": "hangs up, probably because it has another label",
+  failed: "cannot be joined",
+};
+
+/** What it needs from the agent. */
+export interface ReadinessWatchOptions {
+  readonly serf: Pick<RunningSerf, "localMember" | "members" | "missingMembers">;
+  readonly config: Pick<
+    CompleteAgentConfig,
+    "startJoin" | "retryJoin" | "discover" | "readyTimeoutMs"
+  >;
+  readonly log: (level: LogLevel, text: string) => void;
+}
+
+/** Follows the joins and the members of one agent. */
+export class ReadinessWatch {
+  readonly #options: ReadinessWatchOptions;
+  /** By setting, and then by address, or by text if there is no address. */
+  readonly #outcomes = new Map<JoinSetting, Map<string, AddressOutcome>>();
+  readonly #suspects = new Set<string>();
+  /** The name of each living member, by its address. Readers ask at every change, so no list is searched. */
+  readonly #living = new Map<string, string>();
+  readonly #listeners = new Set<() => void>();
+  readonly #isTold: boolean;
+  readonly #wait: ClusterWait;
+  #hasMetOthers: boolean;
+  #wasInDoubt: boolean;
+
+  constructor(options: ReadinessWatchOptions) {
+    this.#options = options;
+    const { config, serf } = options;
+    if (config.startJoin.length > 0) this.#outcomes.set("start_join", new Map());
+    if (config.retryJoin.length > 0) this.#outcomes.set("retry_join", new Map());
+    for (const member of serf.members) this.#noteStatus(member);
+    this.#hasMetOthers = serf.members.length > 1;
+    this.#isTold = this.#outcomes.size > 0 || config.discover !== "" || this.#missing.length > 0;
+    this.#wasInDoubt = this.#isTold && !this.#hasMetOthers;
+    const timeoutMs = config.readyTimeoutMs;
+    this.#wait = new ClusterWait({
+      isTold: this.#wasInDoubt,
+      clock: { startTimer: (callback, ms) => startLongTimer(callback, ms, { keepsAlive: false }) },
+      timeoutMs,
+      onTimeout: () => this.#timeOut(timeoutMs),
+    });
+  }
+
+  get readiness(): Readiness {
+    return {
+      isReady: this.#wait.isReady,
+      reason: this.#reason(),
+      isToldWhereToJoin: this.#isTold,
+      hasMetOthers: this.#hasMetOthers,
+      isInDoubt: this.#isInDoubt(),
+      joinAddresses: this.#joinAddresses(),
+      missingMembers: this.#missing,
+      suspects: [...this.#suspects],
+    };
+  }
+
+  /** Calls the listener when `isReady`, `hasMetOthers` or `isInDoubt` has changed. */
+  subscribe(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Takes in an attempt at all addresses of a setting. Those that it no longer has are forgotten. */
+  replaceOutcomes(setting: JoinSetting, outcomes: readonly AddressOutcome[]): void {
+    if (outcomes.length === 0) this.#outcomes.delete(setting);
+    else this.#outcomes.set(setting, new Map());
+    this.addOutcomes(setting, outcomes);
+  }
+
+  /** Takes in an attempt at some addresses of a setting. */
+  addOutcomes(setting: JoinSetting, outcomes: readonly AddressOutcome[]): void {
+    const known = this.#outcomes.get(setting) ?? new Map<string, AddressOutcome>();
+    for (const outcome of outcomes) {
+      known.delete(keyOf(outcome));
+      known.set(keyOf(outcome), outcome);
+    }
+    for (const key of [...known.keys()].slice(0, -OUTCOME_LIMIT)) known.delete(key);
+    if (known.size > 0) this.#outcomes.set(setting, known);
+    if (this.#isInDoubt() !== this.#wasInDoubt) this.#tell();
+  }
+
+  /** Takes in any join, such as one by hand. An address that has answered has failed no longer. */
+  noteAnswers(outcomes: readonly AddressOutcome[]): void {
+    for (const known of this.#outcomes.values()) {
+      for (const { address, kind, message } of outcomes.filter(hasAnswered)) {
+        const earlier = known.get(address);
+        if (earlier !== undefined) known.set(address, { ...earlier, kind, message });
+      }
+    }
+    if (this.#isInDoubt() !== this.#wasInDoubt) this.#tell();
+  }
+
+  /** Reports are used since events wait for others to be coalesced with. */
+  handleReport(report: SerfReport | SwimReport): void {
+    if (report.kind === "member-suspected") {
+      if (report.member.status !== "failed") this.#suspects.add(report.member.name);
+    } else if (report.kind === "suspicion-refuted") {
+      this.#suspects.delete(report.member.name);
+    } else if (report.kind === "member-changed") {
+      this.#suspects.delete(report.member.name);
+      this.#noteStatus(report.member);
+      if (!this.#hasMetOthers) this.#meet(report.member.name);
+    }
+  }
+
+  close(): void {
+    this.#wait.abandon(new Error("the agent has stopped"));
+    this.#listeners.clear();
+  }
+
+  get #missing(): Readiness["missingMembers"] {
+    return this.#options.serf.missingMembers ?? [];
+  }
+
+  #noteStatus({ name, status, endpoint }: Member): void {
+    const address = endpointText(endpoint);
+    if (status === "alive") this.#living.set(address, name);
+    else if (this.#living.get(address) === name) this.#living.delete(address);
+  }
+
+  #meet(name: string): void {
+    if (name === this.#options.serf.localMember.name) return;
+    this.#hasMetOthers = true;
+    this.#wait.end();
+    this.#tell();
+  }
+
+  #timeOut(timeoutMs: number): void {
+    const text = `Ready without a cluster after ${durationText(timeoutMs)} (ready_timeout)`;
+    this.#options.log("WARN", `${text}: ${this.#reason()}`);
+    this.#tell();
+  }
+
+  #tell(): void {
+    this.#wasInDoubt = this.#isInDoubt();
+    for (const listener of this.#listeners) listener();
+  }
+
+  #isInDoubt(): boolean {
+    if (this.#hasMetOthers || !this.#isTold) return false;
+    if (!this.#wait.isReady || this.#missing.length > 0) return true;
+    // A setting without outcomes is still at its first attempt.
+    return [...this.#outcomes.values()].some(
+      (known) => known.size === 0 || [...known.values()].some(({ kind }) => kind !== "only-itself"),
+    );
+  }
+
+  #joinAddresses(): readonly AddressOutcome[] {
+    const all = new Map([...this.#outcomes.values()].flatMap((known) => [...known]));
+    const outcomes = [...all.values()];
+    if (outcomes.every(hasAnswered)) return outcomes;
+    // A member that was down at the last attempt may have joined by itself since.
+    return outcomes.map((outcome) =>
+      !hasAnswered(outcome) && this.#living.has(outcome.address)
+        ? { ...outcome, kind: "joined", message: "" }
+        : outcome,
+    );
+  }
+
+  #reason(): string {
+    if (this.#hasMetOthers || !this.#isTold) return "";
+    const facts = [
+      ...this.#joinAddresses()
+        .toSorted((a, b) => Number(hasAnswered(a)) - Number(hasAnswered(b)))
+        .map(outcomeText),
+      ...this.#missing.map(({ address }) => `${address} of the snapshot has not answered`),
+    ];
+    const moreCount = facts.length - NAMED_LIMIT;
+    const named = [...facts.slice(0, NAMED_LIMIT), ...(moreCount > 0 ? [`${moreCount} more`] : [])];
+    const why = named.length === 0 ? "" : ` (${named.join("; ")})`;
+    return `the agent was told where to join, but has not met another member yet${why}`;
+  }
+}
+
+/** `10.0.0.1:7946 does not answer`. */
+export function outcomeText(outcome: AddressOutcome): string {
+  return `${keyOf(outcome)} ${OUTCOME_WORDS[outcome.kind]}`;
+}
+
+function keyOf({ address, text }: AddressOutcome): string {
+  return address === "" ? text : address;
+}
+
+function hasAnswered({ kind }: AddressOutcome): boolean {
+  return kind === "joined" || kind === "only-itself";
+}

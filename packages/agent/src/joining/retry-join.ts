@@ -1,0 +1,78 @@
+/** The reference's log lines for the attempts of `retry_join`. Source: agent specification §9. */
+import { type AttemptStep, repeatJoin } from "@x/swim/internal";
+import type { LogLevel } from "../log/log-level.ts";
+
+/** The addresses, the number of attempts, and the functions that it needs. */
+export interface RetryJoinOptions {
+  readonly addresses: readonly string[];
+  readonly intervalMs: number;
+  /** Stop after this many attempts beyond the first; 0 = never. */
+  readonly maxAttempts: number;
+  /** Whether user events from before the join are delivered. Only used for the log. */
+  readonly isReplaying: boolean;
+  readonly join: (addresses: readonly string[]) => Promise<number>;
+  readonly log: (level: LogLevel, text: string) => void;
+  /** Resolves after this time, or as soon as the signal is aborted. */
+  readonly wait: (ms: number, signal: AbortSignal) => Promise<unknown>;
+  readonly signal: AbortSignal;
+  /**
+   * Whether another live member is known, no matter how. If so, the agent does not stop after the
+   * last attempt. Absent = no.
+   */
+  readonly hasCompany?: () => boolean;
+  /** Continue if a join has reached only this member itself. Absent = no. */
+  readonly mustFindOthers?: boolean;
+  /** Returns numbers in [0, 1). */
+  readonly random: () => number;
+}
+
+/** Formats a duration for a log line: `0s`, `1s`, `1m30s`, `500ms`. */
+export function durationText(ms: number): string {
+  if (ms === 0) return "0s";
+  if (ms < 1_000) return `${Math.round(ms)}ms`;
+  const totalSeconds = Math.round(ms / 100) / 10;
+  const hours = Math.floor(totalSeconds / 3600);
+  const minutes = Math.floor((totalSeconds % 3600) / 60);
+  const seconds = `${Number((totalSeconds % 60).toFixed(1))}s`;
+  if (hours > 0) return `${hours}h${minutes}m${seconds}`;
+  return minutes > 0 ? `${minutes}m${seconds}` : seconds;
+}
+
+/**
+ * Tries to join until it succeeds, for programs that make the join themselves.
+ *
+ * @returns whether this member has joined a cluster; false after the last attempt or if the signal
+ * was aborted.
+ */
+export function retryJoin(options: RetryJoinOptions): Promise<boolean> {
+  return repeatJoin({
+    ...options,
+    join: () => options.join(options.addresses),
+    hasCompany: () => options.hasCompany?.() === true,
+    isDone: () => options.mustFindOthers !== true || options.hasCompany?.() !== false,
+    onStep: (step) => options.log(...attemptLine(step, options.isReplaying)),
+  });
+}
+
+/** The level and the text for one step. */
+export function attemptLine(step: AttemptStep, isReplaying: boolean): [LogLevel, string] {
+  switch (step.kind) {
+    case "started":
+      return ["INFO", `Joining cluster...(replay: ${isReplaying})`];
+    case "answered":
+      return ["INFO", `Join completed. Synced with ${step.count} initial agents`];
+    case "only-itself": {
+      const why = "the join reached only this agent itself";
+      const again = `looking again in ${durationText(step.waitMs)}`;
+      return ["INFO", `No other member found yet: ${why}, ${again}`];
+    }
+    case "failed": {
+      const why = (step.error as Error).message;
+      return ["WARN", `Join failed: ${why}, retrying in ${durationText(step.waitMs)}`];
+    }
+    case "exhausted":
+      return step.hasCompany
+        ? ["WARN", "maximum retry join attempts made; other members have found this one"]
+        : ["ERR", "maximum retry join attempts made, exiting"];
+  }
+}

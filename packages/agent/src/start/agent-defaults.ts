@@ -1,0 +1,65 @@
+/** Makes the parts of an agent that its program has not given. */
+import { hostname } from "node:os";
+import { argumentKinds, checkOptions, shownValue } from "@x/swim";
+import { resolveNetwork } from "../config/agent-network.ts";
+import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
+import type { AgentConfig } from "../config/agent-config.ts";
+import { completeConfig } from "../config/complete-config.ts";
+import { AgentLog } from "../log/agent-log.ts";
+import { isLogLevel, logLevels } from "../log/log-level.ts";
+import { Metrics } from "../telemetry/metrics.ts";
+
+/**
+ * What `Agent.start` takes. By default the network is the one that the configuration names, the log
+ * goes to standard error, metrics stay in memory, and a client's request to stop closes the agent.
+ */
+export interface AgentStartOptions extends Partial<Omit<AgentParts, "config">> {
+  /** Fields that are missing get their defaults. */
+  readonly config?: Partial<AgentConfig>;
+}
+
+const { callback, record } = argumentKinds;
+const KINDS = {
+  config: record,
+  network: record,
+  log: record,
+  metrics: record,
+  onShutdownRequest: callback,
+};
+
+/**
+ * @param close - closes the agent.
+ * @throws {TypeError} naming a part or a field of the wrong type.
+ * @throws {NetworkError} if an address of the configuration cannot be used.
+ */
+export async function completeParts(
+  given: AgentStartOptions,
+  close: () => void,
+): Promise<CompleteAgentParts> {
+  checkOptions("Agent.start", given, KINDS);
+  const complete = completeConfig((given.config ?? {}) as AgentConfig);
+  const config = { ...complete, nodeName: complete.nodeName || hostname() };
+  return {
+    ...given,
+    config,
+    network: given.network ?? (await resolveNetwork(config)),
+    log: given.log ?? standardErrorLog(config),
+    metrics: given.metrics ?? new Metrics(() => Date.now(), ""),
+    onShutdownRequest: given.onShutdownRequest ?? close,
+  };
+}
+
+function standardErrorLog({ logFormat, logLevel }: AgentConfig): AgentLog {
+  const level = logLevel.toUpperCase();
+  if (!isLogLevel(level)) {
+    throw new TypeError(`config.logLevel is ${shownValue(logLevel)}: give ${logLevels.join(", ")}`);
+  }
+  const log = new AgentLog({
+    level,
+    format: logFormat === "json" ? "json" : "text",
+    writeTerminal: (text) => void process.stderr.write(text),
+    now: () => new Date(),
+  });
+  log.openGate();
+  return log;
+}

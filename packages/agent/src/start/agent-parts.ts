@@ -1,0 +1,25 @@
+/** What a program passes to an agent. */
+import type { AgentNetwork } from "../config/agent-network.ts";
+import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
+import type { ReloadOutcome } from "../config/running-config.ts";
+import type { AgentLog } from "../log/agent-log.ts";
+import type { Metrics } from "../telemetry/metrics.ts";
+
+/**
+ * The parts of an agent. The caller owns the log and the metrics, and closes them after the agent.
+ */
+export interface AgentParts {
+  readonly config: AgentConfig;
+  readonly network: AgentNetwork;
+  readonly log: AgentLog;
+  readonly metrics: Metrics;
+  /** Called when an RPC client asks the agent to stop. */
+  readonly onShutdownRequest: () => void;
+  /** Called when an RPC client asks for a reload. Absent = such a client gets an error. */
+  readonly onReloadRequest?: () => Promise<ReloadOutcome>;
+}
+
+/** The same, after the missing fields of the configuration have got their defaults. */
+export interface CompleteAgentParts extends AgentParts {
+  readonly config: CompleteAgentConfig;
+}

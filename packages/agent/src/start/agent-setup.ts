@@ -1,0 +1,85 @@
+/**
+ * What an agent reads from its files before it starts: tags and keys.
+ *
+ * Source: agent specification §2 (texts), §8.
+ */
+import { Base64Error, type Tags } from "@x/serf";
+import { errnoText, KeyringFileError, readKeyringFile } from "@x/serf/node";
+import { Keyring } from "@x/swim";
+import { AgentError } from "../agent-error.ts";
+import type { AgentConfig } from "../config/agent-config.ts";
+import { invalidTextNotice } from "../config/config-file.ts";
+import type { LogLevel } from "../log/log-level.ts";
+import { readTagsFile, type TagsFile } from "../state/tags-file.ts";
+
+/** The content of these files. */
+export interface AgentSetup {
+  readonly tags: Tags;
+  readonly keyring: Keyring | undefined;
+}
+
+type Log = (level: LogLevel, text: string) => void;
+
+/**
+ * @throws {AgentError} `setup-failed`, in the reference's words.
+ */
+export async function setUpAgent(config: AgentConfig, log: Log): Promise<AgentSetup> {
+  const tags = await readTags(config, log);
+  return { tags, keyring: await readKeyring(config, log) };
+}
+
+function fault(message: string, cause?: unknown): AgentError {
+  return new AgentError("setup-failed", message, { cause });
+}
+
+/** @throws {AgentError} `setup-failed`. */
+export async function readTags({ tags, tagsFile: path }: AgentConfig, log: Log): Promise<Tags> {
+  if (path === "") return tags;
+  if (Object.keys(tags).length > 0) throw fault("Tags config not allowed while using tag files");
+  let file: TagsFile | undefined;
+  try {
+    file = await readTagsFile(path);
+  } catch (error) {
+    throw fault((error as Error).message, error);
+  }
+  if (file === undefined) return {};
+  log("INFO", `Restored ${Object.keys(file.tags).length} tag(s) from ${path}`);
+  if (file.invalidLine !== undefined) log("WARN", invalidTextNotice(path, file.invalidLine));
+  return file.tags;
+}
+
+/** @throws {AgentError} `setup-failed`. */
+export async function readKeyring(config: AgentConfig, log: Log): Promise<Keyring | undefined> {
+  const { encryptKey, keyringFile: path } = config;
+  // The size of a single key is checked at the start of the member, which has the reference's text.
+  if (path === "") return undefined;
+  if (encryptKey !== "") throw fault("Encryption key not allowed while using a keyring");
+  try {
+    const keys = await readKeyringFile(path);
+    log("INFO", `Restored keyring with ${keys.length} keys from ${path}`);
+    return Keyring.create(keys, keys[0]);
+  } catch (error) {
+    if (!(error instanceof KeyringFileError)) throw error;
+    throw fault(keyringFault(path, error), error);
+  }
+}
+
+function keyringFault(path: string, { code, message, cause }: KeyringFileError): string {
+  switch (code) {
+    case "unreadable": {
+      const isMissing = (cause as NodeJS.ErrnoException).code === "ENOENT";
+      if (isMissing) return `stat ${path}: no such file or directory`;
+      return `Failed to read keyring file: open ${path}: ${errnoText(cause)}`;
+    }
+    case "not-a-keyring": {
+      const why = cause instanceof Error ? cause.message : "not a list of texts";
+      return `Failed to decode keyring file: ${why} in ${path}`;
+    }
+    case "empty":
+      return `Keyring file contains no keys: ${path}`;
+    case "invalid-key": {
+      const what = cause instanceof Base64Error ? "decode key from" : "restore";
+      return `Failed to ${what} keyring: ${message}`;
+    }
+  }
+}

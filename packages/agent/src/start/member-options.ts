@@ -1,0 +1,77 @@
+/**
+ * Converts an agent's configuration to the options of its member, and connects the member's reports
+ * to the log and the metrics.
+ */
+import type { SerfReport } from "@x/serf";
+import type { SnapshotRecoveryReport, SnapshotReport, StartSerfOptions } from "@x/serf/node";
+import type { SwimReport } from "@x/swim";
+import { joinHostPort } from "@x/swim/address";
+import type { CompleteAgentParts } from "./agent-parts.ts";
+import type { AgentSetup } from "./agent-setup.ts";
+import type { LogLevel } from "../log/log-level.ts";
+import { ReportLog } from "../log/report-log.ts";
+import { CoreMetrics } from "../telemetry/core-metrics.ts";
+
+/**
+ * Events are gathered for at most 3 s, or until none has come for 1 s. Source: agent specification
+ * §5.
+ */
+const COALESCE = { coalescePeriodMs: 3_000, quiescentPeriodMs: 1_000 } as const;
+
+/** The options of the member, except the listener for events. */
+export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): StartSerfOptions {
+  const { config, network, log, metrics } = parts;
+  const reports = new ReportLog((level, component, text) => log.log(level, component, text));
+  const counts = new CoreMetrics(metrics, () => performance.now());
+  return {
+    name: config.nodeName,
+    bind: joinHostPort(network.bind.address, network.bind.port),
+    ...(network.advertise === undefined
+      ? {}
+      : { advertise: joinHostPort(network.advertise.address, network.advertise.port) }),
+    profile: config.profile as "lan" | "wan" | "local",
+    tags: setup.tags,
+    protocolVersion: config.protocol,
+    ...(config.encryptKey === "" ? {} : { encryptKey: config.encryptKey }),
+    ...(setup.keyring === undefined
+      ? {}
+      : { keyring: setup.keyring, keyringPath: config.keyringFile }),
+    ...(config.snapshotPath === "" ? {} : { snapshotPath: config.snapshotPath }),
+    rejoinAfterLeave: config.rejoinAfterLeave,
+    memberCoalesce: COALESCE,
+    userCoalesce: COALESCE,
+    broadcastTimeoutMs: config.broadcastTimeoutMs,
+    reconnectIntervalMs: config.reconnectIntervalMs,
+    reconnectTimeoutMs: config.reconnectTimeoutMs,
+    tombstoneTimeoutMs: config.tombstoneTimeoutMs,
+    queryResponseSizeLimit: config.queryResponseSizeLimit,
+    querySizeLimit: config.querySizeLimit,
+    userEventSizeLimit: config.userEventSizeLimit,
+    resolveNameConflicts: !config.disableNameResolution,
+    disableCoordinates: config.disableCoordinates,
+    ...(config.disableFlapDamping && { flapFailureLimit: 0 }),
+    validateNames: config.validateNodeNames,
+    swim: {
+      compress: config.enableCompression,
+      eagerGossip: !config.disableEagerGossip,
+      label: config.label,
+      datagramBytes: config.packetSizeBytes,
+      verifyIncoming: config.encryptVerifyIncoming,
+      verifyOutgoing: config.encryptVerifyOutgoing,
+    },
+    onReport: (report: SerfReport | SwimReport) => {
+      reports.handle(report, performance.now());
+      counts.handle(report);
+    },
+    onMeasure: (quantity, value, subject) => counts.measure(quantity, value, subject),
+    onSnapshotReport: (report) => {
+      log.log(snapshotReportLevel(report.kind), "serf", report.message);
+    },
+    onTransportReport: (report) => reports.handleTransport(report, performance.now()),
+  };
+}
+
+function snapshotReportLevel(kind: (SnapshotReport | SnapshotRecoveryReport)["kind"]): LogLevel {
+  if (kind.endsWith("failed")) return "ERR";
+  return kind === "delivered-unwritten" || kind === "line-skipped" ? "WARN" : "INFO";
+}

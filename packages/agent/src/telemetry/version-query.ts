@@ -1,0 +1,48 @@
+/**
+ * The query with which each agent says what program it is.
+ *
+ * Its name does not start with `_serf_`, since HashiCorp's agent would refuse to send it. That agent
+ * does not answer it, unless it has the handler `query:serf.version=serf version`.
+ */
+import { programVersion } from "../config/program-version.ts";
+import type { AgentEvent } from "../events/agent-event.ts";
+import type { AgentLog } from "../log/agent-log.ts";
+
+/** The name of the query. */
+export const VERSION_QUERY = "serf.version";
+/** How this program calls itself in its answer. */
+const PROGRAM_NAME = "TypeScript Serf";
+
+/** The answer, as JSON. */
+export interface VersionAnswer {
+  readonly program: string;
+  readonly version: string;
+  /** Such as `node v22.12.0`. */
+  readonly runtime: string;
+  readonly packet_size: number;
+}
+
+/** What an answer needs of the agent. */
+interface AnsweringParts {
+  readonly config: { readonly packetSizeBytes: number };
+  readonly log: Pick<AgentLog, "log">;
+}
+
+/** @returns whether the event was this query. Scripts do not get it then. */
+export function answersVersionQuery(event: AgentEvent, { config, log }: AnsweringParts): boolean {
+  if (event.kind !== "query" || event.name !== VERSION_QUERY) return false;
+  const { bun } = process.versions;
+  const answer: VersionAnswer = {
+    program: PROGRAM_NAME,
+    version: programVersion,
+    runtime: bun === undefined ? `node ${process.version}` : `bun v${bun}`,
+    packet_size: config.packetSizeBytes,
+  };
+  try {
+    event.respond(JSON.stringify(answer));
+  } catch (error) {
+    // Others choose the deadline of a query, so this must not fill the log.
+    log.log("DEBUG", "agent", `Failed to answer ${VERSION_QUERY}: ${(error as Error).message}`);
+  }
+  return true;
+}

@@ -1,0 +1,44 @@
+/** Queues of events are limited in bytes, long before their number is reached. */
+import { expect, it } from "vitest";
+import { HandlerRunner } from "../../src/handler/handler-runner.ts";
+import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
+import { EventStream, PublishedEvent } from "../../src/rpc/server/streams/event-stream.ts";
+import { PendingQueries } from "../../src/rpc/server/streams/pending-queries.ts";
+import { member, userEvent } from "../support/members.ts";
+
+const large = userEvent("n", "x".repeat(65_000));
+
+it("a script that is slow gets at most 8 MiB of waiting events", () => {
+  const lines: string[] = [];
+  const runner = new HandlerRunner([parseHandlerSpec("user=true")].flat(), {
+    self: () => member({ name: "s" }),
+    log: (_level, text) => void lines.push(text),
+    timeoutMs: 0,
+    nowMs: () => 0,
+  });
+
+  for (let count = 0; count < 200; count += 1) runner.handle(large);
+  runner.close();
+
+  expect(lines).toEqual([
+    "Script 'true' is too slow, dropping events for it (128 are waiting)",
+    "Script 'true' does not get 128 waiting events: the agent stops",
+  ]);
+});
+
+it("an RPC stream that is not read keeps 4 MiB, and takes events again after it was read", () => {
+  const pendingQueries = new PendingQueries(1);
+  const stream = new EventStream({
+    seq: 1n,
+    matches: () => true,
+    pendingQueries,
+    recordLimit: 512,
+  });
+  const offer = (): string => stream.offer(new PublishedEvent(large, 0));
+
+  const outcomes = Array.from({ length: 100 }, offer);
+  stream.takeRecord(0);
+
+  expect(outcomes.indexOf("first-dropped")).toBe(64);
+  expect(offer()).toBe("queued");
+});

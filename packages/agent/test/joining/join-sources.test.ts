@@ -1,0 +1,124 @@
+import { execFileSync } from "node:child_process";
+import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { open } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, describe, expect, it } from "vitest";
+import { ADDRESS_LIMIT, readJoinList, SOURCE_LIMIT_BYTES } from "../../src/joining/join-sources.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "join-sources-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const find = async (entries: readonly string[]) => (await read(entries)).addresses;
+const read = (entries: readonly string[]) =>
+  readJoinList(entries, {
+    random: () => 0.5,
+    resolveSrv: (name) =>
+      name === "_serf._tcp.example"
+        ? Promise.resolve([
+            { name: "a.example", port: 7946 },
+            { name: "b.example", port: 1234 },
+          ])
+        : Promise.reject(new Error(`querySrv ENOTFOUND ${name}`)),
+  });
+
+describe("readJoinList", () => {
+  it("does not change addresses and host names, even a host called file", async () => {
+    const entries = ["10.0.0.1", "[::1]:7946", "one/10.0.0.2:1", "serf.example", "file:7946"];
+
+    expect(await find(entries)).toEqual(entries);
+  });
+
+  it("takes the members of SRV records", async () => {
+    expect(await find(["_serf._tcp.example"])).toEqual(["a.example:7946", "b.example:1234"]);
+  });
+
+  it("reads a file as people write it, again each time", async () => {
+    const path = join(folder, "seeds");
+    writeFileSync(
+      path,
+      "\ufeff10.0.0.1:7946  # the first\r\n\r\n# none\r\n10.0.0.2, 10.0.0.1:7946\r\n",
+    );
+    expect(await find([`file:${path}`])).toEqual(["10.0.0.1:7946", "10.0.0.2"]);
+
+    writeFileSync(path, "10.0.0.3");
+    expect(await find([`file:${path}`])).toEqual(["10.0.0.3"]);
+  });
+
+  it("refuses a word that is too long for an address without quoting it, and takes the rest", async () => {
+    const path = join(folder, "long");
+    writeFileSync(path, `${"x".repeat(1_000_000)} 10.0.0.1`);
+
+    expect(await read([`file:${path}`])).toMatchObject({
+      addresses: ["10.0.0.1"],
+      unresolved: [{ message: "a word of more than 515 characters is no address" }],
+    });
+  });
+
+  it("runs a command in a shell", async () => {
+    expect(await find(["exec:for i in 1 2; do echo 10.0.0.$i:7946; done"])).toEqual([
+      "10.0.0.1:7946",
+      "10.0.0.2:7946",
+    ]);
+  });
+
+  it("says what it cannot look up, and goes on", async () => {
+    const broken = [
+      `file:${folder}/none`,
+      "exec:echo no >&2; exit 3",
+      "exec:true",
+      "_x._tcp.example",
+    ];
+
+    const { addresses, unresolved } = await read(["10.0.0.1", ...broken]);
+
+    expect(addresses).toEqual(["10.0.0.1"]);
+    expect(broken.map((entry) => unresolved.find(({ text }) => text === entry)?.message)).toEqual([
+      "no such file or directory",
+      "exit status 3: no",
+      "no addresses",
+      "querySrv ENOTFOUND _x._tcp.example",
+    ]);
+  });
+
+  it("refuses a device, and a file or an output above the limit", async () => {
+    writeFileSync(join(folder, "large"), Buffer.alloc(SOURCE_LIMIT_BYTES + 1, " "));
+
+    const lists = await Promise.all(
+      ["file:/dev/zero", `file:${folder}/large`, "exec:yes"].map((entry) => read([entry])),
+    );
+
+    expect(lists.map(({ unresolved }) => unresolved[0]?.message)).toEqual([
+      "is a device, not a regular file",
+      `${folder}/large has more than 1048576 bytes`,
+      "printed more than 1048576 bytes",
+    ]);
+  });
+
+  it("shows the start of a command's complaint, in one line", async () => {
+    const { unresolved } = await read(["exec:seq 1 100000 >&2; exit 1"]);
+
+    expect(unresolved[0]?.message).toMatch(/^exit status 1: 1\\n2\\n.{200,300}$/);
+  });
+
+  it("ends a command, and what it has started, when it is no longer needed", async () => {
+    const stop = new AbortController();
+    const pipe = join(folder, "pipe");
+    execFileSync("mkfifo", [pipe]);
+    const list = readJoinList([`exec:sleep 600 >${pipe} & wait`], { signal: stop.signal });
+    await using held = await open(pipe);
+
+    stop.abort();
+
+    // The pipe ends when `sleep` has ended.
+    expect(await held.readFile("utf8")).toBe("");
+    expect((await list).unresolved).toMatchObject([{ message: "no longer needed" }]);
+  });
+
+  it("tries a random part of a long list each time", async () => {
+    const addresses = await find([`exec:seq 1 ${2 * ADDRESS_LIMIT}`]);
+
+    expect(addresses).toHaveLength(ADDRESS_LIMIT);
+    expect(addresses[0]).toBe(String(ADDRESS_LIMIT + 1));
+  });
+});

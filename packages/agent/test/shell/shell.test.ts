@@ -1,0 +1,78 @@
+import type { ChildProcess } from "node:child_process";
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { killShell, shellWord, type ShellSystem, startShell } from "../../src/shell/shell.ts";
+
+function outputOf({ stdout }: ChildProcess): Promise<string> {
+  return stdout === null ? Promise.reject(new Error("no output")) : text(stdout);
+}
+
+/** Windows, as far as this file uses it: its programs are scripts that print their arguments. */
+function windows(shellScript: string): ShellSystem & { readonly killedPath: string } {
+  const folder = mkdtempSync(join(tmpdir(), "serf-shell-"));
+  onTestFinished(() => rmSync(folder, { recursive: true }));
+  const killedPath = join(folder, "killed");
+  const taskkill = `#!/bin/sh\necho "$@" > ${shellWord(killedPath)}; kill -9 "$2"\n`;
+  writeFileSync(join(folder, "cmd"), `#!/bin/sh\n${shellScript}\n`, { mode: 0o755 });
+  writeFileSync(join(folder, "taskkill"), taskkill, { mode: 0o755 });
+  return { platform: "win32", env: { ComSpec: join(folder, "cmd"), PATH: folder }, killedPath };
+}
+
+describe("startShell", () => {
+  it("keeps the order of standard output and standard error", async () => {
+    const child = startShell("echo 1; echo 2 >&2; echo 3", { mergesOutput: true });
+
+    expect(await outputOf(child)).toBe("1\n2\n3\n");
+  });
+
+  it("gives a quoted word to the command unchanged", async () => {
+    const word = `it's "$HOME" \\ *`;
+
+    expect(await outputOf(startShell(`printf %s ${shellWord(word)}`))).toBe(word);
+  });
+
+  it("gives cmd.exe the command with its own quotes on Windows", async () => {
+    const system = windows(String.raw`printf '%s\n' "$@"`);
+    const command = `nginx -t -c ${shellWord(String.raw`C:\Program Files\a.conf`, system)}`;
+
+    const output = await outputOf(startShell(command, { mergesOutput: true }, system));
+
+    expect(output).toBe('/d\n/s\n/c\n"nginx -t -c "C:\\Program Files\\a.conf""\n');
+  });
+});
+
+describe("killShell", () => {
+  it("ends the children of a command too", async () => {
+    const child = startShell("sleep 60 & echo started; wait", { hasOwnGroup: true });
+    child.stdout?.once("data", () => killShell(child));
+
+    // The output closes only when `sleep` has ended.
+    expect(await once(child, "close")).toEqual([null, "SIGKILL"]);
+  });
+
+  it("asks taskkill to end the whole tree on Windows", async () => {
+    const system = windows("exec sleep 60");
+    const child = startShell("wait", { hasOwnGroup: true }, system);
+
+    killShell(child, "SIGTERM", system);
+    await once(child, "close");
+
+    expect(readFileSync(system.killedPath, "utf8")).toBe(`/pid ${child.pid} /t /f\n`);
+  });
+
+  it("ends the shell itself if taskkill fails, and says so", async () => {
+    const system = windows("exec sleep 60");
+    const taskkill = join(system.env["PATH"] ?? "", "taskkill");
+    writeFileSync(taskkill, "#!/bin/sh\necho Access is denied. >&2; exit 1\n");
+    const child = startShell("wait", {}, system);
+
+    killShell(child, "SIGKILL", system);
+    const [[warning]] = await Promise.all([once(process, "warning"), once(child, "close")]);
+
+    expect(String(warning)).toMatch(/may still run: .* Access is denied\.$/);
+  });
+});

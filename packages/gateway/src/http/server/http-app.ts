@@ -1,0 +1,164 @@
+/**
+ * The HTTP API as a function from request to answer.
+ *
+ * Every request passes the same checks: the host and the page that it comes from, the token and its
+ * rights, the size limits, the schema.
+ */
+import { jsonText } from "@x/agent/formats";
+import type { RecordSource } from "../../records/record-feed.ts";
+import {
+  type Answer,
+  headerText,
+  type HttpRequest,
+  jsonHeaders,
+  textAnswer,
+  problemAnswer,
+} from "../exchange.ts";
+import { type Admission, HttpGate, type HttpGateOptions } from "../http-gate.ts";
+import { openApiDocument } from "./openapi.ts";
+import { plainPage } from "./plain-page.ts";
+import { streamFormat, streamHeaders } from "../record-stream.ts";
+import { readBody, readInput, readLastEventId } from "../request-input.ts";
+import {
+  decodePath,
+  noSuchPath,
+  parseTarget,
+  type RequestTarget,
+  RouteTable,
+  wrongMethod,
+} from "../request-target.ts";
+import type { Route } from "../route.ts";
+import { agentRoutes } from "../routes/agent.ts";
+import { doctorRoutes } from "../routes/doctor.ts";
+import { eventRoutes } from "../routes/events.ts";
+import { healthRoutes } from "../routes/health.ts";
+import { keyRoutes } from "../routes/keys.ts";
+import { memberRoutes } from "../routes/members.ts";
+import { metricsRoutes } from "../routes/metrics.ts";
+import { queryRoutes } from "../routes/queries.ts";
+import { drainRoutes } from "../routes/drain.ts";
+import { serviceRoutes } from "../routes/services.ts";
+import { opensPage } from "../site-rules.ts";
+import { bundledUiFiles } from "./ui-files.ts";
+
+/** All routes, in the order of the OpenAPI document. */
+export const apiRoutes: readonly Route[] = [
+  ...memberRoutes,
+  ...serviceRoutes,
+  ...drainRoutes,
+  ...agentRoutes,
+  ...eventRoutes,
+  ...queryRoutes,
+  ...keyRoutes,
+  ...doctorRoutes,
+  ...metricsRoutes,
+  ...healthRoutes,
+];
+
+/** The paths that lead to the dashboard. A link to them may be followed from anywhere. */
+const ENTRANCES: ReadonlySet<string> = new Set(["/", "/ui", "/ui/", "/ui/index.html"]);
+
+/** The load balancers of AWS and Google ask for `/`, and count a redirect as a failure. */
+const CLOUD_HEALTH_CHECK = /^(?:ELB-HealthChecker|GoogleHC)\//;
+
+/** Answers the requests of one server. */
+export class HttpApp {
+  readonly gate: HttpGate;
+  readonly #routes = new RouteTable(apiRoutes);
+  readonly #uiFiles = bundledUiFiles();
+  /** Created at the first request, so that it does not delay the start. */
+  #document: { readonly needsToken: boolean; readonly body: Uint8Array } | undefined;
+
+  constructor(options: HttpGateOptions) {
+    this.gate = new HttpGate(options);
+  }
+
+  /** Never rejects: errors become answers. */
+  async answer(request: HttpRequest): Promise<Answer> {
+    try {
+      const { method, headers } = request;
+      const target = parseTarget(request.target);
+      const { sites, tokens } = this.gate;
+      sites.checkHost(target.host ?? headerText(headers, "host") ?? "");
+      const isLink = ENTRANCES.has(target.path) && opensPage(method, headers);
+      if (!isLink) sites.checkCause(headers);
+      // Without a token, whoever can connect is no stranger.
+      if (tokens.roleOfAll !== undefined) request.client.takeRole(tokens.roleOfAll);
+      const isPage = /^(?:\*|\/|\/openapi\.json|\/ui(?:\/.*)?)$/.test(target.path);
+      return await (isPage ? this.#page(request, target.path) : this.#call(request, target));
+    } catch (error) {
+      return problemAnswer(this.gate.problemOf(error));
+    }
+  }
+
+  async #call(request: HttpRequest, { path, search }: RequestTarget): Promise<Answer> {
+    const { gate } = this;
+    const { headers, client, certificateEndMs } = request;
+    const { route, params } = this.#routes.find(request.method, path);
+    const { role, rights, agent } =
+      route.isOpen === true ? gate.admission("reader") : await this.#admit(request);
+    const right = route.needs ?? (route.method === "get" ? undefined : "change");
+    if (right !== undefined) gate.tokens.checkRight(role, right);
+    const bodyText =
+      route.method === "get" ? undefined : await readBody(request, gate.limits.bodyBytes);
+    // Health requests are cheap, and must not wait behind costly ones.
+    if (route.isOpen !== true) await gate.takeTurn();
+    const lastEventId = readLastEventId(headerText(headers, "last-event-id"));
+    return route.answer({
+      // Load balancers add parameters of their own to health requests, to get past caches.
+      ...readInput(route, route.isOpen === true ? "" : search, bodyText),
+      agent,
+      certificateEndMs,
+      params,
+      rights,
+      accept: headerText(headers, "accept") ?? "",
+      lastEventId,
+      hold: (open) => gate.hold(client, open),
+      stream: (open) => this.#stream(request, open, lastEventId),
+    });
+  }
+
+  #admit({ headers, client }: HttpRequest): Promise<Admission> {
+    return this.gate.admit(client, headerText(headers, "authorization"));
+  }
+
+  async #stream(
+    { method, headers, client }: HttpRequest,
+    open: () => RecordSource | Promise<RecordSource>,
+    lastEventId: number | undefined,
+  ): Promise<Answer> {
+    const format = streamFormat(headerText(headers, "accept") ?? "");
+    // A HEAD request does not read the stream, so the stream would never end.
+    if (method === "HEAD") return { status: 200, headers: streamHeaders(format, undefined) };
+    const held = await this.gate.hold(client, open);
+    const body = { ...held, format, lastEventId };
+    return { status: 200, headers: streamHeaders(format, held.source.caughtUpId), body };
+  }
+
+  /** Everything that is no route. Links are relative, since a proxy may add to the path. */
+  async #page(request: HttpRequest, path: string): Promise<Answer> {
+    const { method, headers } = request;
+    const isRoot = path === "/" || path === "*";
+    const isHealthCheck =
+      method === "OPTIONS" || CLOUD_HEALTH_CHECK.test(headerText(headers, "user-agent") ?? "");
+    if (isRoot && isHealthCheck) return textAnswer("ok\n");
+    if (method !== "GET" && method !== "HEAD") throw wrongMethod(method, path, ["GET", "HEAD"]);
+    if (isRoot || path === "/ui") return { status: 302, headers: { location: "ui/" } };
+    if (path === "/openapi.json") {
+      const needsToken = this.gate.tokens.roleOfAll === undefined;
+      if (this.#document?.needsToken !== needsToken) {
+        const body = Buffer.from(`${jsonText(openApiDocument(apiRoutes, { needsToken }))}\n`);
+        this.#document = { needsToken, body };
+      }
+      return { status: 200, headers: jsonHeaders, body: this.#document.body };
+    }
+    const name = decodePath(path.slice("/ui/".length));
+    // The files of the dashboard contain nothing about the cluster, so they need no token.
+    const file = this.#uiFiles?.get(name);
+    if (file !== undefined) return file;
+    if (name !== "") throw noSuchPath(path);
+    const { agent } = await this.#admit(request);
+    await this.gate.takeTurn();
+    return plainPage(await agent.members().catch(() => []), agent.link.fault, apiRoutes);
+  }
+}

@@ -1,0 +1,57 @@
+/** The files of the dashboard, which the bundled program contains. */
+import { extname } from "node:path";
+import { bundledUi } from "./bundled-ui.ts";
+import type { Answer } from "../exchange.ts";
+
+const TYPES: Readonly<Record<string, string>> = {
+  ".css": "text/css; charset=utf-8",
+  ".html": "text/html; charset=utf-8",
+  ".ico": "image/x-icon",
+  ".js": "text/javascript; charset=utf-8",
+  ".json": "application/json",
+  ".map": "application/json",
+  ".png": "image/png",
+  ".svg": "image/svg+xml",
+  ".txt": "text/plain; charset=utf-8",
+  ".wasm": "application/wasm",
+  ".woff2": "font/woff2",
+};
+
+/** The page may run only its own scripts, and connect only to this gateway. */
+export const uiPolicy: string = [
+  "default-src 'none'",
+  "script-src 'self'",
+  "style-src 'self'",
+  "img-src 'self' data:",
+  "font-src 'self'",
+  "worker-src 'self'",
+  "connect-src 'self'",
+  "base-uri 'none'",
+  "form-action 'none'",
+  "frame-ancestors 'none'",
+].join("; ");
+
+/**
+ * The answers for the dashboard in a bundled program, by path below `/ui/`. Only these files can be
+ * requested. They are bytes, so that clients who do not read share one copy.
+ *
+ * @returns `undefined` if there is no dashboard.
+ */
+export function bundledUiFiles(
+  texts: Readonly<Record<string, string>> = bundledUi,
+): ReadonlyMap<string, Answer> | undefined {
+  if (texts["index.html"] === undefined) return undefined;
+  const files = new Map(
+    Object.entries(texts).map(([path, text]) => [path, fileAnswer(path, text)]),
+  );
+  return files.set("", fileAnswer("index.html", texts["index.html"]));
+}
+
+function fileAnswer(path: string, text: string): Answer {
+  const headers = {
+    "content-type": TYPES[extname(path)] ?? "application/octet-stream",
+    "content-security-policy": uiPolicy,
+    "cache-control": "no-cache",
+  };
+  return { status: 200, headers, body: Buffer.from(text) };
+}

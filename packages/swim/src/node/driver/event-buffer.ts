@@ -1,0 +1,161 @@
+/**
+ * Passes events to several readers, of which some may be slow.
+ *
+ * Every reader has its own queue, with a limit of events and one of bytes. So a slow reader does not delay the others and does not use
+ * up memory. Events that do not fit are dropped, and the reader gets an `overflow` item in their place with
+ * their number. The order is kept.
+ */
+import { AwaitedQueue, type QueueLimits } from "../../core/bounded-queue.ts";
+
+/** Takes the place of events that were dropped. */
+export interface Overflow {
+  readonly kind: "overflow";
+  /** How many events were dropped at this place, at least 1. */
+  readonly droppedCount: number;
+}
+
+/** Options of one reader. */
+export interface SubscribeOptions {
+  /** Aborting frees the queue and makes the iteration throw `signal.reason`. */
+  readonly signal?: AbortSignal;
+  /** The most events that wait for this reader. Default: the limit of the buffer. */
+  readonly bufferLimit?: number;
+}
+
+/** Options of a buffer. */
+export interface EventBufferOptions<Event> {
+  /** The most events that wait for one reader. Default 1,024. */
+  readonly bufferLimit?: number;
+  /** The bytes of an event; the same at each call. Without it, bytes are not limited. */
+  readonly sizeOf?: (event: Event) => number;
+  /** The most bytes that wait for one reader. Default 16 MiB. */
+  readonly bytesLimit?: number;
+  /** Called when an event is dropped, with the number of readers that had no room for it. */
+  readonly onDrop?: (readerCount: number) => void;
+}
+
+const DEFAULT_BUFFER_LIMIT = 1_024;
+const DEFAULT_BYTES_LIMIT = 16 * 1_048_576;
+
+/**
+ * @internal
+ * @example
+ * const buffer = new EventBuffer<string>();
+ * const reader = buffer.subscribe();
+ * buffer.push("joined");
+ * for await (const event of reader) console.log(event);
+ */
+export class EventBuffer<Event> {
+  readonly #bufferLimit: number;
+  readonly #bytesLimit: number;
+  readonly #readers = new Set<Reader<Event>>();
+  readonly #sizeOf: EventBufferOptions<Event>["sizeOf"];
+  readonly #onDrop: EventBufferOptions<Event>["onDrop"];
+  #isClosed = false;
+
+  /** @throws {RangeError} if the limit is not a whole number of at least 1. */
+  constructor(options: EventBufferOptions<Event> = {}) {
+    this.#bufferLimit = checkedLimit(options.bufferLimit ?? DEFAULT_BUFFER_LIMIT);
+    this.#bytesLimit = options.bytesLimit ?? DEFAULT_BYTES_LIMIT;
+    this.#sizeOf = options.sizeOf;
+    this.#onDrop = options.onDrop;
+  }
+
+  /** How many readers there are now. */
+  get readerCount(): number {
+    return this.#readers.size;
+  }
+
+  /** Gives the event to every reader. Never waits. */
+  push(event: Event): void {
+    const bytes = this.#sizeOf?.(event) ?? 0;
+    let droppedCount = 0;
+    for (const reader of this.#readers) if (!reader.push(event, bytes)) droppedCount += 1;
+    if (droppedCount > 0) this.#onDrop?.(droppedCount);
+  }
+
+  /**
+   * Creates a reader. It collects events from now on, even before the first read.
+   *
+   * Its queue is freed when the loop ends, when the signal aborts, or when the buffer is closed and all
+   * waiting events have been read.
+   *
+   * @throws {RangeError} if the limit is not a whole number of at least 1.
+   */
+  subscribe(options: SubscribeOptions = {}): AsyncIterableIterator<Event | Overflow> {
+    const count = checkedLimit(options.bufferLimit ?? this.#bufferLimit);
+    const limits = { count, bytes: this.#bytesLimit };
+    const reader = new Reader<Event>(limits, options.signal, () => this.#readers.delete(reader));
+    if (this.#isClosed) reader.end();
+    else if (options.signal?.aborted !== true) this.#readers.add(reader);
+    return reader;
+  }
+
+  /** Ends all readers, after they have read the waiting events. Idempotent. */
+  close(): void {
+    this.#isClosed = true;
+    for (const reader of this.#readers) reader.end();
+    this.#readers.clear();
+  }
+}
+
+function checkedLimit(limit: number): number {
+  if (!Number.isInteger(limit) || limit < 1) {
+    throw new RangeError(`bufferLimit is ${limit}: give a whole number of at least 1`);
+  }
+  return limit;
+}
+
+/** The queue of one reader. */
+class Reader<Event> implements AsyncIterableIterator<Event | Overflow> {
+  readonly #queue: AwaitedQueue<Event | Overflow>;
+  readonly #signal: AbortSignal | undefined;
+  readonly #leave: () => void;
+  /** The last overflow. It counts further events as long as it is the newest item that waits. */
+  #overflow = { kind: "overflow" as const, droppedCount: 0 };
+
+  constructor(limits: QueueLimits, signal: AbortSignal | undefined, leave: () => void) {
+    this.#queue = new AwaitedQueue(limits);
+    this.#signal = signal;
+    this.#leave = leave;
+    if (signal?.aborted !== true) signal?.addEventListener("abort", this.#abort, { once: true });
+  }
+
+  /** @returns false if the event was dropped. */
+  push(event: Event, bytes: number): boolean {
+    if (this.#queue.offer(event, bytes) === "queued") return true;
+    if (this.#queue.waiting.newest !== this.#overflow) {
+      this.#overflow = { kind: "overflow", droppedCount: 0 };
+      this.#queue.waiting.add(this.#overflow);
+    }
+    this.#overflow.droppedCount += 1;
+    return false;
+  }
+
+  end(): void {
+    this.#signal?.removeEventListener("abort", this.#abort);
+    this.#queue.end();
+  }
+
+  next(): Promise<IteratorResult<Event | Overflow>> {
+    if (this.#signal?.aborted === true) return Promise.reject(this.#signal.reason);
+    return this.#queue.next();
+  }
+
+  /** Called by `break` and `return` in a `for await`. */
+  return(): Promise<IteratorResult<Event | Overflow>> {
+    this.#queue.waiting.clear();
+    this.end();
+    this.#leave();
+    return Promise.resolve({ done: true, value: undefined });
+  }
+
+  [Symbol.asyncIterator](): this {
+    return this;
+  }
+
+  readonly #abort = (): void => {
+    this.#queue.end({ reason: this.#signal?.reason });
+    void this.return();
+  };
+}

@@ -1,0 +1,145 @@
+/**
+ * The option `retryJoin` of a program's member: joins in the background, and then keeps looking for others.
+ *
+ * Read next: `joining/join-search.ts`, which the agent uses too.
+ */
+import { isIPv6 } from "node:net";
+import { endpointText } from "../../address.ts";
+import { parseJoinAddress } from "../../calls/address-syntax.ts";
+import { argumentKinds, checkArgument, type ArgumentKind } from "../../core/arguments.ts";
+import { systemClock } from "../runtime/clock.ts";
+import { joinResolver } from "../lookup/join-resolver.ts";
+import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
+import {
+  type FirstAttempts,
+  type JoinList,
+  JoinSearch,
+  type SearchingMember,
+} from "./join-search.ts";
+import { longDelay } from "../runtime/long-timer.ts";
+import { lookupSrv, type SrvLookupOptions } from "../lookup/srv-lookup.ts";
+import { messageOf } from "../runtime/thrown.ts";
+import type { Transport } from "../transport/transport.ts";
+
+/** Returns the current addresses of some members. The signal is aborted when the member closes. */
+export type FindAddresses = (signal: AbortSignal) => readonly string[] | Promise<readonly string[]>;
+
+/** The options of a member that finds its cluster by itself. */
+export interface RetryJoinOptions {
+  /**
+   * Where to look for other members: `[name/]host[:port]`, a name with SRV records (`_serf._tcp.example.com`),
+   * several of these, or a function that returns them. The start does not wait, and does not fail if nobody
+   * answers. The member tries until it has met another one, and from then on looks there for members that it
+   * does not know, until it leaves or closes. The list may include the member itself. An entry that is no
+   * address fails the start.
+   */
+  readonly retryJoin?: string | readonly string[] | FindAddresses;
+  /** The time between two attempts, at least 1. It grows while the member stays alone. Default 5,000. */
+  readonly retryJoinIntervalMs?: number;
+  /** A member that has met nobody after this time is `ready` all the same, as the first one. Default 60,000. */
+  readonly readyTimeoutMs?: number;
+  /** Receives the last outcome at each address after each attempt. An error that it throws is an uncaught exception. */
+  readonly onRetryJoin?: (outcomes: readonly AddressOutcome[]) => void;
+}
+
+const DEFAULT_INTERVAL_MS = 5_000;
+/** Signs of a list, a URL, a path, or half a pair of brackets. */
+const NOT_IN_HOST = /[\s,;/[\]]/;
+
+/** The kinds of these options, for `checkOptions`. */
+export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKind>> = {
+  retryJoin: {
+    expected: "text, an array of texts, or a function",
+    accepts: (value) => typeof value === "function" || argumentKinds.textOrTexts.accepts(value),
+  },
+  retryJoinIntervalMs: {
+    expected: "a number from 1 on",
+    accepts: (value) => typeof value === "number" && value >= 1,
+  },
+  readyTimeoutMs: {
+    expected: "a number from 0 on",
+    accepts: (value) => typeof value === "number" && value >= 0,
+  },
+  onRetryJoin: argumentKinds.callback,
+};
+
+/**
+ * A wrong entry would only fail in the background, again and again. The result of a function can change, so its
+ * faults go to `onRetryJoin`.
+ *
+ * @throws {TypeError} naming an entry that can never be an address.
+ * @internal
+ */
+export function checkRetryJoin({ retryJoin = [] }: RetryJoinOptions): void {
+  if (typeof retryJoin === "function") return;
+  for (const entry of [retryJoin].flat()) {
+    const advice = "give one [name/]host[:port] in each entry";
+    let host: string;
+    try {
+      host = parseJoinAddress(entry, 0).host;
+    } catch (cause) {
+      throw new TypeError(`retryJoin has an ${(cause as Error).message}: ${advice}`, { cause });
+    }
+    if (NOT_IN_HOST.test(host) || (host.includes(":") && !isIPv6(host))) {
+      throw new TypeError(`retryJoin has an invalid address ${JSON.stringify(entry)}: ${advice}`);
+    }
+  }
+}
+
+/** Whether `retryJoin` names a place to look. */
+export function hasRetryJoin({ retryJoin = [] }: RetryJoinOptions): boolean {
+  return typeof retryJoin === "function" || retryJoin.length > 0;
+}
+
+/** The options of a start that the search uses. */
+export type RetryJoinSetup = RetryJoinOptions & SrvLookupOptions;
+
+/** Makes its first attempts with `join`. The caller stops it when the member leaves or closes. */
+export function startRetryJoin(
+  member: Omit<SearchingMember, "resolve">,
+  join: FirstAttempts["join"],
+  transport: Transport,
+  options: RetryJoinSetup,
+): JoinSearch {
+  const { clock, random } = transport.simulation ?? { clock: systemClock, random: Math.random };
+  const readList = (signal: AbortSignal): Promise<JoinList> => currentList(options, signal);
+  return new JoinSearch({
+    member: { ...member, resolve: joinResolver(transport, options.dnsConfigPath) },
+    attempts: { readList, join, maxAttempts: 0 },
+    readList,
+    // An error of the program's callback must not look like a failed join.
+    onOutcomes: (outcomes) => queueMicrotask(() => options.onRetryJoin?.(outcomes)),
+    intervalMs: options.retryJoinIntervalMs ?? DEFAULT_INTERVAL_MS,
+    wait: (ms, signal) => longDelay(ms, signal, (end) => clock.startTimer(end, ms)),
+    random,
+  });
+}
+
+async function currentList(options: RetryJoinSetup, signal: AbortSignal): Promise<JoinList> {
+  const { retryJoin = [] } = options;
+  const unresolved: AddressOutcome[] = [];
+  const failed =
+    (text: string) =>
+    (error: unknown): string[] => {
+      unresolved.push(unresolvedOutcome(text, messageOf(error)));
+      return [];
+    };
+  const entries =
+    typeof retryJoin === "function"
+      ? await callFinder(retryJoin, signal).catch(failed("retryJoin"))
+      : [retryJoin].flat();
+  const found = entries.map(async (entry) => {
+    if (!entry.startsWith("_")) return [entry];
+    return lookupSrv(entry, options).then(
+      (targets) => targets.map(({ name, port }) => endpointText({ address: name, port })),
+      failed(entry),
+    );
+  });
+  return { addresses: (await Promise.all(found)).flat(), unresolved };
+}
+
+async function callFinder(find: FindAddresses, signal: AbortSignal): Promise<readonly string[]> {
+  const entries = await find(signal);
+  checkArgument("the result of retryJoin", entries, argumentKinds.texts);
+  return entries;
+}

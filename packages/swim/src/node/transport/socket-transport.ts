@@ -1,0 +1,201 @@
+/**
+ * The transport for real networks: UDP and TCP on the same address and port.
+ *
+ * `0.0.0.0` is every address of both families, as in the reference. It takes a second pair of sockets for IPv6,
+ * since some systems do not let one socket serve both.
+ *
+ * Source: behaviour specification §15 (binding), §14 (buffers).
+ */
+import { isIP } from "node:net";
+import { unmappedAddress, withZone } from "../../address.ts";
+import type { Endpoint, StreamId } from "../../core/protocol-core.ts";
+import { bindSamePort } from "./same-port.ts";
+import { TcpListener } from "./tcp-listener.ts";
+import { TcpStreams, type TcpStreamLimits } from "./tcp-streams.ts";
+import type { Transport, TransportHandler } from "./transport.ts";
+import { UdpSocket } from "./udp-socket.ts";
+import { errorCode } from "../runtime/thrown.ts";
+
+export interface SocketTransportOptions {
+  /** IP address; `0.0.0.0` and `::` are every address of the machine, of both families. */
+  readonly bindAddress: string;
+  /** 0 lets the system choose a port that is free for both protocols. */
+  readonly bindPort: number;
+  /** Aborting while binding rejects with `signal.reason`. */
+  readonly signal?: AbortSignal;
+  readonly limits?: Partial<TcpStreamLimits>;
+  /** Default 2 MiB, halved until the system accepts it. */
+  readonly receiveBufferBytes?: number;
+  /** Default 4 MiB. */
+  readonly sendQueueLimitBytes?: number;
+}
+
+/** How long closed connections may still send their last bytes when the transport closes. */
+const CLOSE_GRACE_MS = 1_000;
+
+const EVERY_ADDRESS = "0.0.0.0";
+/** The errors of a machine without IPv6, or of a service that is not allowed to use it. */
+const NO_IPV6: ReadonlySet<string> = new Set([
+  "EAFNOSUPPORT",
+  "EPROTONOSUPPORT",
+  "EADDRNOTAVAIL",
+  "EPERM",
+  "EACCES",
+]);
+
+/** The sockets on one address and port. */
+interface SocketPair {
+  readonly listener: TcpListener;
+  readonly udp: UdpSocket;
+}
+
+export class SocketTransport implements Transport {
+  readonly localEndpoint: Endpoint;
+  readonly #udp: UdpSocket;
+  /** Only beside `0.0.0.0`. */
+  readonly #ipv6Udp: UdpSocket | undefined;
+  readonly #pairs: readonly SocketPair[];
+  readonly #limits: Partial<TcpStreamLimits>;
+  readonly #zone: string | undefined;
+  #streams: TcpStreams | undefined;
+  #closing: Promise<void> | undefined;
+
+  private constructor(
+    bindAddress: string,
+    first: SocketPair,
+    ipv6: SocketPair | undefined,
+    limits: Partial<TcpStreamLimits>,
+  ) {
+    this.localEndpoint = { address: bindAddress, port: first.listener.port };
+    this.#udp = first.udp;
+    this.#ipv6Udp = ipv6?.udp;
+    this.#pairs = ipv6 === undefined ? [first] : [first, ipv6];
+    this.#limits = limits;
+    this.#zone = bindAddress.split("%")[1];
+  }
+
+  /**
+   * Binds both sockets. With port 0, TCP chooses and UDP takes the same number; if that one is
+   * taken, both choose again, ten times at most.
+   *
+   * @throws {TypeError} if the address is no IP address, the system's error if it cannot be bound.
+   */
+  static async bind(options: SocketTransportOptions): Promise<SocketTransport> {
+    const { bindAddress, bindPort, signal } = options;
+    if (isIP(bindAddress) === 0) {
+      throw new TypeError(`bindAddress is ${JSON.stringify(bindAddress)}: give an IP address`);
+    }
+    const [first, ipv6] = await bindSamePort({
+      bindPort,
+      bindFirst: (port) => bindPair({ ...options, bindPort: port }),
+      portOf: ({ listener }) => listener.port,
+      release: (unwanted) => void closePair(unwanted),
+      bindSecond: async (port) =>
+        bindAddress === EVERY_ADDRESS ? bindIpv6Pair(options, port) : undefined,
+    });
+    const transport = new SocketTransport(bindAddress, first, ipv6, options.limits ?? {});
+    if (signal?.aborted === true) {
+      await transport.close();
+      signal.throwIfAborted();
+    }
+    return transport;
+  }
+
+  /** The size of the kernel's buffer for received datagrams, as the kernel counts it. */
+  get receiveBufferBytes(): number {
+    return this.#udp.receiveBufferBytes;
+  }
+
+  /** How many sockets of connections still exist. */
+  get openStreamCount(): number {
+    return this.#streams?.openCount ?? 0;
+  }
+
+  start(handler: TransportHandler): void {
+    const streams = new TcpStreams(handler, this.#limits);
+    this.#streams = streams;
+    for (const { listener, udp } of this.#pairs) {
+      udp.start({
+        handleDatagram: (datagram, receivedAtMs) => handler.handleDatagram(datagram, receivedAtMs),
+        handleDatagramFailure: (failure, nowMs) => handler.handleDatagramFailure(failure, nowMs),
+        handleSocketFailure: ({ message }) =>
+          handler.handleTransportReport({ kind: "datagram-socket-failed", message }),
+      });
+      listener.start({
+        handleConnection: (socket) => streams.accept(socket),
+        handleAcceptFailure: ({ message }, retryMs) =>
+          handler.handleTransportReport({ kind: "accept-failed", message, retryMs }),
+      });
+    }
+  }
+
+  sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy: boolean = false): void {
+    const udp = isIpv6(target.address) ? (this.#ipv6Udp ?? this.#udp) : this.#udp;
+    udp.send(this.#reachable(target), bytes, isCopy);
+  }
+
+  openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void {
+    this.#streams?.open(streamId, this.#reachable(target), timeoutMs);
+  }
+
+  writeStream(streamId: StreamId, bytes: Uint8Array): void {
+    this.#streams?.write(streamId, bytes);
+  }
+
+  closeStream(streamId: StreamId): void {
+    this.#streams?.end(streamId);
+  }
+
+  resetStream(streamId: StreamId): void {
+    this.#streams?.reset(streamId);
+  }
+
+  close(): Promise<void> {
+    this.#closing ??= this.#close();
+    return this.#closing;
+  }
+
+  #reachable(target: Endpoint): Endpoint {
+    if (this.#zone === undefined) return target;
+    return { address: withZone(target.address, this.#zone), port: target.port };
+  }
+
+  async #close(): Promise<void> {
+    await Promise.all([...this.#pairs.map(closePair), this.#streams?.close(CLOSE_GRACE_MS)]);
+  }
+}
+
+async function bindPair(
+  options: SocketTransportOptions & { readonly isIpv6Only?: boolean },
+): Promise<SocketPair> {
+  const [listener, udp] = await bindSamePort({
+    ...options,
+    bindFirst: (port) => TcpListener.bind({ ...options, bindPort: port }),
+    portOf: ({ port }) => port,
+    release: (unwanted) => unwanted.close(),
+    bindSecond: (port) => UdpSocket.bind({ ...options, bindPort: port }),
+  });
+  return { listener, udp };
+}
+
+/** @returns `undefined` if there is no IPv6. */
+async function bindIpv6Pair(
+  options: SocketTransportOptions,
+  bindPort: number,
+): Promise<SocketPair | undefined> {
+  try {
+    return await bindPair({ ...options, bindAddress: "::", bindPort, isIpv6Only: true });
+  } catch (error) {
+    if (NO_IPV6.has(errorCode(error))) return undefined;
+    throw error;
+  }
+}
+
+function isIpv6(address: string): boolean {
+  return address.includes(":") && unmappedAddress(address) === address;
+}
+
+function closePair({ listener, udp }: SocketPair): Promise<void> {
+  listener.close();
+  return udp.close();
+}

@@ -1,0 +1,74 @@
+/**
+ * The interface through which a driver sends and receives datagrams and streams.
+ *
+ * `SocketTransport` is the implementation for real networks. This package works with any other implementation
+ * too, such as a proxy, a tunnel or memory. All implementations must pass the same test suite.
+ *
+ * Rules for an implementation:
+ *
+ * - No method throws because of the network. Failures are reported to the handler.
+ * - The handler is never called during a method call of the driver.
+ * - After `closeStream`, `resetStream` or a `failed` event, no event of that stream follows.
+ */
+import type {
+  Datagram,
+  DatagramFailure,
+  Endpoint,
+  StreamEvent,
+  StreamId,
+} from "../../core/protocol-core.ts";
+import type { JoinTarget } from "../../exchange/join.ts";
+import type { Clock } from "../runtime/clock.ts";
+
+/** Receives everything that happens on a transport. All times come from `performance.now()`, or
+ * from the clock of its simulation. */
+export interface TransportHandler {
+  /** @param receivedAtMs - when the packet was read, before it was decoded. */
+  handleDatagram(datagram: Datagram, receivedAtMs: number): void;
+  handleDatagramFailure(failure: DatagramFailure, nowMs: number): void;
+  handleStream(event: StreamEvent, nowMs: number): void;
+  handleTransportReport(report: TransportReport): void;
+}
+
+/** A fact about the sockets for the operator's log and counters. */
+export type TransportReport =
+  /** A connection was closed unread because a limit was reached. */
+  | {
+      readonly kind: "stream-refused";
+      readonly remote: Endpoint;
+      readonly reason: "inbound-stream-limit" | "inbound-stream-per-source-limit";
+    }
+  /** A connection could not be accepted. The listener opens again after `retryMs`. */
+  | { readonly kind: "accept-failed"; readonly message: string; readonly retryMs: number }
+  /** The UDP socket has an error. It may still send and receive datagrams. */
+  | { readonly kind: "datagram-socket-failed"; readonly message: string };
+
+/** What a simulated network gives a member in place of the system's time, chance and name servers. */
+export interface TransportSimulation {
+  readonly clock: Clock;
+  /** A number from 0 to below 1. Keys and nonces never come from here. */
+  readonly random: () => number;
+  /** @throws {SwimError} if `[name/]host[:port]` is no address of the network. */
+  resolve(text: string): readonly JoinTarget[];
+}
+
+export interface Transport {
+  /** Absent on a real network. */
+  readonly simulation?: TransportSimulation;
+  /** The address, and the port for both datagrams and streams. */
+  readonly localEndpoint: Endpoint;
+  /** Sets the handler, which is not called before. `start` is called once. */
+  start(handler: TransportHandler): void;
+  /** @param isCopy - if true, a failure need not be reported (`core/directive.ts`). */
+  sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy?: boolean): void;
+  /** Answered by `opened` or `failed`. */
+  openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void;
+  /** Ignores unknown numbers, because the stream may have failed in the meantime. */
+  writeStream(streamId: StreamId, bytes: Uint8Array): void;
+  /** Sends all written bytes, then closes the connection. */
+  closeStream(streamId: StreamId): void;
+  /** Closes the connection at once. Bytes that are not sent yet are lost. */
+  resetStream(streamId: StreamId): void;
+  /** Stops at once and frees everything. Closed streams may still send their last bytes. Idempotent. */
+  close(): Promise<void>;
+}
