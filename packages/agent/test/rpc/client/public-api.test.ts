@@ -4,6 +4,7 @@ import * as api from "../../../src/rpc/client/index.ts";
 it("exports exactly this from @x/agent/rpc-client", () => {
   expect(Object.keys(api).toSorted()).toEqual([
     "DEFAULT_RPC_ADDRESS",
+    "NO_ROOM",
     "RpcClient",
     "RpcError",
     "ServiceError",
