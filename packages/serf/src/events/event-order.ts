@@ -111,7 +111,7 @@ export class EventOrder {
   }
 
   #advance(run: Run, nowMs: number): void {
-    for (let event; run.home !== undefined && (event = run.events.get(run.next));) {
+    for (let event; (event = run.events.get(run.next));) {
       run.next += 1;
       this.#release(event, nowMs);
     }

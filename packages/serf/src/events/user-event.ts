@@ -203,7 +203,7 @@ export class UserEvents {
   #forget({ receivedMs, serial }: LoggedEvent, nowMs: number): void {
     const run = serial && this.runs.find(serial.run);
     if (serial === undefined || run === undefined) return;
-    if (serial.number >= run.next) this.order.giveUp(run, serial.number, nowMs);
+    this.order.giveUp(run, serial.number, nowMs);
     run.events.delete(serial.number);
     run.unknownMs = Math.max(run.unknownMs, receivedMs);
     if (nowMs - receivedMs > SHORTEST_HISTORY_MS) run.gone = Math.max(run.gone, serial.number + 1);

@@ -95,8 +95,9 @@ export function compare(left: string, right: string): number {
 /** What the tags `service.NAME` and `role` of a member say. */
 export function plainInstances({ tags }: TaggedMember): readonly AnnouncedInstance[] {
   const instances = Object.entries(tags).flatMap(([tag, value]): AnnouncedInstance[] => {
-    const { name, port, check } = readServiceTag(tag, value) ?? {};
-    if (name === undefined || check === undefined) return [];
+    const announced = readServiceTag(tag, value);
+    if (announced === undefined) return [];
+    const { name, port, check } = announced;
     const state = check === "critical" ? (readWithheld(tags, name) ?? check) : check;
     return [{ fields: withDefaults({ service: name, port }), state }];
   });
