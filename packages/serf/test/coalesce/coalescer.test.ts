@@ -236,4 +236,22 @@ describe("EventChain", () => {
     expect(settled(parts)).toEqual([joined]);
     expect(parts.chain.nextDeadlineMs()).toBe(Infinity);
   });
+
+  it("records events and internal queries, but no time that the clock has not reached", () => {
+    const recorded: object[] = [];
+    const record = (event: object) => void recorded.push(event);
+    const snapshot = { record, recordClock() {}, recordCoordinate() {}, recordLeave() {} };
+    const { chain, context } = new SerfParts({ environment: { snapshot } });
+    const { time } = context.clocks.event;
+
+    for (const lamportTime of [time, time - 1n]) chain.raise(userEvent("u", lamportTime), 0);
+    chain.recordQuery(7n);
+
+    expect(recorded).toMatchObject([
+      { kind: "member-join" },
+      { kind: "user", lamportTime: time - 1n },
+      { kind: "query", lamportTime: 7n },
+    ]);
+    expect(() => new SerfParts().chain.recordQuery(7n)).not.toThrow();
+  });
 });

@@ -39,3 +39,16 @@ it("a lineage has a limit, and keeps its own cluster", () => {
   expect(lineage.report("answer", 0).unions).toHaveLength(UNION_LIMIT);
   expect(lineage.sinceMs(1)).toBe(-Infinity);
 });
+
+it("a meeting says what it has changed", () => {
+  const [east, west] = [new Lineage(1, "restored"), new Lineage(2, "restored")];
+  const [away, joiner] = [new Lineage(2, "restored"), new Lineage(3, "new")];
+
+  expect([
+    east.meet(joiner.report("request", 0), 0),
+    joiner.meet(east.report("answer", 0), 0),
+    west.meet(east.report("answer", 0), 0),
+    away.meet(west.report("answer", 0), 0),
+    away.meet(west.report("answer", 0), 0),
+  ]).toEqual(["nothing", "adopted", "united", "renamed", "nothing"]);
+});

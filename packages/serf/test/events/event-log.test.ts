@@ -2,6 +2,7 @@ import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { HISTORY_MS, loggedEvent, messageOf } from "../../src/events/event-log.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
+import { A, Listener, event as numbered, series } from "../support/numbered-events.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 function event(lamportTime: bigint, name: string, payload?: Uint8Array): UserEventMessage {
@@ -39,13 +40,97 @@ describe("the log of events", () => {
   it("remembers every event for a minute, and those of the last times for ever", () => {
     const parts = new SerfParts({ options: { eventBufferSlots: 2 } }).joined("bar");
     const names = (): string[] => parts.userEvents.log.events.map(({ name }) => name);
+    parts.advance(10 * HISTORY_MS);
     parts.receive(event(1n, "a")).receive(event(2n, "b")).receive(event(3n, "c"));
+    expect(parts.context.timers.size).toBe(1);
 
     parts.advance(HISTORY_MS);
     expect(names()).toEqual(["a", "b", "c"]);
     parts.advance(100 * HISTORY_MS);
     expect(names()).toEqual(["b", "c"]);
     expect(parts.context.timers.nextDueMs).toBe(Infinity);
+  });
+
+  it.each([
+    { hasMet: false, count: 3 },
+    { hasMet: true, count: 1 },
+  ])("of a lone member forgets nothing before its first meeting: %j", ({ count, hasMet }) => {
+    const parts = new SerfParts({ options: { eventBufferSlots: 1 } });
+    if (hasMet) parts.context.firstMeeting.note(0);
+
+    for (const time of [1n, 2n, 3n]) parts.receive(event(time, "a"));
+
+    expect(parts.advance(2 * HISTORY_MS).userEvents.log.events).toHaveLength(count);
+  });
+
+  it("fills its bytes, and then frees a sixteenth of them, the oldest first", () => {
+    const { bytes } = loggedEvent(event(1n, "a"), 0);
+    const parts = new SerfParts({ options: { eventBufferBytesLimit: 32 * bytes } });
+    const { log } = parts.userEvents;
+
+    for (let time = 1n; time <= 32n; time += 1n) parts.receive(event(time, "a"));
+    expect(log.bytes).toBe(32 * bytes);
+
+    parts.receive(event(33n, "a"));
+    expect([log.bytes, log.events[0]?.lamportTime]).toEqual([30 * bytes, 4n]);
+  });
+
+  it("keeps no event for a time that the clock has not believed, nor refuses others for it", () => {
+    const parts = new Listener().hear(numbered(A, 1, 2n ** 63n)).advance(2 * HISTORY_MS);
+    expect(parts.userEvents.log.events).toEqual([]);
+
+    expect(parts.hear(event(1n, "plain")).delivered).toBe("a1,plain");
+  });
+
+  it("knows a plain copy for as long as it has any event like it", () => {
+    const { bytes } = loggedEvent(event(1n, "a1"), 0);
+    const parts = new Listener({ options: { eventBufferBytesLimit: 2.5 * bytes } });
+    parts.hear(numbered(A, 1), { ...numbered(A, 2, 1n), name: "a1" }, numbered(A, 3));
+
+    parts.hear(event(1n, "a1"));
+
+    expect([parts.delivered, parts.reported("message-outdated")]).toEqual(["a1,a1,a3", []]);
+  });
+
+  describe("that has room for two events", () => {
+    const { bytes } = loggedEvent(numbered(A, 1), 0);
+    const options = { eventBufferBytesLimit: 2.5 * bytes };
+
+    it("gives up a gap before it forgets an event that waits", () => {
+      const parts = new Listener({ options }).hear(numbered(A, 1), ...series(3, 5)).advance(0);
+
+      expect([parts.delivered, parts.losses]).toEqual(["a1,a3,a4,a5", "missed 1"]);
+    });
+
+    it.each([
+      [1_000, 1],
+      [20_000, 3],
+    ])("tells others to give up only what is old: after %i ms, all before %i", (ageMs, gone) => {
+      const parts = new Listener({ options }).hear(numbered(A, 1)).advance(10);
+      parts.hear(numbered(A, 2)).advance(ageMs);
+
+      parts.hear(...series(3, 4));
+
+      expect(parts.tell(ageMs + 5)).toMatchObject({ gone, begin: 3, isVague: true });
+      expect(parts.tell(ageMs - 5)?.isVague).toBe(false);
+    });
+
+    it("knows how old a forgotten event was, if it has the whole run", () => {
+      const parts = new Listener({ options }).learn({ end: 4, beganAgeMs: 9_000 });
+      parts.userEvents.admit(numbered(A, 1), { way: "fetched", ageMs: 9_000 }, parts.nowMs);
+
+      parts.hear(...series(2, 3));
+
+      expect(parts.tell(5_000)).toMatchObject({ begin: 2, isVague: false });
+    });
+
+    it("refuses what a state brings with a forgotten time without a report", () => {
+      const events = [1n, 2n, 3n].map((time) => event(time, `e${time}`));
+
+      const parts = new Listener({ options }).hear(...events).mergeEvents(events);
+
+      expect([parts.delivered, parts.reported("message-outdated")]).toEqual(["e1,e2,e3", []]);
+    });
   });
 
   it("law: gives back every event as it came", () => {

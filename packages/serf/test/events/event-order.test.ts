@@ -1,22 +1,12 @@
 import { describe, expect, it } from "vitest";
 import { HISTORY_MS } from "../../src/events/event-log.ts";
+import { LISTED_MS, Run } from "../../src/events/runs.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
-import { SerfParts } from "../support/serf-parts.ts";
+import { RUN_LIMIT } from "../../src/wire/run-codec.ts";
+import { A, B, event, Listener, series } from "../support/numbered-events.ts";
 
-const [A, B] = [0xa, 0xb];
-
-/** Its name is `a1` for the first event of run A. */
-function event(run: number, number: number, lamportTime = BigInt(number)): UserEventMessage {
-  const name = `${run.toString(16)}${number}`;
-  const serial = { run, number };
-  return { kind: "user-event", lamportTime, name, payload: undefined, coalesce: false, serial };
-}
-
-function member(...events: readonly UserEventMessage[]): SerfParts {
-  const parts = new SerfParts().joined("bar");
-  parts.events.length = 0;
-  for (const one of events) parts.receive(one);
-  return parts;
+function member(...events: readonly UserEventMessage[]): Listener {
+  return new Listener().hear(...events);
 }
 
 describe("numbered events", () => {
@@ -53,6 +43,7 @@ describe("numbered events", () => {
     const parts = member(event(A, 1), { ...event(A, 1), serial: { run: B, number: 1 } });
 
     expect(parts.story()).toEqual(["user a1", "user a1"]);
+    expect(parts.packet()).toHaveLength(2);
   });
 
   it.each([
@@ -72,18 +63,75 @@ describe("numbered events", () => {
     expect(parts.story()).toHaveLength(count);
   });
 
-  it("come in slices when thousands are ready at once", () => {
-    const later = Array.from({ length: 2_000 }, (_, index) => event(A, index + 3));
-    const parts = member(event(A, 1), ...later, event(A, 2));
+  it("come in slices when a thousand are ready at once", () => {
+    const parts = member(event(A, 1), ...series(3, 1_002), event(A, 2));
 
-    expect(parts.events.length).toBeLessThan(1_000);
-    expect(parts.advance(200).events).toHaveLength(2_002);
+    expect(parts.events.length).toBeLessThan(500);
+    // One timer for the next slice, and those of the log and the repair.
+    expect(parts.context.timers.size).toBe(3);
+    expect(parts.advance(200).events).toHaveLength(1_002);
+  });
+
+  it("do not wait for a slice with more bytes than the log may have", () => {
+    const parts = new Listener({ options: { eventBufferBytesLimit: 10_000 } });
+
+    parts.hear(...series(1, 500));
+
+    expect(parts.events.length).toBeGreaterThan(400);
+    expect(parts.events.length).toBeLessThan(500);
+  });
+
+  it("are delivered on shutdown if their turn has come, and the losses are reported", () => {
+    const parts = member(...series(1, 300), event(A, 302), event(A, 304));
+    parts.learn({ end: 305, gone: 302 });
+
+    parts.userEvents.stop(parts.nowMs);
+
+    expect([parts.settle().events.length, parts.losses]).toEqual([301, "missed 1"]);
+    expect(parts.advance(1_000).losses).toBe("missed 1");
+  });
+
+  it("are delivered and forgotten also if other runs have pushed theirs out", () => {
+    const parts = new Listener({ options: { eventBufferSlots: 1 } }).hear(...series(1, 300));
+    const { log, runs } = parts.userEvents;
+
+    for (const run of runs.listed(parts.nowMs)) runs.retire(run);
+    for (let id = 100; id < 100 + RUN_LIMIT; id += 1) runs.retire(new Run(id, parts.nowMs));
+
+    expect([parts.advance(2 * HISTORY_MS).events.length, log.events.length]).toEqual([300, 1]);
+  });
+
+  it("are remembered and passed on once, however often they come", () => {
+    const parts = member(event(A, 1), event(A, 3), event(B, 1), event(B, 0), event(0xc, 0));
+    expect(parts.packet()).toHaveLength(3);
+    parts.context.queues.clear();
+
+    parts.hear(event(A, 1), event(A, 3));
+
+    expect([parts.packet(), parts.userEvents.log.events.length]).toEqual([[], 3]);
+  });
+
+  it("are measured by name, and leave no timer for a gap that is closed", () => {
+    const measured: unknown[] = [];
+    const parts = new Listener({ environment: { measure: (...all) => void measured.push(all) } });
+
+    parts.hear(event(A, 2), event(A, 1)).advance(10_000);
+
+    expect(measured).toContainEqual(["user-event", 1, "a2"]);
+    expect(parts.context.timers.nextDueMs).toBe(Infinity);
+  });
+
+  it("are plain ones for a member that behaves as the reference", () => {
+    const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
+    const parts = new Listener({ options: { swim: { advertiseEndpoint, eagerGossip: false } } });
+
+    expect(parts.hear(event(A, 3), event(A, 2)).delivered).toBe("a3,a2");
   });
 
   it("begin a new run if a faulty member uses the numbers of ours", () => {
     const parts = member();
     const send = (): number => {
-      parts.userEvents.send("deploy", undefined, false, 0);
+      parts.userEvents.send("deploy", undefined, false, parts.nowMs);
       return parts.userEvents.repair.own?.run.id ?? 0;
     };
     const run = send();
@@ -92,5 +140,153 @@ describe("numbered events", () => {
 
     expect(send()).not.toBe(run);
     expect(parts.settle().story()).toEqual(["user deploy", "user deploy"]);
+  });
+});
+
+describe("a run whose first event a member has not heard", () => {
+  it.each([
+    { heard: [3, 4], begin: 2, expected: "a2,a3,a4" },
+    { heard: [3, 4], begin: 0, expected: "a1,a2,a3,a4" },
+    { heard: [4, 3], begin: 5, expected: "a3,a4" },
+    { heard: [], begin: 4, expected: "a4" },
+    { heard: [], begin: 9, expected: "" },
+  ])("begins where the member is told, or with what gossip has brought: %j", (row) => {
+    const parts = member(...row.heard.map((number) => event(A, number)));
+    expect(parts.delivered).toBe("");
+
+    parts.learn({ begin: row.begin, end: 5 }).learn({ begin: 1, end: 5 });
+    parts.hear(...series(1, 4)).advance(1_000);
+
+    expect([parts.delivered, parts.losses]).toEqual([row.expected, ""]);
+    expect(parts.hear(event(A, 5)).delivered).toMatch(/a5$/);
+  });
+
+  it.each([
+    { isNew: true, waitMs: 1_000, losses: "" },
+    { isNew: false, waitMs: HISTORY_MS + 2_000, losses: "missed 1+" },
+  ])("begins with the first that it hears if nobody tells it: %j", ({ isNew, losses, waitMs }) => {
+    const parts = member(event(A, 4), event(A, 3));
+    parts.context.lineage.isNew = isNew;
+
+    parts.advance(waitMs);
+
+    expect([parts.delivered, parts.losses]).toEqual(["a3,a4", losses]);
+    expect(parts.tell(waitMs + 1)).toMatchObject({ begin: 3, isVague: true });
+  });
+
+  it.each([
+    { begin: 1, isVague: false, losses: "", isPassedOn: false },
+    { begin: 1, isVague: true, losses: "missed 1+", isPassedOn: true },
+    { begin: 2, isVague: true, losses: "missed 1+", isPassedOn: false },
+  ])("may stand for more than anybody can count: %j", ({ isPassedOn, losses, ...told }) => {
+    const parts = member().learn({ ...told, end: 2 });
+
+    expect([parts.advance(0).losses, parts.tell(1)?.isVague]).toEqual([losses, isPassedOn]);
+  });
+
+  it("leaves the member unsure where an earlier one than itself begins", () => {
+    const parts = member().learn({ begin: 5, end: 5, beganAgeMs: 9_000, lastAgeMs: 2_000 });
+
+    expect([parts.tell(1_000)?.isVague, parts.tell(3_000)?.isVague]).toEqual([false, true]);
+  });
+});
+
+describe("what a member says of a run", () => {
+  const told = { home: 5, end: 3, beganAgeMs: 900, lastAgeMs: 200, lastTime: 2n };
+  const later = { home: 6, end: 4, beganAgeMs: 1, lastAgeMs: 7, lastTime: 3n };
+
+  it("has its home and beginning from the first report, and its end from the latest news", () => {
+    const parts = member(event(B, 1, 9n), event(A, 2)).learn({ ...told, end: 2 });
+    expect(parts.tell()).toMatchObject({ ...told, lastAgeMs: 0 });
+
+    parts
+      .learn({ ...later, end: 3 })
+      .advance(50)
+      .hear(event(A, 1));
+    expect(parts.tell()).toMatchObject({ ...told, beganAgeMs: 950, lastAgeMs: 50 });
+
+    expect(parts.learn(later).tell()).toMatchObject({ ...later, home: 5, beganAgeMs: 950 });
+  });
+
+  it("is all new if it had retired the run, except that the end never goes back", () => {
+    const parts = member(event(B, 1, 9n))
+      .learn(told)
+      .hear(event(A, 1), event(A, 2));
+    expect(parts.advance(LISTED_MS + 1).userEvents.runs.listed(parts.nowMs)).toEqual([]);
+
+    parts.learn({ ...later, end: 2 });
+
+    expect(parts.tell()).toMatchObject({ ...later, end: 3, next: 3 });
+    expect(parts.userEvents.runs.listed(parts.nowMs)).toHaveLength(1);
+  });
+
+  it("has no Lamport time that its clock has not reached", () => {
+    const parts = member(event(A, 1, 4n), event(A, 2, 2n ** 63n)).learn({ end: 9, lastTime: 5n });
+
+    expect(parts.tell()?.lastTime).toBe(4n);
+  });
+});
+
+describe("events that another member has forgotten", () => {
+  it("are given up at once, and later ones are still awaited", () => {
+    const parts = member(...[1, 3, 5, 7].map((number) => event(A, number)));
+
+    parts.learn({ end: 8, gone: 5 }).advance(0);
+
+    expect([parts.delivered, parts.losses]).toEqual(["a1,a3,a5", "missed 2"]);
+    expect(parts.hear(event(A, 6)).delivered).toBe("a1,a3,a5,a6,a7");
+  });
+
+  it("are reported together, once a second at most", () => {
+    const parts = member(event(A, 1));
+    const lose = (gone: number) => parts.learn({ end: 99, gone }).advance(0);
+
+    lose(3);
+    const timerCount = lose(5).context.timers.size;
+    parts.learn({ id: B, isVague: true });
+    expect([lose(8).advance(999).losses, timerCount]).toEqual(["missed 1", 2]);
+
+    expect(parts.context.timers.size).toBe(timerCount);
+    expect(parts.advance(1).losses).toBe("missed 1,missed 5+");
+  });
+
+  it.each([
+    { heard: [3], isVague: [true, false, false] },
+    { heard: [], isVague: [true, true, false] },
+  ])("came before the event after them, or else before the last: %j", ({ heard, isVague }) => {
+    const parts = member(event(A, 1)).advance(20);
+    parts.hear(...heard.map((number) => event(A, number))).advance(20);
+
+    parts.learn({ end: 9, gone: 3 }).advance(20);
+
+    expect([50, 30, 10].map((ageMs) => parts.tell(ageMs)?.isVague)).toEqual(isVague);
+  });
+});
+
+describe("the position in the snapshot", () => {
+  it("follows what is skipped, delivered and given up", () => {
+    const parts = member()
+      .learn({ begin: 3, end: 3 })
+      .hear(event(A, 3, 8n));
+
+    parts.learn({ end: 6, gone: 6, lastTime: 8n }).hear({ ...event(A, 9), serial: undefined });
+
+    expect(parts.positions).toEqual([
+      { id: A, next: 3, lastTime: 0n },
+      { id: A, next: 4, lastTime: 8n },
+      { id: A, next: 6, lastTime: 8n },
+    ]);
+  });
+
+  it("is left out if the snapshot has no place for it", () => {
+    const snapshot = { record() {}, recordClock() {}, recordCoordinate() {}, recordLeave() {} };
+
+    expect(new Listener({ environment: { snapshot } }).hear(event(A, 1)).delivered).toBe("a1");
+  });
+
+  it("is never ahead of an event that waits for its slice", () => {
+    const parts = member(...series(1, 300)).learn({ end: 400, gone: 400 });
+
+    expect(parts.positions.at(-1)?.next).toBe(parts.events.length + 1);
   });
 });

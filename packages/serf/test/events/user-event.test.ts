@@ -1,7 +1,9 @@
 import { describe, expect, it } from "vitest";
+import { HOLD_MS } from "../../src/core/first-meeting.ts";
 import { SerfError } from "../../src/errors.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import { encodeSerfMessage } from "../../src/wire/message-codec.ts";
+import { A, B, Listener, event as numbered } from "../support/numbered-events.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 function event(name: string, lamportTime: bigint, text: string = ""): UserEventMessage {
@@ -224,6 +226,23 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     expect(parts.reported("message-rejected")).toMatchObject([{ code: "too-large" }]);
   });
 
+  it.each([
+    { eagerGossip: true, delivered: "a1", ageMs: 700 },
+    { eagerGossip: false, delivered: "", ageMs: undefined },
+  ])("takes fetched events with their age, unless it behaves as the reference: %j", (row) => {
+    const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
+    const swim = { advertiseEndpoint, eagerGossip: row.eagerGossip };
+    const parts = new Listener({ options: { swim } });
+    const { nowMs, userEvents } = parts;
+    const lineage = { cluster: 1, isNew: false, unions: [] };
+    const events = [{ message: numbered(A, 1), ageMs: 700 }];
+
+    userEvents.handleRepair(userEvents.repair.summary(nowMs), nowMs);
+    userEvents.handleRepair({ kind: "answer", from: "bar", lineage, runs: [], events }, nowMs);
+
+    expect([parts.delivered, parts.tell()?.lastAgeMs]).toEqual([row.delivered, row.ageMs]);
+  });
+
   it("ignores times before the minimum, as after a restart", () => {
     const parts = new SerfParts().joined("bar");
     parts.userEvents.raiseMinimumTime(10n);
@@ -260,5 +279,68 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
 
     expect(parts.settle().reported("message-rejected")).toHaveLength(4);
     expect(parts.events).toEqual([]);
+  });
+});
+
+describe("UserEvents, old events", () => {
+  function restored(state: { eventLamportTime?: bigint; cluster?: number }): Listener {
+    const runs = [{ id: A, next: 3, lastTime: 9n }];
+    const times = { lamportTime: 0n, eventLamportTime: 9n, queryLamportTime: 0n };
+    const members = { alive: new Map(), failed: new Map() };
+    const recovered = { ...members, ...times, ...(state.cluster && { runs }), ...state };
+    const parts = new Listener({ environment: { recovered } });
+    parts.userEvents.restore(recovered, parts.nowMs);
+    parts.context.firstMeeting.note(parts.nowMs);
+    return parts;
+  }
+
+  it("are those before a snapshot's positions, and plain ones up to its time", () => {
+    const parts = restored({ cluster: 5 });
+    parts.userEvents.raiseMinimumTime(2n);
+    expect(parts.tell(1)).toMatchObject({ home: 5, begin: 3, end: 3, lastTime: 9n });
+
+    parts.hear(numbered(A, 2), numbered(A, 3), numbered(B, 1), event("9", 9n), event("10", 10n));
+
+    expect([parts.delivered, parts.advance(0).losses]).toEqual(["a3,b1,10", ""]);
+  });
+
+  it("are all up to the time of a snapshot without positions, but only in the first seconds", () => {
+    const parts = restored({}).advance(HOLD_MS - 1);
+
+    parts
+      .hear(numbered(A, 1, 9n), numbered(A, 2, 10n))
+      .advance(1)
+      .hear(numbered(B, 1, 1n));
+
+    expect([parts.delivered, parts.userEvents.runs.retiredReports(0)]).toEqual(["a2,b1", []]);
+  });
+
+  it.each([
+    [2n ** 63n - 9n, ""],
+    [2n ** 64n - 1n, "1"],
+  ])("depend on any time in a snapshot that can be true: %s", (eventLamportTime, delivered) => {
+    expect(restored({ eventLamportTime }).hear(event("1", 1n)).delivered).toBe(delivered);
+  });
+
+  it("are only remembered if they come as old, and begin no run", () => {
+    const parts = new Listener();
+
+    parts.userEvents.admit(numbered(A, 1), { way: "old", ageMs: 0 }, parts.nowMs);
+    parts.hear({ ...numbered(A, 1), serial: undefined });
+
+    expect([parts.delivered, parts.tell()]).toEqual(["", undefined]);
+  });
+
+  it("may be any while the answer to a join is awaited, so gossip is not taken", () => {
+    const parts = new Listener();
+    parts.context.firstMeeting.expect(parts.nowMs);
+
+    parts
+      .advance(HOLD_MS - 1)
+      .hear(event("early", 1n))
+      .advance(1)
+      .hear(event("late", 2n));
+
+    expect(parts.delivered).toBe("late");
   });
 });

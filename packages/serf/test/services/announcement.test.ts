@@ -12,6 +12,7 @@ import { hashedDocument } from "@x/serf/services/node";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { ANNOUNCED_STATES } from "../../src/services/instance.ts";
+import { isStateTag, readWithheld } from "../../src/services/state-tags.ts";
 import { encodeTags } from "../../src/wire/tag-codec.ts";
 import { offering } from "../support/offers.ts";
 
@@ -54,6 +55,115 @@ describe("the tags of a member", () => {
       "service.Web": "83:warning",
       "service.db": "5432:critical",
     });
+  });
+
+  it("are none without an instance, however little room there is", () => {
+    const otherTags = { motto: "x".repeat(500) };
+
+    expect(announcement({ instances: [undefined], hash: "h", otherTags })).toEqual({
+      tags: {},
+      hasRoomForDrain: true,
+    });
+  });
+
+  it.each([
+    [{ service: "my_job", port: 80 }, {}],
+    [{ service: "web", port: 80, state: "drained" }, { "service.web": "80:critical" }],
+  ] as const)("name a document for %j", (offer, plain) => {
+    expect(offering([offer]).tags).toEqual({ "serf.services": expect.any(String), ...plain });
+  });
+
+  it.each([
+    ["passing", "passing", "81:passing"],
+    ["critical", "passing", "82:passing"],
+    ["critical", "critical", "81:critical"],
+  ] as const)("show older readers of %s and %s: %s", (first, second, shown) => {
+    const { tags } = offering([
+      { service: "web", id: "blue", port: 81, state: first },
+      { service: "web", id: "green", port: 82, state: second },
+    ]);
+
+    expect(tags["service.web"]).toBe(shown);
+  });
+
+  it("show the service of the tag role first, which would seem to pass without its own tag", () => {
+    const offers = Array.from({ length: 60 }, (_, index) => ({ service: `s${index}`, port: 80 }));
+
+    const { tags } = offering(offers, { role: "S50" });
+
+    expect(["s0", "s50", "s59"].map((name) => `service.${name}` in tags)).toEqual([
+      true,
+      true,
+      false,
+    ]);
+  });
+
+  it.each([0, 13, 14])("fill the limit to the byte, beside %i short tags", (count) => {
+    const short = Array.from({ length: count }, (_, index) => [
+      `t${index}`,
+      "x".repeat(index && 1),
+    ]);
+    const instances = [{ fields: instanceFields({ service: "a" }), state: "passing" as const }];
+    const input = (length: number) => ({
+      instances,
+      hash: "h".repeat(30),
+      otherTags: { ...Object.fromEntries(short), motto: "x".repeat(length) },
+    });
+    const usedBytes = encodeTags(
+      { ...input(100).otherTags, ...announcement(input(100)).tags },
+      5,
+    ).length;
+
+    expect(announcement(input(612 - usedBytes)).hasRoomForDrain).toBe(false);
+    expect(() => announcement(input(613 - usedBytes))).toThrow("they need 513");
+  });
+
+  it("say what the shorter of the two forms needs", () => {
+    const motto = "x".repeat(490);
+    const { length } = encodeTags({ motto, "service.web": "80:critical" }, 5);
+
+    expect(() => offering([{ service: "web", port: 80 }], { motto })).toThrow(`need ${length}.`);
+  });
+
+  it("keep room for a drain of the longest name, in place of the drain that is there", () => {
+    const names = ["db", "a-long-name", "web"];
+    const instances = names.map((service) => ({
+      fields: instanceFields({ service }),
+      state: "passing" as const,
+    }));
+    const drain = { "serf.drain.a-long-name": "x".repeat(31) };
+    const { length } = encodeTags(
+      { motto: "x".repeat(100), "serf.services": "h:ppp", ...drain },
+      5,
+    );
+    const hasRoom = (byteCount: number, tags = {}) => {
+      const otherTags = { motto: "x".repeat(100 + byteCount - length), ...tags };
+      return announcement({ instances, hash: "h", otherTags }).hasRoomForDrain;
+    };
+
+    expect([hasRoom(512), hasRoom(513), hasRoom(512, { "serf.drain": "" })]).toEqual([
+      true,
+      false,
+      true,
+    ]);
+    expect(() => hasRoom(512, { "serf.drain": "x".repeat(60) })).toThrow("do not fit");
+  });
+
+  it("say more than a check's state under three names", () => {
+    const names = ["serf.services", "serf.withheld", "serf.drained.0", "serf.drain", "service.web"];
+
+    expect(names.filter(isStateTag)).toEqual(names.slice(0, 3));
+  });
+
+  it("are withheld only for a known reason, and only if they are critical", () => {
+    const tags = { "service.web": "80:passing", "serf.withheld": "web:held,db:passing" };
+
+    expect(["db", "mail"].map((name) => readWithheld(tags, name))).toEqual([undefined, undefined]);
+    expect(instancesOf({ name: "a", status: "alive", tags }).map(shownState)).toEqual(["passing"]);
+  });
+
+  it("name no document with a hash that is none", () => {
+    expect(readDocumentTag({ "serf.services": "../abc:p" })).toBeUndefined();
   });
 
   it("may have further fields and letters, which bring no traffic", () => {

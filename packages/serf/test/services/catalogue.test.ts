@@ -2,6 +2,7 @@ import { Catalogue, type CatalogueChange, shownState, type TaggedMember } from "
 import { documentHash } from "@x/serf/services/node";
 import { beforeEach, describe, expect, it } from "vitest";
 import { SHELF_BYTES_LIMIT } from "../../src/services/document-shelf.ts";
+import { LAST_RESORTS, lastResortText } from "../../src/services/traffic-rule.ts";
 import { type Offer, type Offering, offering } from "../support/offers.ts";
 
 type Member = TaggedMember & { readonly address: string };
@@ -58,6 +59,13 @@ function failTries(...names: string[]): void {
   for (const instance of failing) catalogue.noteFailedTry(instance);
 }
 
+/** The changes from now on. */
+function watch(): readonly CatalogueChange[] {
+  const changes: CatalogueChange[] = [];
+  catalogue.subscribe((change) => changes.push(change));
+  return changes;
+}
+
 describe("who gets traffic", () => {
   it("is the first that has an instance: usable, held, on a failed member, failing open", () => {
     enter("usable", [{ ...web, service: "WEB", state: "warning" }]);
@@ -69,6 +77,7 @@ describe("who gets traffic", () => {
 
     const seen = ["usable", "held", "stranded", "open"].map((name) => {
       const before = traffic();
+      expect(catalogue.lastResortOf("Web")).toBe(catalogue.service("web")?.lastResort);
       setStatus("leaving", name);
       return before;
     });
@@ -92,7 +101,23 @@ describe("who gets traffic", () => {
 
     setStatus(status, "a", "b", "c", "d", "e", "other-balancer");
 
-    expect(traffic()).toBe("none");
+    expect(catalogue.service("web")).toMatchObject({ name: "web", serving: [] });
+    expect([...catalogue.wantedTries()]).toEqual([]);
+  });
+
+  it("is nobody in a service that does not exist", () => {
+    expect([catalogue.service("web"), catalogue.lastResortOf("web")]).toEqual([
+      undefined,
+      undefined,
+    ]);
+  });
+
+  it("is explained for each last resort", () => {
+    expect(LAST_RESORTS.map(lastResortText)).toEqual(
+      ["held for flapping", "failed members", "fail_open"].map((text) =>
+        expect.stringContaining(text),
+      ),
+    );
   });
 });
 
@@ -121,6 +146,53 @@ describe("the instances of failed members", () => {
 
     setStatus("left", "a");
     expect([traffic(), [...catalogue.wantedTries()].length]).toEqual(["failed-member: c", 1]);
+  });
+
+  it("are no longer tried when something better is back", () => {
+    enter("a", [web]);
+    setStatus("failed", "a");
+    expect([...catalogue.wantedTries()]).toHaveLength(1);
+
+    enter("held", [{ ...web, state: "held" }]);
+    expect([...catalogue.wantedTries()]).toEqual([]);
+    enter("usable", [web]);
+    expect([...catalogue.wantedTries()]).toEqual([]);
+  });
+
+  it("follow a new record of their member, which brings back none that was not listed", () => {
+    const rewrite = (name: string, tag: string) => {
+      const tags = { "service.web": tag };
+      catalogue.update({ members: [{ name, status: "failed", address: "10.0.0.1", tags }] }, nowMs);
+    };
+    enter("a", [web]);
+    enter("b", [{ ...web, state: "critical" }]);
+    setStatus("failed", "a", "b");
+
+    for (const name of ["a", "b"]) rewrite(name, "81:passing");
+
+    expect(catalogue.service("web")?.serving).toMatchObject([{ member: { name: "a" }, port: 81 }]);
+  });
+
+  it("are not listed by a reader that makes no tries", () => {
+    catalogue = new Catalogue();
+    expect(catalogue.isAlone).toBe(false);
+    announce("a", [{ ...web, id: "blue" }]);
+    expect(traffic()).toBe("usable: a");
+
+    setStatus("failed", "a");
+
+    expect([traffic(), catalogue.self, catalogue.isAlone]).toEqual(["none", "", false]);
+  });
+
+  it("change only their own service when a try fails", () => {
+    enter("a", [web]);
+    enter("b", [{ service: "db", port: 5432 }]);
+    setStatus("failed", "a", "b");
+    const changes = watch();
+
+    failTries("a");
+
+    expect(changes).toEqual([{ services: new Set(["web"]), members: new Set() }]);
   });
 
   it("all stay while the reader sees nobody else, and are tried anew after that", () => {
@@ -184,6 +256,45 @@ describe("a member whose document has not arrived", () => {
     ]);
 
     expect(states("a")).toBe("db critical,web warning");
+  });
+
+  it("keeps a plain instance as it was, unless the tag of its name and port is worse", () => {
+    enter("a", [web, { service: "db", port: 80 }, { service: "mail", port: 25 }]);
+
+    announce("a", [
+      { ...web, id: "blue", state: "critical" },
+      { service: "db", port: 81, state: "critical" },
+    ]);
+
+    expect(states("a")).toBe("db passing,mail passing,web critical");
+  });
+
+  it("has its plain tags at once if it has failed, since nobody can ask it", () => {
+    announce("a", [blue]);
+
+    setStatus("failed", "a");
+
+    expect(traffic()).toBe("failed-member: a");
+  });
+
+  it("has no plain instance with the id of another, and no state without an instance", () => {
+    const { document } = offering([undefined, { ...web, id: "mail" }]);
+    const tags = { "serf.services": `${document.hash}:pp`, "service.mail": "25:passing" };
+    catalogue.update({ members: [{ name: "a", status: "alive", address: "", tags }] }, nowMs);
+
+    deliver({ tags, document });
+
+    expect(catalogue.instancesOn("a")).toMatchObject([{ service: "web", id: "mail" }]);
+  });
+
+  it("lets go of the document that it named before", () => {
+    const given = announce("a", [blue]);
+    deliver(given);
+    expect(catalogue.documentBytes(given.document.hash)).toEqual(given.document.bytes);
+
+    announce("a", [web]);
+
+    expect(catalogue.documentBytes(given.document.hash)).toHaveLength(0);
   });
 
   it("has its plain tags once it is overdue, of which the document hides only its own names", () => {
@@ -258,7 +369,7 @@ it("spells a service as its instances do, or in lower case if they disagree", ()
 
   enter("a", [
     { ...web, service: "Web", id: "green" },
-    { ...web, id: "blue" },
+    { ...web, service: "WEB", id: "blue" },
   ]);
   expect([catalogue.service("WEB")?.name, states("a")]).toEqual([
     "web",
@@ -269,13 +380,92 @@ it("spells a service as its instances do, or in lower case if they disagree", ()
 it("tells of the services that a change touches, and leaves the others as they are", () => {
   enter("a", [web]);
   enter("b", [{ service: "DB", port: 1 }]);
-  const [before, changes] = [catalogue.service("web"), [] as CatalogueChange[]];
-  catalogue.subscribe((change) => changes.push(change));
+  const [before, changes] = [catalogue.service("web"), watch()];
 
   catalogue.update({ members: structuredClone(catalogue.members()), isComplete: true }, nowMs);
-  catalogue.update({ removed: ["b"] }, nowMs);
+  catalogue.update({ removed: ["b", "stranger"] }, nowMs);
 
   expect(changes).toEqual([{ services: new Set(["db"]), members: new Set(["b"]) }]);
   expect(catalogue.services()).toEqual([before]);
   expect(catalogue.service("web")).toBe(before);
+});
+
+it("has lists by name, which are the same objects until they change", () => {
+  const names = (list: readonly { readonly name: string }[]) => list.map(({ name }) => name).join();
+  enter("b", [web]);
+  expect([names(catalogue.members()), names(catalogue.services())]).toEqual([
+    "b,other-balancer,own",
+    "web",
+  ]);
+
+  const given = announce("a", [{ service: "DB", id: "main" }]);
+  const members = catalogue.members();
+  deliver(given);
+  expect(catalogue.members()).toBe(members);
+  const services = catalogue.services();
+  enter("c", []);
+
+  expect(catalogue.services()).toBe(services);
+  expect([names(members), names(services)]).toEqual(["a,b,other-balancer,own", "DB,web"]);
+  expect(new Set(catalogue.serviceNames())).toEqual(new Set(["db", "web"]));
+});
+
+it("counts its changes, and tells a listener until that ends", () => {
+  const [before, revisions] = [catalogue.revision, [] as number[]];
+  const end = catalogue.subscribe(() => revisions.push(catalogue.revision));
+
+  enter("a", []);
+  end();
+  enter("b", []);
+
+  expect([revisions, catalogue.revision]).toEqual([[before + 1], before + 2]);
+});
+
+it.each([
+  [1, 2],
+  [null, {}],
+  [{}, null],
+  [{}, 1],
+  [1, {}],
+])("takes a record for new in which %j has become %j", (...values) => {
+  const changes = watch();
+
+  for (const more of values) {
+    const member = { name: "a", status: "alive", address: "", tags: {}, more };
+    catalogue.update({ members: [member] }, nowMs);
+  }
+
+  expect(changes).toHaveLength(2);
+});
+
+describe("a reader that suspects the last alive member", () => {
+  const suspect = (...suspects: string[]) => catalogue.update({ suspects }, nowMs);
+
+  it("is alone, which is a change only if members have failed that may be alive", () => {
+    enter("own", [{ ...web, state: "critical" }]);
+    const changes = watch();
+    suspect("other-balancer");
+    expect([catalogue.isAlone, changes]).toEqual([true, []]);
+    suspect();
+    for (const name of ["b", "a"]) enter(name, []);
+    setStatus("failed", "b", "a");
+    const later = watch();
+
+    suspect("other-balancer");
+    expect(later).toHaveLength(1);
+    catalogue.update({}, nowMs);
+
+    expect(catalogue.presumedAlive().map(({ name }) => name)).toEqual(["a", "b"]);
+    expect(later).toHaveLength(1);
+  });
+
+  it("has the same set of suspects until they change", () => {
+    suspect("a", "b");
+    const { suspects } = catalogue;
+
+    suspect("b", "a");
+    expect(catalogue.suspects).toBe(suspects);
+    suspect("a", "c");
+    expect(catalogue.suspects).toEqual(new Set(["a", "c"]));
+  });
 });

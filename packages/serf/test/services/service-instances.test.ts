@@ -8,6 +8,7 @@ import {
   type TaggedMember,
 } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
+import { compare } from "../../src/services/service-instances.ts";
 
 function member(tags: TaggedMember["tags"], status = "alive", name = "web-1"): TaggedMember {
   return { name, status, tags };
@@ -117,4 +118,8 @@ describe("the tags to write", () => {
     expect(() => serviceTags([{ name: "a b", port: 80, check: "passing" }])).toThrow(RangeError);
     expect(() => serviceTags([{ name: "web", port: 0, check: "passing" }])).toThrow(RangeError);
   });
+});
+
+it("orders texts by their code units, as `serf members` does", () => {
+  expect([compare("Z", "a"), compare("a", "a"), compare("é", "z")]).toEqual([-1, 0, 1]);
 });

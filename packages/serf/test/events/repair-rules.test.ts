@@ -1,0 +1,410 @@
+/** What one member asks and answers. `event-repair.test.ts` has two that talk to each other. */
+import { describe, expect, it } from "vitest";
+import { MEETING_MS } from "../../src/core/first-meeting.ts";
+import { HISTORY_MS } from "../../src/events/event-log.ts";
+import { ROUND_MS } from "../../src/events/event-repair.ts";
+import { Run } from "../../src/events/runs.ts";
+import {
+  ANSWER_BYTES,
+  decodeRepairMessage,
+  RANGE_LIMIT,
+  REPAIR_EVENT_LIMIT,
+  type AnswerMessage,
+  type QuestionMessage,
+  type RepairMessage,
+} from "../../src/wire/repair-codec.ts";
+import { RUN_LIMIT, type LineageReport, type RunReport } from "../../src/wire/run-codec.ts";
+import { A, B, event, Listener } from "../support/numbered-events.ts";
+import { swimMember } from "../support/scripted-swim.ts";
+import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
+
+/** A member that has joined a minute ago, and to which `bar` has spoken. */
+class Member extends Listener {
+  readonly repair = this.userEvents.repair;
+  readonly lineage: LineageReport;
+
+  constructor(setup?: SerfPartsSetup) {
+    super(setup);
+    this.context.firstMeeting.note(this.nowMs);
+    this.context.lineage.isNew = false;
+    this.lineage = this.context.lineage.report("answer", this.nowMs);
+    this.advance(60_000).answered([]);
+  }
+
+  handle(message: RepairMessage): this {
+    this.userEvents.handleRepair(message, this.nowMs);
+    return this;
+  }
+
+  answered(runs: readonly RunReport[], from = "bar"): this {
+    return this.handle({ kind: "answer", from, lineage: this.lineage, runs, events: [] });
+  }
+
+  /** What it has sent since the last look. */
+  said(): (RepairMessage | undefined)[] {
+    return this.swim.sent.splice(0).map(({ payload }) => decodeRepairMessage(payload));
+  }
+
+  ask(question: Partial<QuestionMessage>): AnswerMessage | undefined {
+    const nothing = { entryAgeMs: 0, buckets: 0, known: [], wanted: [] };
+    this.handle({ kind: "question", from: "bar", lineage: this.lineage, ...nothing, ...question });
+    return this.said().find((message) => message?.kind === "answer");
+  }
+
+  /** Events of run A, each so old. */
+  fetched(ageMs: number, ...numbers: readonly number[]): this {
+    for (const number of numbers) {
+      this.userEvents.admit(event(A, number), { way: "fetched", ageMs }, this.nowMs);
+    }
+    return this;
+  }
+}
+
+function range(first: number, end: number, run = A): QuestionMessage["wanted"][number] {
+  return { run, first, end };
+}
+
+describe("a member with a gap", () => {
+  it("leaves a round to gossip, then asks for exactly what is missing", () => {
+    const member = new Member().hear(...[1, 4, 5, 7].map((number) => event(A, number)));
+    member.hear(event(A, 9), event(B, 1));
+    expect(member.advance(ROUND_MS - 1).said()).toEqual([]);
+
+    expect(member.advance(1).said()).toMatchObject([{ buckets: 0, wanted: [range(2, 4)] }]);
+    expect(member.advance(ROUND_MS).said()).toMatchObject([
+      { entryAgeMs: 60_000 + 2 * ROUND_MS, wanted: [range(2, 4), range(6, 7), range(8, 9)] },
+    ]);
+  });
+
+  it("asks nothing if gossip closes it in time, also if a newer one has opened", () => {
+    const member = new Member().hear(event(A, 1), event(A, 3), event(A, 2), event(A, 5));
+
+    expect(member.advance(ROUND_MS).said()).toEqual([]);
+  });
+
+  it("asks in each of ten rounds, then in every fifth, and quickly again for the next gap", () => {
+    const member = new Member().hear(event(A, 1), event(A, 3));
+    const rounds = (length: number): string =>
+      Array.from({ length }, () => member.advance(ROUND_MS).said().length).join("");
+
+    expect(rounds(21)).toBe("111111111100001000010");
+    member.hear(event(A, 2), event(A, 5));
+    expect(rounds(3)).toBe("011");
+  });
+
+  it("gives up after a minute what it knew of then, and no more", () => {
+    const member = new Member().learn({ end: 4 });
+    member.userEvents.repair.watch(member.nowMs);
+
+    expect(member.advance(HISTORY_MS - 1).learn({ end: 9 }).losses).toBe("");
+    expect(member.advance(1).losses).toBe("missed 3");
+  });
+
+  it("gives up sooner before an event that is a minute old, but asks first", () => {
+    const member = new Member().fetched(HISTORY_MS, 1, 3).fetched(0, 5);
+
+    expect([member.advance(10 * ROUND_MS).delivered, member.said().length]).toEqual(["a1", 10]);
+    expect(member.advance(5 * ROUND_MS).delivered).toBe("a1,a3");
+  });
+
+  it("asks for the bucket of a run whose beginning it does not know", () => {
+    const member = new Member().hear(event(A, 3), event(A + 32, 1), event(B, 1));
+
+    expect(member.advance(ROUND_MS).said()).toMatchObject([
+      { buckets: 1 << A, known: [{ run: A + 32, end: 2 }], wanted: [] },
+    ]);
+  });
+
+  it("asks for the first ranges if there are too many", () => {
+    const member = new Member();
+    for (const run of [A, B]) {
+      for (let index = 0; index < 200; index += 1) member.hear(event(run, 2 * index + 1));
+    }
+
+    const [, question] = member.advance(2 * ROUND_MS).said();
+
+    expect(question?.kind === "question" && question.wanted.length).toBe(RANGE_LIMIT);
+  });
+
+  it("stops asking for a run that others have pushed out", () => {
+    const member = new Member().hear(event(A, 1), event(A, 3));
+    const { runs } = member.userEvents;
+    for (const run of runs.listed(member.nowMs)) runs.retire(run);
+    for (let id = 100; id < 100 + RUN_LIMIT; id += 1) runs.retire(new Run(id, member.nowMs));
+
+    member.advance(ROUND_MS).said();
+
+    expect(member.advance(10 * ROUND_MS).said()).toEqual([]);
+  });
+});
+
+it("a partner is a living member that has spoken, and more than half of the time the latest", () => {
+  const member = new Member();
+  for (const name of ["dead", "suspect", "silent"]) member.joined(name);
+  for (const name of ["suspect", "bar", "dead", "self", "stranger"]) member.answered([], name);
+  member.departed("dead").swim.memberStates.set("suspect", "suspect");
+
+  const names = Array.from({ length: 200 }, () => member.repair.choosePartner()?.name);
+
+  expect(new Set(names)).toEqual(new Set(["suspect", "bar"]));
+  expect(names.filter((name) => name === "bar").length / 200).toBeCloseTo(0.75, 1);
+});
+
+describe("a summary", () => {
+  const summaryOf = (member: Member) => ({ ...member.repair.summary(member.nowMs), from: "bar" });
+
+  it("leads to a question about the buckets that differ, or about another cluster", () => {
+    const member = new Member().hear(event(A, 1));
+    const before = summaryOf(member);
+    expect(member.handle(before).said()).toEqual([]);
+    expect(member.handle({ ...before, cluster: 9 }).said()).toMatchObject([{ buckets: 0 }]);
+
+    member.hear(event(B, 1)).handle(before);
+
+    expect(member.said()).toMatchObject([{ buckets: 1 << B, known: [{ run: B, end: 2 }] }]);
+  });
+
+  it("of an earlier release is ignored, as is a question without a cluster", () => {
+    const member = new Member();
+
+    expect(member.handle({ ...summaryOf(member), cluster: 0 }).said()).toEqual([]);
+    expect(member.ask({ lineage: { ...member.lineage, cluster: 0 } })).toBeUndefined();
+  });
+
+  it("has another salt in each second", () => {
+    const member = new Member();
+    const salts = [0, 999, 1].map((ms) => summaryOf(member.advance(ms)).salt);
+
+    expect([salts[0] === salts[1], salts[1] === salts[2]]).toEqual([true, false]);
+  });
+
+  it("is written and read at a limited rate, which does not hold up answers", () => {
+    const member = new Member().hear(event(A, 1));
+    const written = Array.from({ length: 100 }, () => member.repair.summaryForAck(member.nowMs));
+    for (const _ of written) member.handle({ ...summaryOf(member), cluster: 9 });
+
+    member.answered([{ ...(member.tell() as RunReport), end: 7 }]);
+
+    expect([written.filter(Boolean).length, member.said().length]).toEqual([40, 40]);
+    expect(member.tell()?.end).toBe(7);
+  });
+
+  it("goes with acks for a minute after news, such as a meeting with another cluster", () => {
+    const member = new Member();
+    const hasNews = () => member.repair.summaryForAck(member.nowMs) !== undefined;
+    expect(hasNews()).toBe(false);
+
+    member.repair.meet({ cluster: 1, isNew: false, unions: [] }, member.nowMs);
+
+    expect([HISTORY_MS, 1].map((ms) => member.advance(ms) && hasNews())).toEqual([true, false]);
+  });
+});
+
+it("a new member takes its runs into the cluster that it meets, and records that", () => {
+  const clusters: number[] = [];
+  const recordCluster = (id: number) => void clusters.push(id);
+  const snapshot = { record() {}, recordClock() {}, recordCoordinate() {}, recordLeave() {} };
+  const member = new Listener({ environment: { snapshot: { ...snapshot, recordCluster } } });
+  const meet = (cluster: number) =>
+    member.userEvents.repair.meet({ cluster, isNew: false, unions: [] }, member.nowMs);
+
+  member.hear(event(A, 1));
+  for (const cluster of [9, 8]) meet(cluster);
+
+  expect([member.tell()?.home, clusters]).toEqual([9, [9, 8]]);
+});
+
+it("a new member says so in its questions, so that nobody takes it for a cluster", () => {
+  const { swim, userEvents } = new SerfParts().joined("bar");
+
+  userEvents.repair.offer(swimMember("bar"), 0);
+
+  const [, question] = swim.sent.map(({ payload }) => decodeRepairMessage(payload));
+  expect(question).toMatchObject({ lineage: { isNew: true } });
+  expect(userEvents.repair.meet({ cluster: 9, isNew: false, unions: [] }, 0)).toBe("adopted");
+});
+
+describe("own events", () => {
+  function sender(eventBufferSlots = 512): {
+    member: Member;
+    run: Run;
+    told: (first: number, next: number) => number;
+  } {
+    const member = new Member({ options: { eventBufferSlots } });
+    for (const name of "abcde")
+      member.advance(1).userEvents.send(name, undefined, false, member.nowMs);
+    const run = member.repair.own?.run as Run;
+    const told = (first: number, next: number): number =>
+      member.answered([{ ...run.report(0, member.nowMs), first, next }]).repair.unconfirmedCount;
+    return { member, run, told };
+  }
+
+  it("are asked about until another member has them", () => {
+    const { member, run, told } = sender();
+    const summary = { ...member.repair.summary(member.nowMs), from: "bar" };
+    expect(member.handle(summary).said()).toMatchObject([{ wanted: [range(0, 0, run.id)] }]);
+
+    member.answered([{ ...run.report(0, member.nowMs), id: B }]);
+
+    expect([told(1, 1), told(1, 4), told(1, 2), told(4, 6)]).toEqual([5, 2, 2, 0]);
+    member.userEvents.send("f", undefined, false, member.nowMs);
+    expect(told(6, 7)).toBe(0);
+  });
+
+  it("are not confirmed by a newcomer from before its time, until they are a minute old", () => {
+    const { member, told } = sender();
+
+    expect([told(4, 6), told(4, 5), told(1, 1), told(1, 3)]).toEqual([3, 3, 3, 3]);
+    member.advance(HISTORY_MS - 3);
+    expect(told(4, 6)).toBe(1);
+    member.advance(1);
+    expect(told(4, 6)).toBe(0);
+  });
+
+  it("are confirmed by a newcomer if the earlier ones are forgotten", () => {
+    const { member, told } = sender(1);
+
+    member.advance(2 * HISTORY_MS);
+
+    expect(told(4, 6)).toBe(0);
+  });
+
+  it("are offered with a summary and a question", () => {
+    const { member, run } = sender();
+
+    member.repair.offer(swimMember("bar"), member.nowMs);
+
+    expect(member.said()).toMatchObject([{ kind: "summary" }, { wanted: [range(0, 0, run.id)] }]);
+  });
+});
+
+describe("an answer", () => {
+  const ALL = 0xffff_ffff;
+
+  it("is not given before the first meeting", () => {
+    const early = new Listener();
+    const lineage = { cluster: 9, isNew: false, unions: [] };
+    const nothing = { entryAgeMs: 0, buckets: 0, known: [], wanted: [] };
+
+    early.userEvents.handleRepair({ kind: "question", from: "bar", lineage, ...nothing }, 0);
+    expect(early.swim.sent).toEqual([]);
+
+    early.userEvents.handleRepair(
+      { ...early.userEvents.repair.summary(0), from: "bar", cluster: 9 },
+      0,
+    );
+    expect(early.swim.sent).toHaveLength(1);
+  });
+
+  it("has the wanted events that are here, with their ages, and the reports on their runs", () => {
+    const member = new Member().fetched(70, 1, 2, 4, 5).hear(event(B, 2));
+
+    const answer = member.ask({ wanted: [range(2, 5), range(1, 9, 0xc), range(0, 0, B)] });
+
+    expect(answer).toMatchObject({
+      runs: [{ id: A, begin: 6 }],
+      events: [2, 4].map((number) => ({ message: event(A, number), ageMs: 70 })),
+    });
+  });
+
+  it("names the runs in the buckets of which the asker knows less", () => {
+    const member = new Member().hear(event(A, 1), event(A + 32, 1), event(A + 64, 1), event(B, 1));
+    const known = [
+      { run: A, end: 2 },
+      { run: A + 32, end: 1 },
+    ];
+
+    expect(member.ask({ buckets: 1 << A, known })?.runs).toMatchObject([
+      { id: A + 32, begin: 2 },
+      { id: A + 64, begin: 1 },
+    ]);
+  });
+
+  it.each([
+    { entryAgeMs: 15_000, unionAgeMs: Infinity, begin: 3 },
+    { entryAgeMs: 20_001 - MEETING_MS, unionAgeMs: Infinity, begin: 2 },
+    { entryAgeMs: 90_000, unionAgeMs: 15_000, begin: 3 },
+    { entryAgeMs: 25_000, unionAgeMs: undefined, isNew: true, begin: 2 },
+    { entryAgeMs: 25_000, unionAgeMs: undefined, begin: undefined },
+  ])("lets the asker begin where it, or its cluster, has come: %j", (row) => {
+    const { begin, entryAgeMs, isNew = false, unionAgeMs } = row;
+    const member = new Member().hear(event(A, 1)).advance(10_000).hear(event(A, 2)).advance(10_000);
+    member.hear(event(A, 3)).advance(10_000);
+    const ours =
+      unionAgeMs === undefined ? [] : [{ cluster: member.lineage.cluster, ageMs: unionAgeMs }];
+    const lineage = { cluster: 9, isNew, unions: [{ cluster: 9, ageMs: Infinity }, ...ours] };
+
+    const runs = member.ask({ buckets: ALL, entryAgeMs, lineage })?.runs;
+
+    expect(runs?.map((run) => run.begin)).toEqual(begin === undefined ? [] : [begin]);
+  });
+
+  it("takes a run of a forgotten cluster for one of the asker's", () => {
+    const member = new Member().learn({ home: 77, end: 2 });
+
+    expect(member.ask({ buckets: ALL })?.runs).toMatchObject([{ id: A }]);
+  });
+
+  it.each([
+    { told: { begin: 5, lastAgeMs: HISTORY_MS - 1 }, count: 0 },
+    { told: { begin: 5, lastAgeMs: HISTORY_MS }, count: 1 },
+    { told: { begin: 5 }, entryAgeMs: 0, count: 1 },
+    { told: { begin: 1, gone: 3, beganAgeMs: 0, isVague: true }, count: 1 },
+  ])("leaves an unsure beginning to members that may remember it: %j", (row) => {
+    const { count, entryAgeMs = 2 * HISTORY_MS, told } = row;
+    const member = new Member().learn({
+      end: 5,
+      beganAgeMs: 9 * HISTORY_MS,
+      lastAgeMs: 9_000,
+      ...told,
+    });
+
+    expect(member.ask({ buckets: ALL, entryAgeMs })?.runs).toHaveLength(count);
+  });
+
+  it("has no more runs than a message may have, the wanted ones first", () => {
+    const member = new Member().hear(event(A, 1));
+    for (let id = 100; id < 100 + RUN_LIMIT; id += 1) {
+      const run = Object.assign(new Run(id, member.nowMs), { home: member.lineage.cluster });
+      member.userEvents.runs.list(run, member.nowMs);
+    }
+
+    const runs = member.ask({ buckets: ALL, wanted: [range(0, 0)] })?.runs;
+
+    expect([runs?.length, runs?.[0]?.id]).toEqual([RUN_LIMIT, A]);
+  });
+
+  it("has a limited number of events, and comes over TCP if it fits into no packet", () => {
+    const numbers = Array.from({ length: REPAIR_EVENT_LIMIT / 16 + 1 }, (_, index) => index + 1);
+    const member = new Member().fetched(0, ...numbers);
+    const whole = range(1, numbers.length + 1);
+    const ask = (wanted: QuestionMessage["wanted"]) => {
+      const question = { entryAgeMs: 0, buckets: 0, known: [], wanted };
+      member.handle({ kind: "question", from: "bar", lineage: member.lineage, ...question });
+      return [member.swim.sent[0]?.isReliable, (member.said()[0] as AnswerMessage).events.length];
+    };
+
+    expect(ask([range(1, 2)])).toEqual([false, 1]);
+    expect(ask(Array.from({ length: 16 }, () => whole))).toEqual([true, REPAIR_EVENT_LIMIT]);
+  });
+
+  it("looks at a limited number of numbers, of which the forgotten ones are none", () => {
+    const member = new Member().learn({ end: 100_000, gone: 100_000 }).fetched(0, 100_000);
+    const count = (...wanted: QuestionMessage["wanted"]) => member.ask({ wanted })?.events.length;
+    const last = range(1, 100_001);
+
+    expect([count(last), count(range(100_001, 200_000), last)]).toEqual([1, 0]);
+  });
+
+  it("has a megabyte of events, and all members together get a limited number of such", () => {
+    const member = new Member().hear({ ...event(A, 1), payload: new Uint8Array(9_000) });
+    const wanted = Array.from({ length: 200 }, () => range(1, 2));
+
+    const counts = [..."abc"].map(
+      (from) => member.joined(from).ask({ from, wanted })?.events.length,
+    );
+
+    expect(((counts[0] ?? 0) * 9_000) / ANSWER_BYTES).toBeCloseTo(1, 1);
+    expect(counts).toEqual([counts[0], counts[0], undefined]);
+  });
+});
