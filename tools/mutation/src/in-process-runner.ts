@@ -151,12 +151,14 @@ export class InProcessRunner implements TestRunner {
 
 /** Stories of whole clusters, real sockets and files, and tests of bytes. They take long. */
 const LEFT_OUT =
-  /\.sim\.test|\.types\.test|\/node\/|\/wire\/|\/(hostile-input|cluster|public-api|default-queue-limit)\./;
+  /\.(sim|long|nightly|types)\.test|\/node\/|\/wire\/|\/(hostile-input|cluster|public-api|default-queue-limit)\./;
 
 /** Paths from the current folder, which is Stryker's copy of the checkout. */
 function testFiles(): string[] {
-  const folder = env["MUTATION_TESTS"] ?? "";
+  const folder = env["MUTATION_FOLDER"] ?? "";
+  const beginnings = (env["MUTATION_TESTS"] ?? "").split(",");
   return readdirSync(folder, { recursive: true, encoding: "utf8" })
+    .filter((path) => beginnings.some((beginning) => path.startsWith(beginning)))
     .map((path) => join(folder, path))
     .filter((path) => path.endsWith(".test.ts") && !LEFT_OUT.test(path))
     .sort();

@@ -12,17 +12,17 @@ import { mutantsOf } from "./mutants.ts";
 import {
   chosen,
   judgeSurvivors,
-  readPage,
+  readPages,
   scoreOf,
   withFigures,
   type PackageSection,
 } from "./page.ts";
 import { runStryker } from "./run-stryker.ts";
 
-const USAGE = `Usage: pnpm mutate [package …] [--files a.ts,b.ts] [--tests FOLDER] [--fresh] [--record] [--concurrency N]
+const USAGE = `Usage: pnpm mutate [package …] [--files a.ts,b.ts] [--tests a,b] [--fresh] [--record] [--concurrency N]
   package        one of those in tools/mutation/results.md; all if none is named
   --files        only these of their decision files
-  --tests        only the tests in this folder of the package's test/, which is faster
+  --tests        only the tests whose paths in the package's test/ begin so, which is faster
   --fresh        forget what earlier runs found
   --record       write the figures to tools/mutation/results.md
   --concurrency  workers, one unless told otherwise
@@ -33,10 +33,11 @@ const LEAST_PERCENT = 85;
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 const pageFile = join(root, "tools", "mutation", "results.md");
+const survivorsFile = join(root, "tools", "mutation", "survivors.md");
 
 interface Request {
   readonly packages: readonly PackageSection[];
-  readonly testFolder: string;
+  readonly tests: readonly string[];
   readonly concurrency: number;
   readonly isFresh: boolean;
   readonly isRecorded: boolean;
@@ -61,10 +62,11 @@ function readRequest(): Request | undefined {
     throw new TypeError(`--concurrency needs a whole number from 1, got "${values.concurrency}"`);
   }
   const ends = values.files.split(",").filter(Boolean);
-  const packages = chosen(readPage(readFileSync(pageFile, "utf8")), positionals, ends);
+  const sections = readPages(readFileSync(pageFile, "utf8"), readFileSync(survivorsFile, "utf8"));
+  const packages = chosen(sections, positionals, ends);
   return {
     packages,
-    testFolder: values.tests,
+    tests: values.tests.split(","),
     concurrency,
     isFresh: values.fresh,
     isRecorded: values.record,

@@ -1,6 +1,6 @@
 /**
  * Reads and writes `results.md`. For each package, this page has a table of the files in which a wrong branch
- * changes what a member decides, with the figures of the last run, and the reasons why some mutants survive.
+ * changes what a member decides, with the figures of the last run. `survivors.md` says why some mutants survive.
  */
 import type { Mutant } from "./mutants.ts";
 
@@ -13,20 +13,23 @@ export interface PackageSection {
   readonly explained: ReadonlySet<string>;
 }
 
-/** @returns the packages, in the order of the page. */
-export function readPage(page: string): readonly PackageSection[] {
-  return page
-    .split(/^## /m)
-    .slice(1)
-    .map((section) => ({
-      name: section.slice(0, section.indexOf("\n")),
+/** @returns the packages, in the order of `results`. */
+export function readPages(results: string, survivors: string): readonly PackageSection[] {
+  const reasons = sectionsOf(survivors);
+  return Array.from(sectionsOf(results), ([name, section]) => {
+    const lists = [...(reasons.get(name) ?? "").matchAll(/^```text\n(.+?)\n```$/gms)];
+    return {
+      name,
       files: [...section.matchAll(/^\| `(.+?)`/gm)].map(([, file = ""]) => file),
-      explained: new Set(
-        [...section.matchAll(/^```text\n(.+?)\n```$/gms)].flatMap(([, names = ""]) =>
-          names.split("\n"),
-        ),
-      ),
-    }));
+      explained: new Set(lists.flatMap(([, names = ""]) => names.split("\n"))),
+    };
+  });
+}
+
+/** The text of each package, by its name. */
+function sectionsOf(page: string): ReadonlyMap<string, string> {
+  const sections = page.split(/^## /m).slice(1);
+  return new Map(sections.map((section) => [section.slice(0, section.indexOf("\n")), section]));
 }
 
 /**
@@ -88,10 +91,9 @@ export function withFigures(
   mutants: readonly Mutant[],
   today: string,
 ): string {
-  const start = page.indexOf(`\n## ${packageName}\n`);
-  const end = page.indexOf("\n### ", start);
+  const section = sectionsOf(page).get(packageName) ?? "";
   const all = { count: 0, killed: 0 };
-  const rows = page.slice(start, end).replaceAll(/^\| (?:`.+`|\*\*all\*\*) .*$/gm, (row) => {
+  const rows = section.replaceAll(/^\| (?:`.+`|\*\*all\*\*) .*$/gm, (row) => {
     const [file = "", decides = "", ...old] = row.split("|").slice(1, -1);
     const isSum = file.includes("**all**");
     const own = mutants.filter((mutant) => file.trim() === `\`${mutant.file}\``);
@@ -109,5 +111,5 @@ export function withFigures(
     const cells = figures.map((figure, index) => ` ${figure} `.padEnd(old[index]?.length ?? 0));
     return `|${[file, decides, ...cells].join("|")}|`;
   });
-  return page.slice(0, start) + rows + page.slice(end);
+  return page.replace(section, () => rows);
 }

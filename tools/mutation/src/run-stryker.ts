@@ -17,8 +17,8 @@ export interface StrykerRun {
   readonly packageName: string;
   /** Paths from the package's `src`. */
   readonly files: readonly string[];
-  /** Only the tests in this folder of the package's `test` run; all if it is empty. */
-  readonly testFolder: string;
+  /** Only the tests run whose paths from the package's `test` begin with one of these. */
+  readonly tests: readonly string[];
   /** How many workers; each takes one core. */
   readonly concurrency: number;
   /** Whether to forget what earlier runs found. */
@@ -64,7 +64,8 @@ export function runStryker(run: StrykerRun): StrykerReport {
       ...process.env,
       // Each of its processes reads plugins and sources as they are written.
       NODE_OPTIONS: `--import ${tsx}`,
-      MUTATION_TESTS: join("packages", packageName, "test", run.testFolder),
+      MUTATION_FOLDER: join("packages", packageName, "test"),
+      MUTATION_TESTS: run.tests.join(","),
     },
   });
   if (result.status !== 0 || !existsSync(reportFile)) {

@@ -1,7 +1,7 @@
 import { existsSync, readFileSync } from "node:fs";
 import { describe, expect, it } from "vitest";
 import type { Mutant } from "../src/mutants.ts";
-import { chosen, judgeSurvivors, readPage, scoreOf, withFigures } from "../src/page.ts";
+import { chosen, judgeSurvivors, readPages, scoreOf, withFigures } from "../src/page.ts";
 
 const PAGE = `# Title
 
@@ -13,7 +13,15 @@ const PAGE = `# Title
 | \`deep/b.ts\` | when    | –       | –      | –       | –          |
 | **all**    |         | 4       | 3      | 75.0 %  | 2026-01-01 |
 
-### Survivors of one
+## two
+
+| file   | decides | mutants | killed | score   | tried      |
+| ------ | ------- | ------- | ------ | ------- | ---------- |
+| \`a.ts\` | who     | 1       | 1      | 100.0 % | 2026-01-01 |
+`;
+const SURVIVORS = `# Title
+
+## one
 
 No difference.
 
@@ -27,16 +35,11 @@ For speed.
 \`\`\`text
 deep/b.ts › g › x → y
 \`\`\`
-
-## two
-
-| file   | decides | mutants | killed | score   | tried      |
-| ------ | ------- | ------- | ------ | ------- | ---------- |
-| \`a.ts\` | who     | 1       | 1      | 100.0 % | 2026-01-01 |
-
-### Survivors of two
 `;
-const [one = { name: "", files: [], explained: new Set<string>() }, two] = readPage(PAGE);
+const [one = { name: "", files: [], explained: new Set<string>() }, two] = readPages(
+  PAGE,
+  SURVIVORS,
+);
 
 function mutant(name: string, fate: Mutant["fate"]): Mutant {
   return { file: name.split(" ")[0] ?? "", line: 1, name, fate };
@@ -66,24 +69,29 @@ describe("the page", () => {
   it("of this repository has files that exist, reasons for them only, and enough mutants that died", () => {
     const text = readFileSync(new URL("../results.md", import.meta.url), "utf8");
     const root = new URL("../../../packages/", import.meta.url);
-    const sections = readPage(text);
+    const sections = readPages(
+      text,
+      readFileSync(new URL("../survivors.md", import.meta.url), "utf8"),
+    );
     const paths = sections.flatMap(({ files, name }) => files.map((file) => `${name}/src/${file}`));
     const strange = sections.flatMap(({ explained, files }) =>
       [...explained].filter((name) => !files.includes(name.split(" › ")[0] ?? "")),
     );
-    const scores = [...text.matchAll(/^\| \*\*all\*\*.* ([\d.]+) % /gm)].map(Number);
+    const scores = [...text.matchAll(/^\| \*\*all\*\*.* ([\d.]+) % /gm)].map(([, score]) =>
+      Number(score),
+    );
 
     expect(paths.filter((path) => !existsSync(new URL(path, root)))).toEqual([]);
     expect(paths.length).toBeGreaterThan(60);
     expect(strange).toEqual([]);
-    expect(scores.filter((score) => score < 85)).toEqual([]);
+    expect(scores.map((score) => score >= 85)).toEqual(sections.map(() => true));
   });
 });
 
 describe("the choice", () => {
   it("is everything, or what is named", () => {
     const filesOf = (names: readonly string[], ends: readonly string[]): unknown =>
-      chosen(readPage(PAGE), names, ends).map(({ files, name }) => [name, ...files]);
+      chosen(readPages(PAGE, SURVIVORS), names, ends).map(({ files, name }) => [name, ...files]);
 
     expect(filesOf([], [])).toEqual([
       ["one", "a.ts", "deep/b.ts"],
