@@ -38,11 +38,10 @@ describe("InboundQueue (behaviour specification §14)", () => {
     const queue = new InboundQueue(2);
 
     expect([1, 2, 3].map((number) => offer(queue, user(number)))).toEqual([true, true, false]);
-    expect(offer(queue, aliveOf("a", 2))).toBe(true);
-    expect(queue.size).toBe(3);
+    expect([..."abc"].map((name) => offer(queue, aliveOf(name, 2)))).toEqual([true, true, false]);
+    expect(queue.size).toBe(4);
 
-    queue.take();
-    queue.take();
+    for (let count = 0; count < 3; count += 1) queue.take();
     expect(offer(queue, user(4))).toBe(true);
   });
 
