@@ -92,10 +92,12 @@ export function readAgentFlags(words: readonly string[]): AgentFlags {
     const [value, list = []] = [values.get(flag), lists.get(flag)];
     if (kind === "list" || kind === "items") config[field] = list;
     else if (kind === "tags") config[field] = readTags(list, faults);
-    else if (!isSet(setting, value)) continue;
+    else if (value === undefined) continue;
     else if (kind === "boolean") config[field] = value === true ? !setting.usual : setting.usual;
     else if (kind === "text" || kind === "count") config[field] = value;
-    else config[field] = readDuration(flag, String(value), kind === "seconds" ? 1_000 : 1, faults);
+    else if (isSet(setting, value)) {
+      config[field] = readDuration(flag, String(value), kind === "seconds" ? 1_000 : 1, faults);
+    }
   }
   return { config, configPaths: lists.get(CONFIG_LIST.sharedList) ?? [], faults };
 }

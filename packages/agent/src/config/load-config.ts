@@ -87,7 +87,7 @@ export function examineConfig(
   config = mergeConfig(config, flags.config);
 
   const origins = new ValueOrigins(flags.config, files.configs);
-  const notices: string[] = [...files.notices];
+  const notices: string[] = [...files.notices, ...origins.ignoredValues(config)];
   const changes: PartialAgentConfig = {};
   if (config.nodeName === "") changes.nodeName = hostName();
   if (config.role !== "") {

@@ -1,11 +1,11 @@
 /**
- * Remembers where each configuration value was set, for errors about it.
+ * Remembers where each configuration value was set, for errors and warnings about it.
  *
  * Deviation: the reference names neither flag, key nor file.
  */
 import type { AgentConfig } from "./agent-config.ts";
 import type { ConfigFiles } from "./config-file.ts";
-import { settings } from "./config-keys.ts";
+import { fieldKeys, settings } from "./config-keys.ts";
 import type { PartialAgentConfig } from "./config-merge.ts";
 import { flagName, isSet } from "./settings/setting.ts";
 
@@ -32,6 +32,33 @@ export class ValueOrigins {
       if (typeof value === "object") return Object.keys(value).length > 0;
       return isSet(setting, value);
     };
+    return this.#lastOf(field, says, item);
+  }
+
+  /**
+   * A warning for each 0, `false` or `""` that counts as not set, where its writer would expect
+   * another result: it follows a value that it cannot take back, or it is a number with another default.
+   */
+  ignoredValues(merged: PartialAgentConfig): readonly string[] {
+    const sources = [...this.#files.map(({ config }) => config), this.#flags];
+    return fieldKeys.flatMap((setting) => {
+      const { field } = setting;
+      const says = (config: PartialAgentConfig): boolean => config[field] !== undefined;
+      const value = sources.findLast(says)?.[field];
+      if (value === undefined || isSet(setting, value) || value === merged[field]) return [];
+      const earlier = this.of(field);
+      if (earlier === "" && typeof value !== "number") return [];
+      const kept = earlier === "" ? "the default" : `the earlier value${earlier}`;
+      return `Warning: ${JSON.stringify(value)}${this.#lastOf(field, says)} counts as not set, so ${kept} stays`;
+    });
+  }
+
+  #lastOf(
+    field: keyof AgentConfig,
+    says: (config: PartialAgentConfig) => boolean,
+    item?: unknown,
+  ): string {
+    const setting = settings[field];
     const flag = flagName(setting);
     if (flag !== undefined && says(this.#flags)) return ` (flag -${flag})`;
     const file = this.#files.findLast(({ config }) => says(config))?.file;

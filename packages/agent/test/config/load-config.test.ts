@@ -221,6 +221,24 @@ describe("loadConfig (agent specification §1, §2)", () => {
     ]);
   });
 
+  it("warns of a zero that counts as not set, where its writer would expect another result", () => {
+    const [site, host] = [join(folder, "site.json"), join(folder, "host.json")];
+    writeFileSync(site, '{"http_addr": ":8373", "enable_syslog": true, "dns_prefer": "zone"}');
+    writeFileSync(
+      host,
+      '{"http_addr": "", "dns_prefer": "", "bind": "", "rejoin_after_leave": false, "retry_max_attempts": 0}',
+    );
+    const files = [`-config-file=${site}`, `-config-file=${host}`];
+    const noticesOf = (...words: string[]) => loadConfig(words, () => "h").notices.toSorted();
+
+    expect(noticesOf(...files, "-syslog=false", "-retry-interval=0s")).toEqual([
+      `Warning: "" (key 'http_addr' in '${host}') counts as not set, so the earlier value (key 'http_addr' in '${site}') stays`,
+      "Warning: 0 (flag -retry-interval) counts as not set, so the default stays",
+      `Warning: false (flag -syslog) counts as not set, so the earlier value (key 'enable_syslog' in '${site}') stays`,
+    ]);
+    expect(noticesOf(...files, "-http-addr=:9000")).toEqual([]);
+  });
+
   it("raises intervals that are too short", () => {
     const loaded = loadConfig(["-retry-interval=1ms", "-broadcast-timeout=10ms"], () => "h");
 
