@@ -160,6 +160,25 @@ describe("sources", () => {
   });
 });
 
+describe("comments and pages", () => {
+  it("name only source files that exist", () => {
+    // The manual writes `swim/core/` for `packages/swim/src/core/`.
+    const known = files("*.ts", "*.tsx").flatMap((path) => [
+      `/${path}`,
+      `/${path.replace("/src/", "/")}`,
+    ]);
+    const unknown = files("*.md", "packages/*/src/*", "apps/*/src/*")
+      .filter((path) => !path.startsWith("docs/reference/"))
+      .flatMap((path) =>
+        [...read(path).matchAll(/`(?:\.\.?\/)*([\w/.-]+\.tsx?)`/g)]
+          .filter(([, name]) => !known.some((each) => each.endsWith(`/${name}`)))
+          .map(([, name]) => `${path}: ${name}`),
+      );
+
+    expect(unknown).toEqual([]);
+  });
+});
+
 describe("changesets", () => {
   it("name only packages and apps that exist", () => {
     const published = files("packages/*/package.json", "apps/*/package.json").map(
