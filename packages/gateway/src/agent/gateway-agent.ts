@@ -13,12 +13,13 @@ import {
   type RpcKeyOutcome,
   type RpcMember,
 } from "@x/agent/rpc-client";
+import type { MissingMember } from "@x/serf";
 import type { CatalogueView } from "@x/serf/services";
 import type { AgentLink, ServiceCalls } from "@x/agent/services";
 import type { Coordinate } from "@x/vivaldi";
 import type { RecordFeed } from "../records/record-feed.ts";
 
-export type { AgentLink };
+export type { AgentLink, MissingMember };
 
 /** A member, as all parts of the gateway use it. */
 export type ClusterMember = RpcMember;
@@ -75,15 +76,8 @@ export interface TrustedList {
    * `alive`. They are for answers that would be empty otherwise.
    */
   readonly lastResort: readonly ClusterMember[];
-  /** The catalogue that it was made of, which goes on changing. Absent: plain tags say everything. */
+  /** The catalogue that it was made of, which goes on changing. Absent: port tags say everything. */
   readonly catalogue?: ClusterCatalogue;
-}
-
-/** A member that the agent's snapshot knew, and that has not been seen since the agent's start. */
-export interface MissingMember {
-  readonly name: string;
-  /** `ip:port`. */
-  readonly address: string;
 }
 
 /**
