@@ -8,7 +8,7 @@ import type {
   Question,
   SourceObserver,
 } from "@x/dashboard/source";
-import { plainCatalogue, type ServiceJson, serviceJson } from "@x/serf/services";
+import { portTagCatalogue, type ServiceJson, serviceJson } from "@x/serf/services";
 import type { Call, Command, LabSetup, LabState, News } from "./worker-messages.ts";
 
 interface PendingCall {
@@ -160,7 +160,7 @@ export class SimulatedSource implements ClusterSource {
 
 /** What a gateway would list. A record has its port in its address. */
 function servicesOn(members: readonly SourceMember[]): readonly ServiceJson[] {
-  const catalogue = plainCatalogue(
+  const catalogue = portTagCatalogue(
     members.map((member) => ({ ...member, address: member.address.replace(/:\d+$/, "") })),
   );
   return catalogue.services().map((service) => serviceJson(service));

@@ -150,7 +150,7 @@ export class RemoteChecks {
   }
 }
 
-/** `ServiceChecks` has no document, so for its callers only plain tags count. */
+/** `ServiceChecks` has no document, so for its callers only port tags count. */
 function announceCritical(services: readonly DeclaredService[], tags: Tags): Announcement {
   const announcer = new Announcer(definitionsOf(services).map(({ fields }) => fields));
   const announced = announcer.announce(tags, () => ({ state: "critical" }));

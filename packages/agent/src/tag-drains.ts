@@ -65,7 +65,7 @@ async function readMember(
 }
 
 /**
- * The instances that the own member's plain tags show.
+ * The instances that the own member's port tags show.
  *
  * @param wanted - a service that is added if `serf check` has it only in its document.
  */
@@ -74,8 +74,10 @@ export async function instancesInTags(
   wanted: string | undefined,
   ask: AskCluster | undefined,
 ): Promise<readonly Drainable[]> {
-  const plain = instancesOf({ name, status: "alive", tags });
-  if (ask === undefined || wanted === undefined || !(DOCUMENT_TAG in tags)) return plain;
-  if (plain.some((each) => covers({ service: wanted }, each))) return plain;
-  return (await isChecked(name, wanted, ask)) ? [...plain, { service: wanted, id: wanted }] : plain;
+  const inPortTags = instancesOf({ name, status: "alive", tags });
+  if (ask === undefined || wanted === undefined || !(DOCUMENT_TAG in tags)) return inPortTags;
+  if (inPortTags.some((each) => covers({ service: wanted }, each))) return inPortTags;
+  return (await isChecked(name, wanted, ask))
+    ? [...inPortTags, { service: wanted, id: wanted }]
+    : inPortTags;
 }

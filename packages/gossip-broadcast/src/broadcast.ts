@@ -26,7 +26,7 @@ export type FinishReason =
  * One rumour. There are three kinds:
  *
  * - *named* (has a `key`): replaces the waiting rumour with the same key;
- * - *plain* (has `invalidates`, but no `key`): replaces the waiting plain rumours that `invalidates` chooses;
+ * - *unnamed* (has `invalidates`, but no `key`): replaces the waiting unnamed rumours that `invalidates` chooses;
  * - *unique* (has neither): replaces nothing and is never replaced.
  *
  * Source: broadcast queue specification §1.
@@ -38,12 +38,12 @@ export interface Broadcast {
    */
   readonly payload: Uint8Array;
   /**
-   * What the news is about. With an empty key, a rumour may replace plain ones, but is never replaced.
+   * What the news is about. With an empty key, a rumour may replace unnamed ones, but is never replaced.
    */
   readonly key?: string;
   /**
-   * Whether this rumour replaces `other`, a waiting plain one. It is called for every waiting plain rumour,
-   * so `enqueue` takes O(plain rumours): prefer `key`. It must be a pure function. It is ignored if there
+   * Whether this rumour replaces `other`, a waiting unnamed one. It is called for every waiting unnamed rumour,
+   * so `enqueue` takes O(unnamed rumours): prefer `key`. It must be a pure function. It is ignored if there
    * is a `key` that is not empty.
    */
   readonly invalidates?: (other: Broadcast) => boolean;

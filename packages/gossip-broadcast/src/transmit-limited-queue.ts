@@ -54,8 +54,8 @@ export class TransmitLimitedQueue {
   /** `#tiers[k]` has all rumours that were sent k times. */
   readonly #tiers: TransmitTier[] = [];
   readonly #named = new Map<string, QueuedBroadcast>();
-  /** All plain rumours, for which `invalidates` must be called. */
-  readonly #plain = new Set<QueuedBroadcast>();
+  /** All unnamed rumours, for which `invalidates` must be called. */
+  readonly #unnamed = new Set<QueuedBroadcast>();
   #size = 0;
   #lastId = 0;
 
@@ -92,7 +92,7 @@ export class TransmitLimitedQueue {
   /**
    * Adds a rumour, and removes those that it replaces: what comes later is newer. It is sent the full number
    * of times, even if the older one was sent before. If it is longer than `maxPayloadBytes`, it is not added,
-   * and `finished` gets `too-large`. O(log n), and one call of `invalidates` for each waiting plain rumour.
+   * and `finished` gets `too-large`. O(log n), and one call of `invalidates` for each waiting unnamed rumour.
    *
    * @throws any error of `invalidates` or `finished`. The queue stays consistent.
    */
@@ -111,7 +111,7 @@ export class TransmitLimitedQueue {
     this.#tier(0).insert(item);
     this.#size += 1;
     if (item.name !== undefined) this.#named.set(item.name, item);
-    else if (item.isPlain) this.#plain.add(item);
+    else if (item.isUnnamed) this.#unnamed.add(item);
     if (replaced.length > 0 || pruned.length > 0) {
       notifyAll({ items: replaced, reason: "invalidated" }, { items: pruned, reason: "pruned" });
     }
@@ -291,7 +291,7 @@ export class TransmitLimitedQueue {
     const items = this.#tiers.flatMap((tier) => [...tier]);
     this.#tiers.length = 0;
     this.#named.clear();
-    this.#plain.clear();
+    this.#unnamed.clear();
     this.#size = 0;
     notifyAll({ items, reason: "reset" });
   }
@@ -317,8 +317,8 @@ export class TransmitLimitedQueue {
       const item = this.#named.get(key);
       return item === undefined ? NOTHING : [item];
     }
-    if (invalidates === undefined || this.#plain.size === 0) return NOTHING;
-    return [...this.#plain].filter((item) => broadcast.invalidates?.(item.broadcast) === true);
+    if (invalidates === undefined || this.#unnamed.size === 0) return NOTHING;
+    return [...this.#unnamed].filter((item) => broadcast.invalidates?.(item.broadcast) === true);
   }
 
   #removeLast(keep: number): readonly QueuedBroadcast[] {
@@ -340,7 +340,7 @@ export class TransmitLimitedQueue {
    * Fills the map again with the few that stay. This is much faster than deleting most keys of a large map.
    */
   #forgetMost(removed: readonly QueuedBroadcast[]): void {
-    for (const item of removed) if (item.isPlain) this.#plain.delete(item);
+    for (const item of removed) if (item.isUnnamed) this.#unnamed.delete(item);
     this.#size -= removed.length;
     this.#named.clear();
     for (const tier of this.#tiers) {
@@ -358,7 +358,7 @@ export class TransmitLimitedQueue {
   /** Removes an item, but not its name. The caller must delete the name or give it to another item. */
   #withdraw(item: QueuedBroadcast): void {
     this.#tiers[item.transmits]?.remove(item);
-    if (item.isPlain) this.#plain.delete(item);
+    if (item.isUnnamed) this.#unnamed.delete(item);
     this.#size -= 1;
     this.#dropEmptyTiers();
   }
@@ -366,7 +366,7 @@ export class TransmitLimitedQueue {
   /** Removes an item that is in no tier any more from the maps. */
   #forget(item: QueuedBroadcast): void {
     if (item.name !== undefined) this.#named.delete(item.name);
-    if (item.isPlain) this.#plain.delete(item);
+    if (item.isUnnamed) this.#unnamed.delete(item);
     this.#size -= 1;
   }
 

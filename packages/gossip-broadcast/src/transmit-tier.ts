@@ -17,8 +17,8 @@ export class QueuedBroadcast {
   readonly broadcast: Broadcast;
   /** Its key, unless it has none or an empty one. */
   readonly name: string | undefined;
-  /** Whether other plain rumours may replace it. */
-  readonly isPlain: boolean;
+  /** Whether other unnamed rumours may replace it. */
+  readonly isUnnamed: boolean;
   /**
    * The length of the payload. It is stored here, so that a later change of the payload cannot break the
    * order.
@@ -44,7 +44,7 @@ export class QueuedBroadcast {
     const { key } = broadcast;
     this.broadcast = broadcast;
     this.name = key === "" ? undefined : key;
-    this.isPlain = key === undefined && broadcast.invalidates !== undefined;
+    this.isUnnamed = key === undefined && broadcast.invalidates !== undefined;
     this.lengthBytes = broadcast.payload.length;
     this.id = id;
   }

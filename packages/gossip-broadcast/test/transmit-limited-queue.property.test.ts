@@ -7,7 +7,7 @@ import { payloadOf } from "./support/rumours.ts";
 type Step =
   | {
       readonly kind: "enqueue";
-      readonly shape: "named" | "nameless" | "plain" | "unique";
+      readonly shape: "named" | "nameless" | "unnamed" | "unique";
       readonly mark: number;
       readonly lengthBytes: number;
     }
@@ -43,7 +43,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
       shape: fc.constantFrom(
         "named" as const,
         "nameless" as const,
-        "plain" as const,
+        "unnamed" as const,
         "unique" as const,
       ),
       mark: fc.nat(6),
@@ -97,7 +97,7 @@ const step: fc.Arbitrary<Step> = fc.oneof(
 const SHAPES = {
   named: (mark: number) => ({ key: `m${mark}` }),
   nameless: (mark: number) => ({ key: "", invalidates: sameMark(mark) }),
-  plain: (mark: number) => ({ invalidates: sameMark(mark) }),
+  unnamed: (mark: number) => ({ invalidates: sameMark(mark) }),
   unique: () => ({}),
 };
 

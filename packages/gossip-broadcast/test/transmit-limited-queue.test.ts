@@ -180,30 +180,30 @@ describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", (
     expect(mill.ends).toEqual(["old invalidated", "new transmitted"]);
   });
 
-  it("invalidates plain rumours by predicate, and never named or unique ones", () => {
+  it("invalidates unnamed rumours by predicate, and never named or unique ones", () => {
     const mill = new RumourMill();
     const queue = queueFor(1);
     const everything = (): boolean => true;
-    queue.enqueue(mill.rumour("plain 1", 3, { invalidates: () => false }));
-    queue.enqueue(mill.rumour("plain 2", 3, { invalidates: () => false }));
+    queue.enqueue(mill.rumour("unnamed 1", 3, { invalidates: () => false }));
+    queue.enqueue(mill.rumour("unnamed 2", 3, { invalidates: () => false }));
     queue.enqueue(mill.rumour("named", 3, { key: "n" }));
     queue.enqueue(mill.rumour("unique", 3));
     queue.enqueue(mill.rumour("nameless", 3, { key: "", invalidates: () => false }));
 
     queue.enqueue(mill.rumour("winner", 3, { invalidates: everything }));
 
-    expect(mill.ends).toEqual(["plain 1 invalidated", "plain 2 invalidated"]);
+    expect(mill.ends).toEqual(["unnamed 1 invalidated", "unnamed 2 invalidated"]);
     expect(mill.labels(queue.take(0, 100))).toEqual(["winner", "nameless", "unique", "named"]);
   });
 
-  it("lets a rumour with an empty key invalidate plain ones, but is found under no key", () => {
+  it("lets a rumour with an empty key invalidate unnamed ones, but is found under no key", () => {
     const mill = new RumourMill();
     const queue = queueFor(1);
-    queue.enqueue(mill.rumour("plain", 3, { invalidates: () => false }));
+    queue.enqueue(mill.rumour("unnamed", 3, { invalidates: () => false }));
 
     queue.enqueue(mill.rumour("nameless", 3, { key: "", invalidates: () => true }));
 
-    expect(mill.ends).toEqual(["plain invalidated"]);
+    expect(mill.ends).toEqual(["unnamed invalidated"]);
     expect(queue.has("")).toBe(false);
     expect(queue.remove("")).toBe(false);
     expect(queue.size).toBe(1);
@@ -388,12 +388,12 @@ describe("TransmitLimitedQueue.prune, remove and reset (broadcast queue specific
     const queue = queueFor(9, 3);
     queue.enqueue(mill.rumour("named", 4, { key: "a" }));
     queue.take(0, 10);
-    queue.enqueue(mill.rumour("plain", 4, { invalidates: () => true }));
+    queue.enqueue(mill.rumour("unnamed", 4, { invalidates: () => true }));
 
     queue.reset();
     queue.enqueue(mill.rumour("after", 4));
 
-    expect(mill.ends).toEqual(["plain reset", "named reset"]);
+    expect(mill.ends).toEqual(["unnamed reset", "named reset"]);
     expect(queue.has("a")).toBe(false);
     expect(mill.labels(queue.take(0, 10))).toEqual(["after"]);
   });
@@ -455,7 +455,7 @@ describe("Broadcast.finished (broadcast queue specification §5)", () => {
   it("changes nothing if a predicate throws", () => {
     const mill = new RumourMill();
     const queue = queueFor(1);
-    queue.enqueue(mill.rumour("plain", 4, { invalidates: () => true }));
+    queue.enqueue(mill.rumour("unnamed", 4, { invalidates: () => true }));
 
     const enqueue = (): void =>
       queue.enqueue({
@@ -467,7 +467,7 @@ describe("Broadcast.finished (broadcast queue specification §5)", () => {
 
     expect(enqueue).toThrow("a mistake of the owner");
     expect(mill.ends).toEqual([]);
-    expect(mill.labels(queue.take(0, 100))).toEqual(["plain"]);
+    expect(mill.labels(queue.take(0, 100))).toEqual(["unnamed"]);
   });
 });
 

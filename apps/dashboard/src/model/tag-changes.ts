@@ -63,7 +63,7 @@ function serviceChange(before: Tags, after: Tags): string | undefined {
   return changes.length === 0 ? documentChange(before, after) : changes.join(", ");
 }
 
-/** Plain tags show one instance of each name. Of the others, an event tells the states only. */
+/** Port tags show one instance of each name. Of the others, an event tells the states only. */
 function documentChange(before: Tags, after: Tags): string | undefined {
   const [old, now] = [readDocumentTag(before), readDocumentTag(after)];
   if (old?.hash !== now?.hash) return "a change of its instances";

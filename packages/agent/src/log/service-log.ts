@@ -76,7 +76,7 @@ function drainsOf(tags: Tags): ReadonlyMap<string, ShownDrain> {
 
 function stateLines(before: Tags, { name, tags }: Member): readonly string[] {
   const [old, now] = [statesOf(before), statesOf(tags)];
-  // While an instance is drained, its plain tag says `critical` for the sake of older readers.
+  // While an instance is drained, its port tag says `critical` for the sake of older readers.
   const isMisleading = (what: string): boolean =>
     what.startsWith("Service") &&
     now.get(what) === "critical" &&

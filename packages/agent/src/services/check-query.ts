@@ -1,5 +1,5 @@
 /**
- * The query that fetches the last output of a check from all members that have a service's plain tag.
+ * The query that fetches the last output of a check from all members that have a service's port tag.
  * Every release answers it. `instance-query.ts` asks one member for more.
  *
  * Its payload is the name of a service, and an answer is `STATE: OUTPUT`. Its name does not start
@@ -77,7 +77,7 @@ export async function isChecked(
  *
  * @throws what `ask` throws.
  */
-export async function fetchPlainOutputs<Instance extends ServiceInstance>(
+export async function fetchPortTagOutputs<Instance extends ServiceInstance>(
   instances: readonly Instance[],
   ask: AskCluster,
 ): Promise<ReadonlyMap<Instance, string>> {

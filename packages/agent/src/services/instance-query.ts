@@ -6,7 +6,7 @@
  */
 import { DOCUMENT_QUERY, DOCUMENT_TAG, type ServiceInstance } from "@x/serf/services";
 import type { Drain } from "../rpc/service-calls.ts";
-import { type AskCluster, askMember, CHECK_QUERY, fetchPlainOutputs } from "./check-query.ts";
+import { type AskCluster, askMember, CHECK_QUERY, fetchPortTagOutputs } from "./check-query.ts";
 
 /** The name of the query. */
 export const INSTANCE_QUERY = "serf.instance";
@@ -35,7 +35,7 @@ export interface InstanceDetails {
   readonly drain?: Drain | undefined;
 }
 
-/** An instance of the catalogue, or of a member's plain tags. */
+/** An instance of the catalogue, or of a member's port tags. */
 type Asked = ServiceInstance & { readonly id?: string };
 
 /**
@@ -100,7 +100,7 @@ async function fetchDetails<Instance extends Asked>(
 ): Promise<ReadonlyMap<Instance, InstanceDetails>> {
   const asked = singles.filter(({ member }) => member.status === "alive").slice(0, ASKED_LIMIT);
   const [outputs, answers] = await Promise.all([
-    fetchPlainOutputs(
+    fetchPortTagOutputs(
       instances.filter((each) => !hasDocument(each)),
       ask,
     ),

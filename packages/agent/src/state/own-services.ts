@@ -297,7 +297,7 @@ export class OwnServices {
     }
   }
 
-  /** Without the plain tags of the instances' services, also where there is no room for our own. */
+  /** Without the port tags of the instances' services, also where there is no room for our own. */
   #withoutOverruled(tags: Tags): Tags {
     const own = this.#instances?.running.fields.map(({ service }) => serviceTagName(service)) ?? [];
     const isOverruled = (tag: string): boolean =>

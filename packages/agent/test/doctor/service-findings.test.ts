@@ -1,4 +1,4 @@
-import { plainCatalogue, serviceJson, type ShownDetails } from "@x/serf/services";
+import { portTagCatalogue, serviceJson, type ShownDetails } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import type { Examination, Path } from "../../src/doctor/facts/examination.ts";
 import { b, brief, c, d, diagnosis, find, NOW_MS, onlyB, path } from "../support/examinations.ts";
@@ -17,7 +17,7 @@ interface Host {
 /** The hosts are b, c and d. */
 function cluster(...hosts: readonly Host[]): Partial<Examination> {
   const members = [b, c, d].map((each, index) => ({ ...each, ...hosts[index] }));
-  const services = plainCatalogue(members)
+  const services = portTagCatalogue(members)
     .services()
     .map((service) => {
       const details = service.instances.map(

@@ -69,7 +69,7 @@ export async function keptList(agent: GatewayAgent, maxAgeMs?: number): Promise<
   return list;
 }
 
-/** The catalogue of a list. One that a program has made by itself has only plain tags. */
+/** The catalogue of a list. One that a program has made by itself has only port tags. */
 export function catalogueOf(list: readonly ClusterMember[] | TrustedList): ClusterCatalogue {
   if ("catalogue" in list && list.catalogue !== undefined) return list.catalogue;
   const catalogue = new Catalogue<ClusterMember>();

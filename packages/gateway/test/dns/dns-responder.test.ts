@@ -1,4 +1,4 @@
-import { Catalogue, plainCatalogue } from "@x/serf/services";
+import { Catalogue, portTagCatalogue } from "@x/serf/services";
 import { type Answer, decode, type DecodedPacket, encode } from "dns-packet";
 import { describe, expect, it } from "vitest";
 import type { ClusterCatalogue, ClusterMember } from "../../src/agent/gateway-agent.ts";
@@ -50,7 +50,7 @@ function ask(
 const at = (last: number) => ({ address: [10, 0, 0, last] });
 
 describe("names with dots", () => {
-  const list = plainCatalogue([
+  const list = portTagCatalogue([
     member(HOST, { role: "api.v2", port: "80", "service.web": "81:passing", dc: "eu.west" }),
   ]);
 
@@ -81,7 +81,7 @@ describe("names with dots", () => {
   it.each(["x".repeat(64), "a..b", "a.".repeat(127), "🦀".repeat(63), "host.example.com."])(
     "give %s a target that has its address",
     (name) => {
-      const odd = plainCatalogue([member(name, { "service.web": "80:passing" })]);
+      const odd = portTagCatalogue([member(name, { "service.web": "80:passing" })]);
 
       const [target = ""] = ask(odd, "web.service.serf", "SRV");
 
@@ -101,15 +101,15 @@ describe("a question with any bytes", () => {
     const labels = [label, Buffer.from("node"), Buffer.from("SERF")];
     const packet = question(labels, "A");
 
-    const found = respond(plainCatalogue([member(name)]), packet);
-    const unknown = respond(plainCatalogue([]), packet);
+    const found = respond(portTagCatalogue([member(name)]), packet);
+    const unknown = respond(portTagCatalogue([]), packet);
 
     expect(found.subarray(12, packet.length)).toEqual(packet.subarray(12));
     expect(dataOf(decode(found).answers)).toEqual(["10.0.0.1"]);
     expect(decode(unknown)).toMatchObject({ rcode: "NXDOMAIN", authorities: [{ name: "serf" }] });
   });
 
-  it.each([undefined, plainCatalogue([])])(
+  it.each([undefined, portTagCatalogue([])])(
     "gets no answer if it is an answer or too short",
     (list) => {
       const answer = respond(list, question("serf", "SOA"));
@@ -130,7 +130,7 @@ describe("services", () => {
     member("e", { "service.web": "85:passing", "serf.drain.web": "", role: "db" }, at(5)),
     member("f", { "service.old": "86:passing" }, { ...at(6), status: "failed" }),
   ];
-  const list = plainCatalogue(members);
+  const list = portTagCatalogue(members);
 
   it.each([
     ["_web._tcp.service.serf", "SRV", ["a.node.serf:81", "b.node.serf:82"]],
@@ -148,7 +148,7 @@ describe("services", () => {
   });
 
   it("leave out suspected members while another instance is usable", () => {
-    const catalogue = plainCatalogue(members);
+    const catalogue = portTagCatalogue(members);
     const suspecting = (...suspects: string[]) => {
       catalogue.update({ suspects }, 0);
       return ask(catalogue, "web.service.serf", "SRV");
@@ -244,7 +244,7 @@ describe("instances", () => {
   it("are those of the own zone while one of them is usable", () => {
     const zone = { domain: "serf", serverAddress: new Uint8Array(), ttlSeconds: 0 };
     const preferring = new DnsResponder({ ...zone, preferredTag: "zone" });
-    const zones = plainCatalogue([member("far", { zone: "b", role: "web" }, at(2))]);
+    const zones = portTagCatalogue([member("far", { zone: "b", role: "web" }, at(2))]);
     const answer = (...members: ClusterMember[]) => {
       zones.update({ self: "own", members }, 0);
       const reply = preferring.respond(question("web.service.serf", "A"), "tcp", zones);
@@ -260,7 +260,7 @@ describe("instances", () => {
 });
 
 it("follows members that come, change and are forgotten", () => {
-  const catalogue = plainCatalogue<ClusterMember>([]);
+  const catalogue = portTagCatalogue<ClusterMember>([]);
   const names = ["a.example.node.serf", "example.node.serf", "x.dc.tag.serf", "y.dc.tag.serf"];
   const answers = (...members: ClusterMember[]) => {
     catalogue.update({ members, isComplete: true }, 0);
@@ -282,7 +282,7 @@ it("follows members that come, change and are forgotten", () => {
 
 describe("an answer with many members", () => {
   const many = (count: number, domain: string): ClusterCatalogue =>
-    plainCatalogue(
+    portTagCatalogue(
       Array.from({ length: count }, (_, index) =>
         member(
           `web-${index}${domain}`,

@@ -1,5 +1,5 @@
 import { Metrics } from "@x/agent";
-import { plainCatalogue } from "@x/serf/services";
+import { portTagCatalogue } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import { quantityMetrics } from "../../../agent/src/telemetry/quantity-names.ts";
 import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
@@ -13,7 +13,7 @@ function linesOf({
 }: Partial<MetricsParts> & { members?: readonly ClusterMember[] }): readonly string[] {
   const parts = {
     link: { isAnswering: true, isReady: true, fault: "", doubt: "" },
-    catalogue: plainCatalogue(members),
+    catalogue: portTagCatalogue(members),
     missingCount: 0,
     stats: {},
   };

@@ -1,5 +1,5 @@
 /** One member's values can neither break a file nor stop its updates. */
-import { plainCatalogue } from "@x/serf/services";
+import { portTagCatalogue } from "@x/serf/services";
 import fc from "fast-check";
 import { Liquid } from "liquidjs";
 import { describe, expect, it } from "vitest";
@@ -13,7 +13,7 @@ const EVIL = "x;\nserver evil";
 /** Renders `body` for each member. */
 function each(body: string, members: readonly ClusterMember[], options?: TemplateOptions) {
   const source = `{% for m in members %}${body}{% endfor %}`;
-  return new Template(source, "t", options).render(plainCatalogue(members));
+  return new Template(source, "t", options).render(portTagCatalogue(members));
 }
 
 function pair(good: string, bad: string): readonly ClusterMember[] {

@@ -1,4 +1,4 @@
-import { Catalogue, plainCatalogue } from "@x/serf/services";
+import { Catalogue, portTagCatalogue } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import type { ClusterCatalogue, ClusterMember } from "../../src/agent/gateway-agent.ts";
 import { Template } from "../../src/templates/template.ts";
@@ -11,7 +11,7 @@ function render(source: string, list: ClusterCatalogue): string {
 }
 
 describe("services in a template", () => {
-  const list = plainCatalogue([
+  const list = portTagCatalogue([
     member("a", { "service.web": "8080:passing", "service.my-db": "5432:critical" }),
     member("b", { "service.Web": "80:warning" }, { address: ip6(2) }),
     member("c", { "service.web": "80:critical", role: "web" }),
@@ -93,7 +93,7 @@ describe("services in a template", () => {
   });
 
   it("keep a member with an odd name if the template makes a word of it", () => {
-    const odd = plainCatalogue(["a b", "web/2"].map((name) => member(name, { role: "web" })));
+    const odd = portTagCatalogue(["a b", "web/2"].map((name) => member(name, { role: "web" })));
 
     expect(render(NAMES, odd)).toBe("web/2 ");
     expect(render(NAMES.replace("name", "name | word"), odd)).toBe("a__20b web__2f2 ");
@@ -142,7 +142,7 @@ it.each([
   [NAMES, "serf.drain", false],
   [NAMES, "serf.drain.db", false],
 ])("the template %s ignores the tag %s: %s", (source, tag, isIgnored) => {
-  const catalogue = plainCatalogue([
+  const catalogue = portTagCatalogue([
     member("a", { "service.web": "80:passing", role: "db", [tag]: "" }),
   ]);
 

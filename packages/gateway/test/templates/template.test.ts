@@ -1,4 +1,4 @@
-import { plainCatalogue } from "@x/serf/services";
+import { portTagCatalogue } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import { Template } from "../../src/templates/template.ts";
 import { hostileTexts, member } from "../support/members.ts";
@@ -10,7 +10,7 @@ const members = [
 ];
 
 function render(source: string, list = members): string {
-  return new Template(source, "test.liquid").render(plainCatalogue(list)).text;
+  return new Template(source, "test.liquid").render(portTagCatalogue(list)).text;
 }
 
 describe("Template", () => {
@@ -87,7 +87,7 @@ describe("Template", () => {
     const template = new Template("{% for m in members %}[{{ m.name }}]{% endfor %}", "t");
     const isWord = name.startsWith("🦀") || name.startsWith("..");
 
-    const { text, refused } = template.render(plainCatalogue([...members, member(name)]));
+    const { text, refused } = template.render(portTagCatalogue([...members, member(name)]));
 
     const names = ["a", "b", "c", ...(isWord ? [name] : [])].toSorted();
     expect(text).toBe(names.map((each) => `[${each}]`).join(""));
@@ -110,7 +110,7 @@ describe("Template", () => {
       "80 web db ",
     ],
   ])("follows a text on its way through %s", (source, text) => {
-    const { text: rendered, refused } = new Template(source, "t").render(plainCatalogue(members));
+    const { text: rendered, refused } = new Template(source, "t").render(portTagCatalogue(members));
 
     expect(rendered).toBe(text);
     expect(refused[0]).toEqual({ member: "a", place: "tag motto", text: "hello world" });
@@ -128,7 +128,7 @@ describe("Template", () => {
     ['{% case members[0].tags.motto %}{% when "hello world" %}yes{% endcase %}', "yes"],
     ["{{ members | where: 'tags.motto', 'hello world' | map: 'name' }}", "a"],
   ])("keeps the member when the template makes one word of it: %s", (source, text) => {
-    expect(new Template(source, "t").render(plainCatalogue(members))).toEqual({
+    expect(new Template(source, "t").render(portTagCatalogue(members))).toEqual({
       text,
       refused: [],
       failures: [],
@@ -147,7 +147,7 @@ describe("Template", () => {
     expect(render("{{ members | map: 'tags' | map: 'm' | uniq | size }}", twins)).toBe("1");
     expect(
       new Template("{{ members | map: 'tags' | map: 'm' | uniq }}", "t").render(
-        plainCatalogue(twins),
+        portTagCatalogue(twins),
       ).refused,
     ).toHaveLength(2);
   });

@@ -1,8 +1,8 @@
 /**
  * Chooses the tags with which a member announces its instances.
  *
- * If plain tags can say everything, they are all that is sent. Otherwise the member names its
- * document, and the room that is left goes to plain tags for readers who have no document.
+ * If port tags can say everything, they are all that is sent. Otherwise the member names its
+ * document, and the room that is left goes to port tags for readers who have no document.
  */
 import { nameByteLength } from "@x/swim/wire";
 import type { Tags } from "../member.ts";
@@ -46,11 +46,11 @@ export function announcement(input: AnnouncementInput): Announcement {
   const { otherTags, hash } = input;
   const instances = input.instances.filter((instance) => instance !== undefined);
   if (instances.length === 0) return { tags: {}, hasRoomForDrain: true };
-  const shown = shownPlainly(instances, otherTags);
+  const shown = shownInPortTags(instances, otherTags);
   const states = input.instances.map((instance) => instance?.state);
   const named = documentTag({ hash, states });
-  const isPlain = shown.length === instances.length && instances.every(fitsPlainTag);
-  const forms = isPlain ? [longestTags(shown), named] : [named];
+  const fitsPortTags = shown.length === instances.length && instances.every(fitsPortTag);
+  const forms = fitsPortTags ? [longestTags(shown), named] : [named];
   const drained = withLongestDrain(otherTags, instances);
   for (const others of [drained, otherTags]) {
     const form = forms.find((tags) => fits({ ...others, ...tags }));
@@ -61,7 +61,7 @@ export function announcement(input: AnnouncementInput): Announcement {
       withheldTag(form === named ? [] : given.map(({ fields, state }) => [fields.service, state])),
       ...input.instances.map(reasonTag),
     ].filter((tags) => room.take(tags));
-    const parts = [form, serviceTags(given.map(plainService)), ...extras];
+    const parts = [form, serviceTags(given.map(portTagService)), ...extras];
     return {
       tags: Object.fromEntries(parts.flatMap((tags) => Object.entries(tags))),
       hasRoomForDrain: others === drained,
@@ -90,12 +90,12 @@ class TagRoom {
   }
 }
 
-function fitsPlainTag({ fields, state }: AnnouncedInstance): boolean {
+function fitsPortTag({ fields, state }: AnnouncedInstance): boolean {
   return state !== "drained" && declaredFields(fields).join() === "port";
 }
 
-/** For each name the first usable instance that a plain tag can describe, or else the first. */
-function shownPlainly(
+/** For each name the first usable instance that a port tag can describe, or else the first. */
+function shownInPortTags(
   instances: readonly AnnouncedInstance[],
   { role = "" }: Tags,
 ): readonly AnnouncedInstance[] {
@@ -116,7 +116,7 @@ function isUsable({ state }: AnnouncedInstance): boolean {
   return state === "passing" || state === "warning";
 }
 
-function plainService({
+function portTagService({
   fields: { service, port = 0 },
   state,
 }: AnnouncedInstance): AnnouncedService {
@@ -124,7 +124,7 @@ function plainService({
 }
 
 function longestTags(instances: readonly AnnouncedInstance[]): Tags {
-  return serviceTags(instances.map((each) => ({ ...plainService(each), check: "critical" })));
+  return serviceTags(instances.map((each) => ({ ...portTagService(each), check: "critical" })));
 }
 
 function reasonTag(instance: AnnouncedInstance | undefined, position: number): Tags {

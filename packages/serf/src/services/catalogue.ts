@@ -17,7 +17,7 @@ import {
   listedInstances,
   NO_LISTING,
   outdatedListing,
-  plainInstances,
+  portTagInstances,
 } from "./service-instances.ts";
 import { type DocumentTag, readDocumentTag } from "./state-tags.ts";
 import { type CatalogueService, type LastResort, ServiceEntry } from "./traffic-rule.ts";
@@ -56,7 +56,7 @@ export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
   instancesOn(member: string): readonly Instance<Member>[];
   /** While `isAlone`: the members that failed in the last hour, by name. They may well be alive. */
   presumedAlive(): readonly Member[];
-  /** The members that announce these have their former instances, or those of their plain tags. */
+  /** The members that announce these have their former instances, or those of their port tags. */
   missingDocuments(): Iterable<MissingDocument>;
   /** Calls the listener after each change. @returns a function that ends this. */
   subscribe(listener: (change: CatalogueChange) => void): () => void;
@@ -91,7 +91,7 @@ export class Catalogue<
   #sortedMembers: readonly Member[] | undefined;
   #sortedServices: readonly CatalogueService<Member>[] | undefined;
 
-  /** @param driver - what its driver does. By default nothing, and plain tags count at once. */
+  /** @param driver - what its driver does. By default nothing, and port tags count at once. */
   constructor(driver: { readonly fetchesDocuments?: boolean; readonly makesTries?: boolean } = {}) {
     const { fetchesDocuments = false, makesTries = false } = driver;
     this.#fetchesDocuments = fetchesDocuments;
@@ -210,7 +210,7 @@ export class Catalogue<
   }
 
   /**
-   * Lets the plain tags of the members that announce this hash count, until `addDocument` brings it.
+   * Lets the port tags of the members that announce this hash count, until `addDocument` brings it.
    *
    * @param refusal - why it cannot be used; `undefined` if it has only not arrived. The members then
    *   also keep the instances of their former documents.
@@ -262,14 +262,14 @@ export class Catalogue<
   }
 
   #listingOf(member: Member, tag: DocumentTag | undefined, old: Listing): Listing {
-    const plain = plainInstances(member);
-    if (tag === undefined) return { ...NO_LISTING, plain };
+    const inPortTags = portTagInstances(member);
+    if (tag === undefined) return { ...NO_LISTING, inPortTags };
     const { document, refusal, isOverdue } = this.#shelf.hold(tag.hash, member.name);
-    if (document !== undefined) return { document, states: tag.states, plain };
-    if (refusal !== undefined) return { ...NO_LISTING, plain };
-    const outdated = outdatedListing(old, { states: tag.states, plain });
+    if (document !== undefined) return { document, states: tag.states, inPortTags };
+    if (refusal !== undefined) return { ...NO_LISTING, inPortTags };
+    const outdated = outdatedListing(old, { states: tag.states, inPortTags });
     const isExpected = this.#fetchesDocuments && !isOverdue && member.status === "alive";
-    return isExpected ? outdated : { ...outdated, plain };
+    return isExpected ? outdated : { ...outdated, inPortTags };
   }
 
   #remove(name: string, nowMs: number): void {
@@ -344,8 +344,8 @@ export interface MemberNews<Member extends TaggedMember = TaggedMember> {
   readonly suspects?: Iterable<string> | undefined;
 }
 
-/** A catalogue of these members by their plain tags, in which failed members get no traffic. */
-export function plainCatalogue<Member extends TaggedMember>(
+/** A catalogue of these members by their port tags, in which failed members get no traffic. */
+export function portTagCatalogue<Member extends TaggedMember>(
   members: Iterable<Member>,
 ): Catalogue<Member> {
   const catalogue = new Catalogue<Member>();
@@ -353,11 +353,11 @@ export function plainCatalogue<Member extends TaggedMember>(
   return catalogue;
 }
 
-/** The services that the plain tags of these members show, sorted by name. */
+/** The services that the port tags of these members show, sorted by name. */
 export function servicesOf<Member extends TaggedMember>(
   members: readonly Member[],
 ): readonly Pick<CatalogueService<Member>, "name" | "instances" | "usableCount">[] {
-  const services = plainCatalogue(members).services();
+  const services = portTagCatalogue(members).services();
   return services.map(({ name, instances, usableCount }) => ({ name, instances, usableCount }));
 }
 

@@ -13,7 +13,7 @@ export interface MissingDocument {
 interface Slot extends MissingDocument {
   readonly members: Set<string>;
   refusal: string | undefined;
-  /** Whether it was waited for in vain, so that the plain tags of its members count meanwhile. */
+  /** Whether it was waited for in vain, so that the port tags of its members count meanwhile. */
   isOverdue: boolean;
   document: ServiceDocument | undefined;
   /** Empty while there is no document. */

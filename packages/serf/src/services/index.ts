@@ -9,7 +9,7 @@
 export { announcement } from "./announcement.ts";
 export type { Announcement, AnnouncementInput } from "./announcement.ts";
 export { answerBytes, respondWithin } from "./answer-room.ts";
-export { Catalogue, plainCatalogue, servicesOf } from "./catalogue.ts";
+export { Catalogue, portTagCatalogue, servicesOf } from "./catalogue.ts";
 export type { CatalogueChange, CatalogueView, MemberNews } from "./catalogue.ts";
 export { DOCUMENT_QUERY, documentAnswer } from "./document-query.ts";
 export type { HashedDocument } from "./document-query.ts";

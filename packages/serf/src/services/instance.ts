@@ -64,7 +64,7 @@ export interface AnnouncedInstance {
   readonly drainReason?: string | undefined;
 }
 
-/** The part of an {@link Instance} that its member's record and plain tags decide. */
+/** The part of an {@link Instance} that its member's record and port tags decide. */
 export interface ServiceInstance<Member extends TaggedMember = TaggedMember> {
   readonly service: string;
   readonly member: Member;

@@ -26,12 +26,12 @@ export interface Listing {
   readonly document: ServiceDocument;
   /** The states that apply to the document. */
   readonly states: PositionStates;
-  /** The instances of plain tags. The document hides those of its own names. */
-  readonly plain: readonly AnnouncedInstance[];
+  /** The instances of port tags. The document hides those of its own names. */
+  readonly inPortTags: readonly AnnouncedInstance[];
 }
 
 /** The listing of a member that has nothing. */
-export const NO_LISTING: Listing = { document: [], states: [], plain: [] };
+export const NO_LISTING: Listing = { document: [], states: [], inPortTags: [] };
 
 /** Whether the operator has drained the whole member. */
 export function isDrained(member: Pick<TaggedMember, "tags">): boolean {
@@ -39,7 +39,7 @@ export function isDrained(member: Pick<TaggedMember, "tags">): boolean {
 }
 
 /**
- * The instances that the plain tags of one member show, sorted by name. A tag `role` is a service
+ * The instances that the port tags of one member show, sorted by name. A tag `role` is a service
  * without a check, at the port of the tag `port`, unless a tag `service.NAME` has the same name.
  *
  * Only a `Catalogue` also knows the instances in a member's document.
@@ -47,20 +47,20 @@ export function isDrained(member: Pick<TaggedMember, "tags">): boolean {
 export function instancesOf<Member extends TaggedMember>(
   member: Member,
 ): readonly Instance<Member>[] {
-  return listedInstances(member, { ...NO_LISTING, plain: plainInstances(member) });
+  return listedInstances(member, { ...NO_LISTING, inPortTags: portTagInstances(member) });
 }
 
-/** The instances in a member's document, and those of its plain tags that have other names. */
+/** The instances in a member's document, and those of its port tags that have other names. */
 export function listedInstances<Member extends TaggedMember>(
   member: Member,
-  { document, states, plain }: Listing,
+  { document, states, inPortTags }: Listing,
 ): readonly Instance<Member>[] {
   const listed = document.flatMap((fields, position) => {
     const state = states[position];
     if (fields === undefined || state === undefined) return [];
     return [{ fields, state, drainReason: member.tags[reasonTagName(position)] }];
   });
-  const shown = plain.filter(({ fields: { service } }) =>
+  const shown = inPortTags.filter(({ fields: { service } }) =>
     document.every((own) => !own || !(own.id === service || isSameService(own.service, service))),
   );
   return [...listed, ...shown]
@@ -74,17 +74,17 @@ export function listedInstances<Member extends TaggedMember>(
 
 /**
  * The listing for the time until a new document arrives: the old instances, to which only worse states
- * apply. A new plain tag adds nothing, since it shows an instance without its id, tags and meta.
+ * apply. A new port tag adds nothing, since it shows an instance without its id, tags and meta.
  */
 export function outdatedListing(old: Listing, announced: Omit<Listing, "document">): Listing {
   const states = old.states.map((state, position) => worse(state, announced.states[position]));
-  const plain = old.plain.map(({ fields, state }) => {
-    const now = announced.plain.find(
+  const inPortTags = old.inPortTags.map(({ fields, state }) => {
+    const now = announced.inPortTags.find(
       (each) => each.fields.service === fields.service && each.fields.port === fields.port,
     );
     return { fields, state: worse(state, now?.state ?? state) };
   });
-  return { document: old.document, states, plain };
+  return { document: old.document, states, inPortTags };
 }
 
 /** Orders texts by their code units, as `serf members` does. */
@@ -93,7 +93,7 @@ export function compare(left: string, right: string): number {
 }
 
 /** What the tags `service.NAME` and `role` of a member say. */
-export function plainInstances({ tags }: TaggedMember): readonly AnnouncedInstance[] {
+export function portTagInstances({ tags }: TaggedMember): readonly AnnouncedInstance[] {
   const instances = Object.entries(tags).flatMap(([tag, value]): AnnouncedInstance[] => {
     const announced = readServiceTag(tag, value);
     if (announced === undefined) return [];

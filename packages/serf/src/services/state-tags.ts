@@ -12,7 +12,7 @@ import { ANNOUNCED_STATES, type AnnouncedState } from "./instance.ts";
 
 /** The name of the tag with the hash and the letters. */
 export const DOCUMENT_TAG = "serf.services";
-/** The name of the tag that says why plain tags are `critical`. */
+/** The name of the tag that says why port tags are `critical`. */
 export const WITHHELD_TAG = "serf.withheld";
 
 const REASON_PREFIX = "serf.drained.";

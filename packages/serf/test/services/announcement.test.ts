@@ -19,7 +19,7 @@ import { offering } from "../support/offers.ts";
 const bytesOf = (json: unknown): Uint8Array => new TextEncoder().encode(JSON.stringify(json));
 
 describe("the tags of a member", () => {
-  it("are plain ones while those can say everything", () => {
+  it("are port tags while those can say everything", () => {
     const { tags } = offering([
       { service: "web", port: 80, state: "held" },
       { service: "db", port: 5432, state: "standby" },

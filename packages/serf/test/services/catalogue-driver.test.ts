@@ -115,7 +115,7 @@ describe("documents", () => {
     expect(reader.ids("m0")).toEqual(["blue"]);
   });
 
-  it("are replaced by plain tags when the wait at the start is over", async () => {
+  it("are replaced by port tags when the wait at the start is over", async () => {
     const reader = start(answerer([]));
     reader.enter([blue]);
     expect(reader.ids("m0")).toEqual([]);

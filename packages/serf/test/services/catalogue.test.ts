@@ -246,7 +246,7 @@ describe("a member whose document has not arrived", () => {
     { ...web, id: "green", port: 81 },
   ];
 
-  it("gains nothing by the tags for older readers, and keeps its plain instances", () => {
+  it("gains nothing by the tags for older readers, and keeps the instances of its port tags", () => {
     enter("a", [web, { service: "db", port: 5432, state: "critical" }]);
 
     announce("a", [
@@ -258,7 +258,7 @@ describe("a member whose document has not arrived", () => {
     expect(states("a")).toBe("db critical,web warning");
   });
 
-  it("keeps a plain instance as it was, unless the tag of its name and port is worse", () => {
+  it("keeps the instance of a port tag as it was, unless the tag of its name and port is worse", () => {
     enter("a", [web, { service: "db", port: 80 }, { service: "mail", port: 25 }]);
 
     announce("a", [
@@ -269,7 +269,7 @@ describe("a member whose document has not arrived", () => {
     expect(states("a")).toBe("db passing,mail passing,web critical");
   });
 
-  it("has its plain tags at once if it has failed, since nobody can ask it", () => {
+  it("has its port tags at once if it has failed, since nobody can ask it", () => {
     announce("a", [blue]);
 
     setStatus("failed", "a");
@@ -277,7 +277,7 @@ describe("a member whose document has not arrived", () => {
     expect(traffic()).toBe("failed-member: a");
   });
 
-  it("has no plain instance with the id of another, and no state without an instance", () => {
+  it("has no instance of a port tag with the id of another, and no state without an instance", () => {
     const { document } = offering([undefined, { ...web, id: "mail" }]);
     const tags = { "serf.services": `${document.hash}:pp`, "service.mail": "25:passing" };
     catalogue.update({ members: [{ name: "a", status: "alive", address: "", tags }] }, nowMs);
@@ -297,7 +297,7 @@ describe("a member whose document has not arrived", () => {
     expect(catalogue.documentBytes(given.document.hash)).toHaveLength(0);
   });
 
-  it("has its plain tags once it is overdue, of which the document hides only its own names", () => {
+  it("has its port tags once it is overdue, of which the document hides only its own names", () => {
     const given = announce("a", [blue, green], { role: "app", "service.mail": "25:passing" });
     expect(states("a")).toBe("");
 
@@ -338,7 +338,7 @@ describe("a member whose document has not arrived", () => {
     ]);
   });
 
-  it("is left with its plain tags if the document is malformed", () => {
+  it("is left with its port tags if the document is malformed", () => {
     const bytes = Uint8Array.of(0x7b);
     const tags = { "serf.services": `${documentHash(bytes)}:p`, "service.web": "80:passing" };
     enter("a", [blue]);

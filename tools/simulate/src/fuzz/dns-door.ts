@@ -1,5 +1,5 @@
 /** The door of the gateway's DNS server. */
-import { plainCatalogue } from "@x/serf/services";
+import { portTagCatalogue } from "@x/serf/services";
 import { type Answer, encode, type RecordType } from "dns-packet";
 import { dnsLimits } from "../../../../packages/gateway/src/dns/dns-limits.ts";
 import { DnsResponder } from "../../../../packages/gateway/src/dns/dns-responder.ts";
@@ -7,7 +7,7 @@ import { hostileTexts, ip6, member } from "../../../../packages/gateway/test/sup
 import type { Door } from "./door.ts";
 
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
-const LIST = plainCatalogue(
+const LIST = portTagCatalogue(
   [HOST, "x".repeat(255), "a..b", ...hostileTexts].map((name, index) =>
     member(
       name,

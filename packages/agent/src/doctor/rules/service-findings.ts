@@ -124,7 +124,7 @@ function severalActive({ instances, name, usable }: ServiceJson): Finding[] {
   return [{ kind: "several-active", member, service: name, problem, evidence, fix }];
 }
 
-/** Members that run, but whose instances beyond their plain tags are not known. */
+/** Members that run, but whose instances beyond their port tags are not known. */
 function documentFindings({ members, missingDocuments, paths }: Examination): readonly Finding[] {
   // A member that is away, or on a broken path, has its own finding.
   const silent = new Set(paths.flatMap(({ member, udp }) => (udp === "works" ? [] : member.name)));

@@ -1,5 +1,5 @@
 /**
- * The tag `serf.check=NAME,NAME`, which lists the services whose plain tags `serf check` has set.
+ * The tag `serf.check=NAME,NAME`, which lists the services whose port tags `serf check` has set.
  *
  * The agent keeps those tags when `serf check` ends. With this list the next one can tell the tag of a
  * service that it no longer has from one that the operator has set. Several may run beside one agent,

@@ -153,7 +153,7 @@ export class OwnInstances {
     const asked = Buffer.from(payload).toString();
     if (name === CHECK_QUERY) {
       const named = this.all.filter((each) => isSameService(each.definition.fields.service, asked));
-      // Who asks by the name knows only the plain tag, which shows a usable instance if there is one.
+      // Who asks by the name knows only the port tag, which shows a usable instance if there is one.
       const found = named.find(({ state }) => state === "warning") ?? named[0];
       if (found === undefined) return undefined;
       const { state, output } = found;

@@ -169,7 +169,8 @@ export class RemoteInstances {
     let set: Tags = {};
     try {
       const plan = this.#plan();
-      if (plan.isDocumentTaken) this.#report(`Only plain tags are set: ${DOCUMENT_TAKEN}`);
+      if (plan.isDocumentTaken)
+        this.#report(`Only the tags service.NAME are set: ${DOCUMENT_TAKEN}`);
       set = plan.tags;
       this.#shared.willSet(set);
       const deleted = this.#shared.differences(tags, set);

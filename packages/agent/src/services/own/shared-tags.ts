@@ -16,7 +16,7 @@ import {
 import { type AskCluster, askMember, isChecked } from "../check-query.ts";
 import { LIST_TAG, listedIn, listTag } from "./checked-list.ts";
 
-/** Beside a document, the list of names may take this much of the room for plain tags. */
+/** Beside a document, the list of names may take this much of the room for port tags. */
 const LIST_LENGTH = 64;
 const ANSWER_TIMEOUT_MS = 1_000;
 
@@ -36,8 +36,8 @@ export interface TagPlan extends Announcement {
 
 /** Remembers what the caller has set. */
 export class SharedTags {
-  /** The plain tags of its services, and those of former ones until they are deleted. */
-  readonly #plain = new Set<string>();
+  /** The port tags of its services, and those of former ones until they are deleted. */
+  readonly #portTags = new Set<string>();
   /** The hashes of its documents that the agent may still have. */
   #hashes: readonly string[] = [];
 
@@ -53,13 +53,13 @@ export class SharedTags {
     ask: AskCluster,
   ): Promise<readonly string[]> {
     const { name, tags } = member;
-    for (const each of own.names) this.#plain.add(serviceTagName(each));
+    for (const each of own.names) this.#portTags.add(serviceTagName(each));
     // Two attempts, since a `serf check` that starts at the same moment misses the first.
     const isSilent = async (hasAnswered: () => Promise<boolean>): Promise<boolean> =>
       !(await hasAnswered()) && !(await hasAnswered());
-    const findPlain = async (service: string): Promise<readonly string[]> => {
+    const findPortTag = async (service: string): Promise<readonly string[]> => {
       if (!(await isSilent(() => isChecked(name, service, ask)))) return [];
-      this.#plain.add(serviceTagName(service));
+      this.#portTags.add(serviceTagName(service));
       return [serviceTagName(service)];
     };
     const findDocument = async (hash: string | undefined): Promise<readonly string[]> => {
@@ -72,7 +72,7 @@ export class SharedTags {
       return [];
     };
     const found = await Promise.all([
-      ...listedIn(this.#others(tags)).map(findPlain),
+      ...listedIn(this.#others(tags)).map(findPortTag),
       findDocument(readDocumentTag(tags)?.hash),
     ]);
     return found.flat();
@@ -84,7 +84,7 @@ export class SharedTags {
     const others = this.#others(present, claimed);
     const announceFor = (listed: readonly string[]): Announcement => {
       const { tags, hasRoomForDrain } = announce({ ...others, ...listTag(others, listed) });
-      // A plain tag that is not in the list would stay for ever if this process were killed.
+      // A port tag that is not in the list would stay for ever if this process were killed.
       const given = listed.filter((name) => serviceTagName(name) in tags);
       const isWanted = ([tag, value]: [string, string]): boolean =>
         isStateTag(tag) ? !(tag in others) : given.includes(readServiceTag(tag, value)?.name ?? "");
@@ -117,7 +117,7 @@ export class SharedTags {
   /** Call it before these tags are set. */
   willSet(wanted: Tags): void {
     for (const [tag, value] of Object.entries(wanted)) {
-      if (readServiceTag(tag, value) !== undefined) this.#plain.add(tag);
+      if (readServiceTag(tag, value) !== undefined) this.#portTags.add(tag);
     }
     const hash = readDocumentTag(wanted)?.hash;
     if (hash !== undefined && !this.#hashes.includes(hash)) this.#hashes = [...this.#hashes, hash];
@@ -125,17 +125,17 @@ export class SharedTags {
 
   /** Call it when the agent has these tags. From now on, somebody else may announce a former service. */
   hasSet(wanted: Tags): void {
-    for (const tag of this.#plain) if (!(tag in wanted)) this.#plain.delete(tag);
+    for (const tag of this.#portTags) if (!(tag in wanted)) this.#portTags.delete(tag);
     this.#hashes = this.#hashes.filter((hash) => hash === readDocumentTag(wanted)?.hash);
   }
 
   #others(tags: Tags, claimed: ReadonlySet<string> = new Set()): Tags {
-    const isOwnPlain = (tag: string): boolean => this.#plain.has(tag) || claimed.has(tag);
+    const isOwnPortTag = (tag: string): boolean => this.#portTags.has(tag) || claimed.has(tag);
     const isOwn = ([tag, value]: [string, string]): boolean => {
       if (tag === DOCUMENT_TAG) return this.#hashes.includes(readDocumentTag(tags)?.hash ?? "");
-      if (tag !== WITHHELD_TAG) return isOwnPlain(tag);
+      if (tag !== WITHHELD_TAG) return isOwnPortTag(tag);
       const named = value.split(",").map((entry) => serviceTagName(entry.split(":")[0] ?? ""));
-      return named.every((each) => isOwnPlain(each) || !(each in tags));
+      return named.every((each) => isOwnPortTag(each) || !(each in tags));
     };
     return Object.fromEntries(Object.entries(tags).filter((tag) => !isOwn(tag)));
   }

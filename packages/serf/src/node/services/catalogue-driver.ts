@@ -96,7 +96,7 @@ export class CatalogueDriver<Member extends TaggedMember> {
     return documentAnswer(question, { hash, bytes }, byteLimit);
   }
 
-  /** Resolves when it `isComplete`, when it is closed, or after `limitMs`: then with plain tags. */
+  /** Resolves when it `isComplete`, when it is closed, or after `limitMs`: then with port tags. */
   whenComplete(limitMs: number): Promise<void> {
     if (this.isComplete) return Promise.resolve();
     const { clock } = this.#options;

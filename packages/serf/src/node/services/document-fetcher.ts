@@ -25,7 +25,7 @@ const DIRECT_PER_SECOND = 200;
 /** The pause after the first attempt that failed, in milliseconds. Each later one is twice as long. */
 const FIRST_PAUSE_MS = 250;
 const LONGEST_PAUSE_MS = 8_000;
-/** One lost answer is no reason for a warning, or to fall back on plain tags. */
+/** One lost answer is no reason for a warning, or to fall back on port tags. */
 const SILENCE_LIMIT = 2;
 
 /** How documents are asked for. */
@@ -109,7 +109,7 @@ export class DocumentFetcher<Member extends TaggedMember> {
       this.#options.warn(`The services of the member ${JSON.stringify(named)} ${fault}`);
     };
     const warnOfRefusal = (refusal: string): void =>
-      warn(`are read from its plain tags, since its document is refused: ${refusal}`);
+      warn(`are read from its tags service.NAME, since its document is refused: ${refusal}`);
     attempts.dueMs = Number.POSITIVE_INFINITY;
     this.#runningCount += 1;
     let bytes: Uint8Array | undefined;
