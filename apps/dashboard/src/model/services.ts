@@ -117,7 +117,7 @@ export function troublesOf({ notPassing }: ServiceView): Troubles {
 }
 
 /** The tags of a member that say more than its instances do. */
-export function plainTags(
+export function otherTags(
   { tags }: MemberView,
   instances: readonly InstanceView[],
 ): readonly (readonly [string, string])[] {

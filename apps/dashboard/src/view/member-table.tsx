@@ -9,7 +9,7 @@ import type { ComponentChild } from "preact";
 import { useContext, useEffect, useRef, useState } from "preact/hooks";
 import type { MemberView } from "../model/member-view.ts";
 import { inOldOrder, inOrder, type Order, type SortKey } from "../model/member-order.ts";
-import { type InstanceView, plainTags, type ServiceList } from "../model/services.ts";
+import { type InstanceView, otherTags, type ServiceList } from "../model/services.ts";
 import { rttText } from "../model/time-text.ts";
 import { InstanceState } from "./instance-state.tsx";
 import { MemberName, ShortNames } from "./member-name.tsx";
@@ -269,7 +269,7 @@ function Row(props: RowProps): ComponentChild {
           </span>
         ))}
         {moreCount > 0 && <span class="tag">and {moreCount} more</span>}
-        {plainTags(member, instances).map(([key, value]) => (
+        {otherTags(member, instances).map(([key, value]) => (
           <span class="tag" key={key}>
             <bdi>
               {key}={value}

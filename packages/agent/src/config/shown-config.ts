@@ -1,5 +1,6 @@
 /** Writes a configuration in the form of a configuration file, without its secrets. */
 import type { JsonValue } from "@x/serf/node";
+import { exactDuration } from "../formats/duration.ts";
 import type { CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys } from "./config-keys.ts";
 import type { Setting } from "./settings/setting.ts";
@@ -61,22 +62,4 @@ function hideText(_key: string, item: unknown): unknown {
  */
 export function withoutUrlSecrets(text: string): string {
   return text.replaceAll(USER_INFO, HIDDEN).replaceAll(QUERY, `$1${HIDDEN}`);
-}
-
-const UNITS = [
-  ["h", 3_600_000],
-  ["m", 60_000],
-  ["s", 1_000],
-] as const;
-
-/**
- * In the largest unit that gives a whole number.
- *
- * @example
- * exactDuration(90_000); // => "90s"
- */
-export function exactDuration(ms: number): string {
-  if (ms === 0) return "0s";
-  const [unit, unitMs] = UNITS.find(([, each]) => ms % each === 0) ?? ["ms", 1];
-  return `${ms / unitMs}${unit}`;
 }

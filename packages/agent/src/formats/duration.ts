@@ -1,5 +1,5 @@
 /**
- * Parses durations in configuration files and flags: `1m30s`, `500ms`, `-1.5h`.
+ * Reads and writes durations, as files, flags and the log have them: `1m30s`, `500ms`, `-1.5h`.
  *
  * Source: agent specification §1 (Go's duration text).
  */
@@ -26,6 +26,11 @@ const UNIT_NS = new Map<string, bigint>([
   ["m", 60_000_000_000n],
   ["h", 3_600_000_000_000n],
 ]);
+const WRITTEN_UNITS = [
+  ["h", 3_600_000],
+  ["m", 60_000],
+  ["s", 1_000],
+] as const;
 const LARGEST_NS = 2n ** 63n - 1n;
 
 /**
@@ -71,4 +76,28 @@ function invalid(text: string): DurationError {
 
 function quote(text: string): string {
   return JSON.stringify(text);
+}
+
+/** Formats a duration for a log line: `0s`, `1s`, `1m30s`, `500ms`. */
+export function durationText(ms: number): string {
+  if (ms === 0) return "0s";
+  if (ms < 1_000) return `${Math.round(ms)}ms`;
+  const totalSeconds = Math.round(ms / 100) / 10;
+  const hours = Math.floor(totalSeconds / 3600);
+  const minutes = Math.floor((totalSeconds % 3600) / 60);
+  const seconds = `${Number((totalSeconds % 60).toFixed(1))}s`;
+  if (hours > 0) return `${hours}h${minutes}m${seconds}`;
+  return minutes > 0 ? `${minutes}m${seconds}` : seconds;
+}
+
+/**
+ * In the largest unit that gives a whole number.
+ *
+ * @example
+ * exactDuration(90_000); // => "90s"
+ */
+export function exactDuration(ms: number): string {
+  if (ms === 0) return "0s";
+  const [unit, unitMs] = WRITTEN_UNITS.find(([, each]) => ms % each === 0) ?? ["ms", 1];
+  return `${ms / unitMs}${unit}`;
 }

@@ -1,5 +1,6 @@
 /** The reference's log lines for the attempts of `retry_join`. Source: agent specification §9. */
 import { type AttemptStep, repeatJoin } from "@x/swim/internal";
+import { durationText } from "../formats/duration.ts";
 import type { LogLevel } from "../log/log-level.ts";
 
 /** The addresses, the number of attempts, and the functions that it needs. */
@@ -24,18 +25,6 @@ export interface RetryJoinOptions {
   readonly mustFindOthers?: boolean;
   /** Returns numbers in [0, 1). */
   readonly random: () => number;
-}
-
-/** Formats a duration for a log line: `0s`, `1s`, `1m30s`, `500ms`. */
-export function durationText(ms: number): string {
-  if (ms === 0) return "0s";
-  if (ms < 1_000) return `${Math.round(ms)}ms`;
-  const totalSeconds = Math.round(ms / 100) / 10;
-  const hours = Math.floor(totalSeconds / 3600);
-  const minutes = Math.floor((totalSeconds % 3600) / 60);
-  const seconds = `${Number((totalSeconds % 60).toFixed(1))}s`;
-  if (hours > 0) return `${hours}h${minutes}m${seconds}`;
-  return minutes > 0 ? `${minutes}m${seconds}` : seconds;
 }
 
 /**

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { DurationError, parseDuration } from "../../src/formats/duration.ts";
+import { DurationError, durationText, parseDuration } from "../../src/formats/duration.ts";
 
 describe("parseDuration (agent specification §1)", () => {
   it.each([
@@ -29,5 +29,18 @@ describe("parseDuration (agent specification §1)", () => {
     ["9999999999h", 'time: invalid duration "9999999999h"'],
   ])("refuses %j in the reference's words", (text, message) => {
     expect(() => parseDuration(text)).toThrow(new DurationError(message));
+  });
+});
+
+describe("durationText", () => {
+  it.each([
+    [0, "0s"],
+    [500, "500ms"],
+    [1_000, "1s"],
+    [1_500, "1.5s"],
+    [90_000, "1m30s"],
+    [3_600_000, "1h0m0s"],
+  ])("writes %i ms as %s", (ms, text) => {
+    expect(durationText(ms)).toBe(text);
   });
 });

@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { durationText, retryJoin, type RetryJoinOptions } from "../../src/joining/retry-join.ts";
+import { retryJoin, type RetryJoinOptions } from "../../src/joining/retry-join.ts";
 
 /** A join that fails as often as said, waits of no time, and what was logged. */
 function start(failures: number, options: Partial<RetryJoinOptions> = {}) {
@@ -88,18 +88,5 @@ describe("retryJoin (agent specification §9)", () => {
 
     expect(run.tries()).toBe(1);
     expect(run.lines).toHaveLength(2);
-  });
-});
-
-describe("durationText", () => {
-  it.each([
-    [0, "0s"],
-    [500, "500ms"],
-    [1_000, "1s"],
-    [1_500, "1.5s"],
-    [90_000, "1m30s"],
-    [3_600_000, "1h0m0s"],
-  ])("writes %i ms as %s", (ms, text) => {
-    expect(durationText(ms)).toBe(text);
   });
 });

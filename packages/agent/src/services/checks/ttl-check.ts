@@ -1,7 +1,7 @@
 /** A check that a program reports to. It is critical when no report has come within its time. */
 import type { CheckState } from "@x/serf/services";
 import { startLongTimer } from "@x/swim/node";
-import { exactDuration } from "../../config/shown-config.ts";
+import { exactDuration } from "../../formats/duration.ts";
 import type { CheckDefinition } from "../definitions/check-definition.ts";
 import { cutOutput } from "./check-output.ts";
 
