@@ -10,7 +10,7 @@ describe.skipIf(!canPlay())("serf doctor", () => {
     ["no UDP out", "sick", {}],
     ["no UDP in", "seed", { theirs: ["other", "sick"] }],
     ["nothing from the seed", "seed", {}],
-    ["no TCP in", "sick", {}],
+    ["no TCP in", "sick", { theirs: ["other"] }],
     ["wrong keyring", "sick", {}],
     ["back with a wrong key", "seed", {}],
     ["seed restarted", "sick", {}],

@@ -184,6 +184,13 @@ describe("findings about addresses", () => {
     expect(brief({ network: moved })).toEqual([]);
   });
 
+  it("open TCP too where no datagram arrives, since nobody can be asked to connect then", () => {
+    const [finding] = find({ paths: all({ udp: "lost" }), network });
+
+    expect(finding?.problem).not.toContain("TCP works");
+    expect(finding?.fix).toMatch(/udp dport 7946 accept.*tcp dport 7946 accept/s);
+  });
+
   it("name a blocked port as a cause where nothing answers, but not where connections are refused", () => {
     const about = (tcp: "unanswered" | "refused") =>
       find({ paths: [path(b), path(c), path({ ...d, status: "failed" }, { udp: "lost", tcp })] });

@@ -9,7 +9,7 @@ import { type Ask, pingAll } from "./gossiped-pings.ts";
 import { fetchPrograms, type MemberProgram } from "./member-programs.ts";
 import { findPassingSizes } from "./packet-sizes.ts";
 import type { PathTestInput } from "./patient.ts";
-import { PROBE_TIMEOUTS_MS, type Probe, type Prober } from "./prober.ts";
+import type { Probe, Prober } from "./prober.ts";
 
 /** The parts of the agent that send. */
 export interface ProbeParts {
@@ -86,12 +86,7 @@ export async function probePaths(
   const callers = living
     .filter((name) => answers(name) && !passing.has(name) && !undecided.includes(name))
     .slice(0, CALLER_LIMIT);
-  const acceptsTcp = await testInwardTcp(probe, callers, async () => {
-    const relaying = callers.filter((name) => inward.has(name));
-    // HashiCorp's members answer in fragments of a datagram instead, so their silence proves nothing.
-    const known = relaying.length === 0 ? undefined : await programs();
-    return relaying.some((name) => known?.get(name)?.program !== undefined);
-  });
+  const acceptsTcp = await testInwardTcp(probe, programs, callers, inward);
   const known = passing.size === 0 ? undefined : await programs();
   // A member relays nothing to an agent that it does not know under this name and address.
   const untested = [
@@ -120,15 +115,23 @@ function refusalOf(failure: string): UdpPath["refusal"] {
   return /^(?:closed|reset): /.test(failure) ? "label" : undefined;
 }
 
-/** @param isSilenceTelling - whether one of the members would have connected if it could. */
+/**
+ * HashiCorp's members answer in fragments of a datagram, so neither their answer nor their silence
+ * says anything about TCP. Who is one of ours is asked only if some member stays silent.
+ *
+ * @param relaying - the members that have passed the same test with a datagram.
+ */
 async function testInwardTcp(
   probe: Prober,
+  programs: Programs,
   names: readonly string[],
-  isSilenceTelling: () => Promise<boolean>,
+  relaying: ReadonlyMap<string, unknown>,
 ): Promise<boolean | undefined> {
-  for (const timeoutMs of PROBE_TIMEOUTS_MS) {
-    const test = { path: "inward", packetBytes: STREAM_BYTES, timeoutsMs: [timeoutMs] } as const;
-    if ((await probe(names, test)).size > 0) return true;
-  }
-  return (await isSilenceTelling()) ? false : undefined;
+  const passed = await probe(names, { path: "inward", packetBytes: STREAM_BYTES });
+  const silent = names.filter((name) => relaying.has(name) && !passed.has(name));
+  if (silent.length === 0) return passed.size > 0 ? true : undefined;
+  const known = await programs();
+  const isOurs = (name: string): boolean => known.get(name)?.program !== undefined;
+  if ([...passed.keys()].some(isOurs)) return true;
+  return silent.some(isOurs) ? false : undefined;
 }

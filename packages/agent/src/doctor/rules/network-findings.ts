@@ -29,6 +29,13 @@ const NO_UDP: Loss = [
   UDP_IN,
   UDP_OUT,
 ];
+/** A firewall that closes the whole port looks the same from inside as one that drops only UDP. */
+const NO_UDP_PERHAPS_TCP: Loss = [
+  (who) => `UDP packets to or from ${who} are lost, and perhaps TCP connections to it too.`,
+  UDP_IN,
+  UDP_OUT,
+  TCP_IN,
+];
 const NO_UDP_IN: Loss = [(who) => `UDP packets do not reach ${who}.`, UDP_IN];
 const NO_UDP_OUT: Loss = [(who) => `UDP packets do not get out of ${who}.`, UDP_OUT];
 const NO_TCP_IN: Loss = [(who) => `TCP connections to ${who} fail, though UDP works.`, TCP_IN];
@@ -36,7 +43,7 @@ const NO_TCP_OUT: Loss = [(who) => `TCP connections from ${who} fail, though UDP
 
 /** For each symptom: the loss if its cause is here, the loss if it is there, and what was seen. */
 const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidence: string]>> = {
-  lost: [NO_UDP, NO_UDP, "No datagram was answered directly by"],
+  lost: [NO_UDP_PERHAPS_TCP, NO_UDP, "No datagram was answered directly by"],
   "outward-lost": [NO_UDP_OUT, NO_UDP_IN, "Datagrams from here were not answered by"],
   "inward-lost": [NO_UDP_IN, NO_UDP_OUT, "Datagrams from here arrive, but none came directly from"],
   "tcp-lost": [NO_TCP_OUT, NO_TCP_IN, "Datagrams were answered, but no TCP connection by"],
