@@ -6,6 +6,7 @@ import { isDeepStrictEqual } from "node:util";
 import { type FirstAttempts, JoinSearch, type SearchingMember } from "@x/swim/internal";
 import { type AddressOutcome, longDelay } from "@x/swim/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
+import { withoutUrlSecrets } from "../config/shown-config.ts";
 import { readJoinList } from "./join-sources.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { outcomeText } from "./readiness-watch.ts";
@@ -86,7 +87,13 @@ export class JoinRetries {
     const { join, log, member, onExhausted } = this.#options;
     const { replayOnJoin, retryIntervalMs, retryJoin, retryJoinOnce } = this.#config;
     const attempts: FirstAttempts = {
-      readList: (signal) => readJoinList(first, { signal }),
+      readList: (signal) =>
+        readJoinList(first, {
+          signal,
+          onSlow: (slow, found) => {
+            if (!signal.aborted) this.#joinMeanwhile(slow, found);
+          },
+        }),
       async join({ addresses, unresolved }, { onOutcomes }) {
         const failures = unresolved.map(({ text, message }) => `${text}: ${message}`);
         if (addresses.length === 0) throw new Error(failures.join("; "));
@@ -111,6 +118,16 @@ export class JoinRetries {
       wait: longDelay,
       random: Math.random,
     });
+  }
+
+  /** A command that hangs must not keep the agent from the other seeds. A success ends the attempts (`noteJoined`). */
+  #joinMeanwhile(slow: readonly string[], found: readonly string[]): void {
+    const { join, log } = this.#options;
+    log("INFO", `Still looking up members to join: ${withoutUrlSecrets(slow.join(", "))}`);
+    if (found.length === 0) return;
+    const onOutcomes = (outcomes: Outcomes): void => this.#note(outcomes);
+    // The join logs its failure, and the attempt tries these addresses again.
+    join(found, { ignoreOldEvents: !this.#config.replayOnJoin, onOutcomes }).catch(() => undefined);
   }
 
   /** Only changes are logged above DEBUG, since a seed may be away for weeks. */

@@ -12,7 +12,7 @@
 import { resolve } from "node:path";
 import { errnoText, refuseSpecialFile } from "@x/serf/node";
 import { type JoinList, lookupSrv, unresolvedOutcome } from "@x/swim/internal";
-import { type AddressOutcome, decodeText } from "@x/swim/node";
+import { decodeText } from "@x/swim/node";
 import { joinHostPort } from "@x/swim/address";
 import { readInputFile } from "../formats/input-file.ts";
 import { commandOutput } from "./join-command.ts";
@@ -23,6 +23,8 @@ import { commandOutput } from "./join-command.ts";
 export const ADDRESS_LIMIT = 100;
 /** A command that takes longer is stopped, and the attempt continues without it. */
 const COMMAND_TIMEOUT_MS = 30_000;
+/** After this time, the addresses that were found need not wait for the other entries. */
+const SLOW_MS = 1_000;
 /** The most bytes of a file, or of the output of a command. */
 export const SOURCE_LIMIT_BYTES = 1_048_576;
 
@@ -39,6 +41,8 @@ export interface JoinSourceOptions {
   readonly signal?: AbortSignal;
   /** Returns numbers in [0, 1). Absent = `Math.random`. */
   readonly random?: () => number;
+  /** Called once if some entries are slow: with those, and with the addresses that the others gave. */
+  readonly onSlow?: (entries: readonly string[], found: readonly string[]) => void;
 }
 
 /** Only with a path: `file:7946` is a host called `file`. */
@@ -49,26 +53,31 @@ export async function readJoinList(
   entries: readonly string[],
   options: JoinSourceOptions = {},
 ): Promise<JoinList> {
-  const unresolved: AddressOutcome[] = [];
-  const found = await Promise.all(
-    entries.map(async (entry) => {
-      try {
-        const words = await addressesOf(entry, options);
-        if (words.length === 0) throw new Error("no addresses");
-        // Each error about an address quotes it several times, at every attempt.
-        const addresses = words.filter((word) => word.length <= LONGEST_ADDRESS);
-        if (addresses.length < words.length) {
-          const fault = `a word of more than ${LONGEST_ADDRESS} characters is no address`;
-          unresolved.push(unresolvedOutcome(entry, fault));
-        }
-        return some(addresses, options.random ?? Math.random);
-      } catch (error) {
-        unresolved.push(unresolvedOutcome(entry, errnoText(error)));
-        return [];
-      }
-    }),
+  const lists: (JoinList | undefined)[] = [];
+  const found = (): string[] => [...new Set(lists.flatMap((list) => list?.addresses ?? []))];
+  const slow = (): string[] => entries.filter((_, index) => lists[index] === undefined);
+  const timer = setTimeout(() => options.onSlow?.(slow(), found()), SLOW_MS);
+  await Promise.all(
+    entries.map(async (entry, index) => (lists[index] = await readEntry(entry, options))),
   );
-  return { addresses: [...new Set(found.flat())], unresolved };
+  clearTimeout(timer);
+  return { addresses: found(), unresolved: lists.flatMap((list) => list?.unresolved ?? []) };
+}
+
+async function readEntry(entry: string, options: JoinSourceOptions): Promise<JoinList> {
+  try {
+    const words = await addressesOf(entry, options);
+    if (words.length === 0) throw new Error("no addresses");
+    // Each error about an address quotes it several times, at every attempt.
+    const addresses = words.filter((word) => word.length <= LONGEST_ADDRESS);
+    const fault = `a word of more than ${LONGEST_ADDRESS} characters is no address`;
+    return {
+      addresses: some(addresses, options.random ?? Math.random),
+      unresolved: addresses.length < words.length ? [unresolvedOutcome(entry, fault)] : [],
+    };
+  } catch (error) {
+    return { addresses: [], unresolved: [unresolvedOutcome(entry, errnoText(error))] };
+  }
 }
 
 async function addressesOf(entry: string, options: JoinSourceOptions): Promise<readonly string[]> {

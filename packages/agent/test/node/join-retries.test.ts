@@ -36,6 +36,20 @@ describe("retry_join", () => {
     expect(first.isExhausted()).toBe(false);
   });
 
+  it.runIf(process.platform !== "win32")(
+    "joins the other seeds while a command hangs",
+    async () => {
+      const seed = await agents.start("seed");
+      const retryJoin = ["exec:sleep 300", seedFile("beside", seed)];
+      const late = await agents.start("late", { retryJoin, retryIntervalMs: HOUR_MS });
+
+      await until("the join", () => late.alive().length === 2);
+
+      expect(late.log()).toContain("Still looking up members to join: exec:sleep 300");
+      expect(late.log()).not.toContain("ended after 30 s");
+    },
+  );
+
   it("reports that all attempts have failed, unless another member is known", async () => {
     const seed = await agents.start("seed");
     const failing = { retryJoin: [`127.0.0.1:${await freePort()}`], retryMaxAttempts: 1 };
