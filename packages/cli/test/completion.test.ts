@@ -97,6 +97,13 @@ describe.skipIf(!has("fish"))("serf completion fish", () => {
       spawnSync("fish", ["--no-execute", join(folder, "fish")], { encoding: "utf8" }),
     ).toMatchObject({ status: 0, stderr: "" });
   });
+
+  it("offers no files beside the choices of a flag", () => {
+    const line = "function serf; end; source fish; complete -C 'serf members -status='";
+    const { stdout } = spawnSync("fish", ["-c", line], { cwd: folder, encoding: "utf8" });
+
+    expect(stdout.match(/(?<=^-status=)\S+/gm)).toEqual(["alive", "failed", "leaving", "left"]);
+  });
 });
 
 describe("serf completion", () => {
@@ -111,7 +118,7 @@ describe("serf completion", () => {
       "'force-leave:Forces a member of the cluster to enter the \"left\" state'",
     );
     expect(fish).toContain(
-      "complete -c serf -n '__fish_seen_subcommand_from members' -o status -r -a 'alive leaving left failed' -d 'Only statuses that match.'",
+      "complete -c serf -n '__fish_seen_subcommand_from members' -o status -r -f -a 'alive leaving left failed' -d 'Only statuses that match.'",
     );
   });
 

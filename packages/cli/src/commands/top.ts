@@ -1,7 +1,7 @@
 /** Shows an overview of the cluster in a terminal, and updates it. */
 import { setTimeout as delay } from "node:timers/promises";
 import { joinHostPort } from "@x/agent/formats";
-import type { RpcClient, RpcEvent, RpcMember } from "@x/agent/rpc-client";
+import type { Readiness, RpcClient, RpcEvent, RpcMember } from "@x/agent/rpc-client";
 import { followServices, SERVICE_QUERIES } from "@x/agent/services";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
@@ -36,6 +36,8 @@ export const topCommand: Command = {
 export interface ClusterOverview {
   readonly stats: Readonly<Record<string, Readonly<Record<string, string>>>>;
   readonly members: readonly RpcMember[];
+  /** `undefined` if the agent cannot say, as HashiCorp's. */
+  readonly readiness: Readiness | undefined;
   /** Round-trip times from the agent's own member in milliseconds, by name. */
   readonly rttMs: ReadonlyMap<string, number>;
   readonly events: readonly string[];
@@ -94,7 +96,11 @@ async function readOverview(
   client: RpcClient,
   events: readonly string[],
 ): Promise<ClusterOverview> {
-  const [stats, members] = await Promise.all([client.stats(), client.members()]);
+  const [stats, members, readiness] = await Promise.all([
+    client.stats(),
+    client.members(),
+    client.readiness(),
+  ]);
   const sorted = members.toSorted(byTrouble);
   const rttMs = new Map<string, number>();
   const own = await client.coordinate(stats["agent"]?.["name"] ?? "");
@@ -106,7 +112,7 @@ async function readOverview(
       }),
     );
   }
-  return { stats, members: sorted, rttMs, events };
+  return { stats, members: sorted, readiness, rttMs, events };
 }
 
 const TROUBLES = ["failed", "leaving", "alive", "left"];
@@ -119,7 +125,7 @@ function byTrouble(left: RpcMember, right: RpcMember): number {
 
 /** The lines of the screen. */
 export function overviewLines(
-  { stats, members, rttMs, events }: ClusterOverview,
+  { stats, members, readiness, rttMs, events }: ClusterOverview,
   { terminal }: Pick<Invocation, "terminal">,
 ): readonly string[] {
   const cell = (text: string): string => shownText(terminal, text).replaceAll(/[\n\t]/g, " ");
@@ -127,9 +133,10 @@ export function overviewLines(
     const count = members.filter((member) => member.status === status).length;
     return paint(terminal, count > 0 ? colourOf(status) : "faint", `${count} ${status}`);
   });
+  const missingCount = readiness?.missingMembers.length ?? 0;
+  if (missingCount > 0) counts.push(paint(terminal, "bad", `${missingCount} missing`));
   const serf = stats["serf"] ?? {};
-  const health = Number(serf["health_score"] ?? 0);
-  const healthText = health === 0 ? "healthy" : `in trouble (${health})`;
+  const trouble = troubleOf(readiness, Number(serf["health_score"] ?? 0));
   const queues = ["intent", "event", "query"].map(
     (name) => `${name} ${serf[`${name}_queue`] ?? 0}`,
   );
@@ -149,7 +156,7 @@ export function overviewLines(
   ]).split("\n");
   return [
     `Members  ${counts.join(", ")}`,
-    `Agent    ${cell(stats["agent"]?.["name"] ?? "")}, ${paint(terminal, health === 0 ? "good" : "bad", healthText)}`,
+    `Agent    ${cell(stats["agent"]?.["name"] ?? "")}, ${paint(terminal, trouble === undefined ? "good" : "bad", cell(trouble ?? "healthy"))}`,
     `Queues   ${queues.join(", ")}`,
     ...events.map((event, index) => `${index === 0 ? "Events " : "       "}  ${cell(event)}`),
     "",
@@ -157,6 +164,13 @@ export function overviewLines(
     ...table.map((line, index) => paint(terminal, colourOf(members[index]?.status), line)),
     ...(terminal.isInteractive ? [paint(terminal, "faint", "q ends.")] : []),
   ];
+}
+
+/** Why the screen may not show the cluster as it is. */
+function troubleOf(readiness: Readiness | undefined, healthScore: number): string | undefined {
+  if (readiness?.isReady === false) return `not ready: ${readiness.reason}`;
+  if (readiness?.isInDoubt === true) return `in doubt: ${readiness.reason}`;
+  return healthScore === 0 ? undefined : `in trouble (${healthScore})`;
 }
 
 function colourOf(status: string | undefined): "good" | "bad" | "gone" {

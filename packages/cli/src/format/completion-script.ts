@@ -148,7 +148,7 @@ export function fishCompletion(commands: readonly CompletedCommand[]): string {
     for (const flag of command.flags) {
       const value = flag.kind === "boolean" ? "" : " -r";
       const words = MEMBER_FLAGS.has(flag.name) ? `(${ASK_FOR_MEMBERS})` : flag.choices?.join(" ");
-      const choices = words === undefined ? "" : ` -a '${words}'`;
+      const choices = words === undefined ? "" : ` -f -a '${words}'`;
       lines.push(
         `complete -c serf -n '${isCommand}' -o ${flag.name}${value}${choices} -d '${fishText(flag.help)}'\n`,
       );

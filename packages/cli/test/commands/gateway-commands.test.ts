@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { overviewLines } from "../../src/commands/top.ts";
 import { runCli } from "../../src/main.ts";
 import { FakeAgent, member, until } from "../support/fake-agent.ts";
 
@@ -35,6 +36,19 @@ describe("serf top", () => {
       "a     127.0.0.1:21000  failed  -    ",
       "b     127.0.0.1:21000  alive   -    role=web",
       "",
+    ]);
+  });
+
+  it("does not call an agent healthy whose list cannot be trusted", () => {
+    const missingMembers = [{ name: "a", address: "10.0.0.1:7946" }];
+    const readiness = { isReady: false, reason: "it has met nobody", missingMembers } as never;
+    const overview = { stats: { agent: { name: "b" } }, members: [], rttMs: new Map(), events: [] };
+
+    expect(
+      overviewLines({ ...overview, readiness }, { terminal: agent.terminal() }).slice(0, 2),
+    ).toEqual([
+      "Members  0 alive, 0 failed, 0 leaving, 0 left, 1 missing",
+      "Agent    b, not ready: it has met nobody",
     ]);
   });
 
