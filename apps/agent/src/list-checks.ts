@@ -13,9 +13,14 @@ const SOURCE = /^(?:file|exec):(?!\d*$)/;
 /** The first word of a handler's script, if it is a path that the shell takes as it is. */
 const SCRIPT_PATH = /^(?:[^=]*=|(?!.*=))\s*([\w.@+-]*\/[\w./@+-]+)(?:\s|$)/s;
 
-/** @returns a fault for each entry of `start_join` and `retry_join` that is no address. */
-export function joinFaults({ config, origin }: ExaminedConfig): readonly string[] {
-  return (["startJoin", "retryJoin"] as const).flatMap((field) =>
+type JoinField = "startJoin" | "retryJoin";
+
+/** @returns a fault for each entry of these lists that is no address. */
+export function joinFaults(
+  { config, origin }: ExaminedConfig,
+  fields: readonly JoinField[],
+): readonly string[] {
+  return fields.flatMap((field) =>
     config[field].flatMap((entry) => {
       const advice = SOURCE.test(entry) ? sourceAdvice(field) : addressAdvice(entry);
       if (advice === undefined) return [];
@@ -24,7 +29,7 @@ export function joinFaults({ config, origin }: ExaminedConfig): readonly string[
   );
 }
 
-function sourceAdvice(field: "startJoin" | "retryJoin"): string | undefined {
+function sourceAdvice(field: JoinField): string | undefined {
   return field === "retryJoin" ? undefined : "only retry_join reads files and commands";
 }
 
@@ -35,7 +40,9 @@ function addressAdvice(entry: string): string | undefined {
     if (!(error instanceof TypeError)) throw error;
     return "write one HOST, HOST:PORT or [IPV6]:PORT in each entry";
   }
-  return isMalformedIpv4(parseJoinAddress(entry, 0).host) ? malformedIpv4Advice : undefined;
+  const { host, port } = parseJoinAddress(entry, 7946);
+  if (port === 0) return "no member listens on port 0";
+  return isMalformedIpv4(host) ? malformedIpv4Advice : undefined;
 }
 
 /** @returns a warning for each handler whose script is a path that this machine does not have. */

@@ -18,6 +18,7 @@ import {
   type ReloadOutcome,
   reloadedConfig,
 } from "@x/agent";
+import { joinFaults } from "./list-checks.ts";
 import type { RunningGateway } from "./gateway.ts";
 import type { ProgramOutput } from "./program-output.ts";
 import { runChecks, startChecks } from "./start-checks.ts";
@@ -96,7 +97,9 @@ export class Reloader {
   async #apply(onWarning: (text: string) => void): Promise<ReloadOutcome> {
     const { agent, log } = this.#parts;
     const examined = examineConfig(this.#words, hostname);
-    const { notices } = examined;
+    // An agent starts with such an entry, so a reload must not fail for it.
+    const seedWarnings = joinFaults(examined, ["retryJoin"]).map((text) => `Warning: ${text}`);
+    const notices = [...examined.notices, ...seedWarnings];
     // As in the reference, an unknown log level is the one fault that lets all else be applied.
     const isLevelKnown = isLogLevel(examined.config.logLevel.toUpperCase());
     const next = isLevelKnown ? examined.config : { ...examined.config, logLevel: log.level };

@@ -30,7 +30,11 @@ export async function validateConfig(words: readonly string[]): Promise<Validati
     ({ entry, text }) => `Warning: ${text}${read.origin("services", entry)}`,
   );
   return {
-    faults: [...faults, ...(await listenerClashes(read)), ...joinFaults(read)],
+    faults: [
+      ...faults,
+      ...(await listenerClashes(read)),
+      ...joinFaults(read, ["startJoin", "retryJoin"]),
+    ],
     notices: [...read.notices, ...foreign, ...handlerWarnings(read), ...ofServices],
   };
 }

@@ -94,6 +94,18 @@ describe("a reload", () => {
     expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
   });
 
+  it("warns of a seed that is no address, and applies the rest", async () => {
+    const { client } = await start({});
+
+    file("a.json", { tags: { v: "2" }, retry_join: ["127.0.0.1:1,127.0.0.1:2"] });
+
+    expect(await client.reload()).toMatchObject({
+      faults: [],
+      notices: [expect.stringMatching(/^Warning: Invalid join address .*key 'retry_join'/)],
+    });
+    expect(await client.members()).toMatchObject([{ tags: { v: "2" } }]);
+  });
+
   it("tells its caller of the tags that it discards, and prints that once", async () => {
     const { client, world } = await start({});
     await client.updateTags({ set: { canary: "yes" } });
@@ -222,8 +234,22 @@ describe("validateConfig", () => {
     expect(await validateConfig(["-bind=192.0.2.1:99999"])).toMatchObject({ notices: [] });
   });
 
+  it.each(["0.0.0.0", "[::]:7946", ":7947"])("refuses to advertise %s", async (address) => {
+    expect((await validateConfig([`-advertise=${address}`])).faults).toEqual([
+      `Invalid advertise address "${address}": give the address at which other members reach this machine (flag -advertise)`,
+    ]);
+  });
+
   it("names each entry that can never be joined, though an agent starts with it", async () => {
-    const bad = ["[fd00:1::182", "fd00:1::182]:7946", "a,b", "seed:http", "10.0.1", "10.0.0.1 "];
+    const bad = [
+      "[fd00:1::182",
+      "fd00:1::182]:7946",
+      "a,b",
+      "seed:http",
+      "10.0.1",
+      "10.0.0.1 ",
+      "seed:0",
+    ];
     const good = ["fd00::1", "[fe80::1%eth0]:1", "a/10.0.0.1:1", "seed.example.com", "file:7946"];
     const sources = ["file:/etc/seeds", "exec:find-seeds --all", "_serf._tcp.example.com"];
     const named = async (flag: string, entries: string[]): Promise<unknown[]> => {

@@ -57,7 +57,7 @@ export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork>
   }
   const bind = await resolve("bind", config.bind);
   const advertise =
-    config.advertise === "" ? {} : { advertise: await resolve("advertise", config.advertise) };
+    config.advertise === "" ? {} : { advertise: await resolveAdvertised(config.advertise) };
   if (config.interfaceName === "") return { bind, ...advertise };
   return { ...bindToInterface(config.interfaceName, own, bind), ...advertise };
 }
@@ -75,6 +75,13 @@ async function resolve(field: "bind" | "advertise", text: string): Promise<Resol
       field,
     });
   }
+}
+
+async function resolveAdvertised(text: string): Promise<ResolvedAddress> {
+  const found = await resolve("advertise", text);
+  if (!isWildcard(found.address)) return found;
+  const advice = "give the address at which other members reach this machine";
+  throw new NetworkError(`Invalid advertise address "${text}": ${advice}`, { field: "advertise" });
 }
 
 /** The first address of the name. IPv4 is preferred. */

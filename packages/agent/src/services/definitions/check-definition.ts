@@ -188,7 +188,10 @@ function readCount(fields: EntryFields, keys: { own: string; consul: string }): 
 function readHttp(fields: EntryFields, defaults: CheckDefaults): HttpProbe | undefined {
   const url = fields.text("http")?.trim();
   if (url?.startsWith("/") === false && !(/^https?:\/\//i.test(url) && URL.canParse(url))) {
-    fields.fault("'http' is no URL: give one that starts with http:// or https://, or a path");
+    const advice = /\[[^\]]*%/.test(url)
+      ? "an IPv6 address in a URL cannot have a zone; use a tcp or script check"
+      : "give one that starts with http:// or https://, or a path";
+    fields.fault(`'http' is no URL: ${advice}`);
   }
   const method = fields.text("method")?.trim().toUpperCase() ?? "GET";
   if (!HTTP_TOKEN.test(method)) fields.wrong("method", "a method such as GET or POST");
