@@ -539,3 +539,42 @@ describe("TransmitLimitedQueue.takeFresh", () => {
     expect(() => queueFor(9).takeFresh(choice, 0, 100)).toThrow(RangeError);
   });
 });
+
+describe("TransmitLimitedQueue, in rare turns", () => {
+  it("still finds by key the few rumours that stay when most are pruned", () => {
+    const mill = new RumourMill();
+    const queue = queueFor(9, 3);
+    for (const key of ["a", "b", "c"]) queue.enqueue(mill.rumour(key, 4, { key }));
+
+    queue.prune(1);
+
+    expect(["a", "b", "c"].filter((key) => queue.has(key))).toEqual(["c"]);
+  });
+
+  it("ends a rumour that its owner has sent often enough, and not sooner", () => {
+    const mill = new RumourMill();
+    const queue = queueFor(9, 2);
+    queue.enqueue(mill.rumour("a", 4, { key: "a" }));
+
+    queue.countAsSent("a");
+    expect(mill.ends).toEqual([]);
+    queue.countAsSent("a");
+    expect(mill.ends).toEqual(["a transmitted"]);
+  });
+
+  it("takes an empty fresh rumour for which just its overhead is left", () => {
+    const queue = queueFor(9, 3);
+    for (const length of [4, 0]) queue.enqueue({ payload: new Uint8Array(length) });
+
+    expect(queue.takeFresh({ isOverheard: false, handOuts: 1 }, 2, 8)).toHaveLength(2);
+  });
+
+  it("names the argument that is no valid count", () => {
+    const queue = queueFor(9);
+
+    expect(() => queue.take(0, 10, 0, 0)).toThrow("copies");
+    expect(() => queue.countAsSent("a", 0)).toThrow("copies");
+    expect(() => queue.takeFresh({ isOverheard: false, handOuts: 0 }, 0, 10)).toThrow("handOuts");
+    expect(() => queue.overhear("a", -1)).toThrow("worth");
+  });
+});
