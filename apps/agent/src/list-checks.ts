@@ -40,7 +40,8 @@ function addressAdvice(entry: string): string | undefined {
     if (!(error instanceof TypeError)) throw error;
     return "write one HOST, HOST:PORT or [IPV6]:PORT in each entry";
   }
-  const { host, port } = parseJoinAddress(entry, 7946);
+  // Any default but 0 will do: only a port that the entry names is judged.
+  const { host, port } = parseJoinAddress(entry, 1);
   if (port === 0) return "no member listens on port 0";
   return isMalformedIpv4(host) ? malformedIpv4Advice : undefined;
 }

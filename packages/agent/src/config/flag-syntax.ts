@@ -10,8 +10,6 @@
 import { DurationError, parseDuration } from "../formats/duration.ts";
 import { goQuote, parseBooleanText, parseIntegerText } from "../formats/literals.ts";
 
-export { goQuote };
-
 /** The type of a flag's value. */
 export type FlagKind = "boolean" | "text" | "list" | "integer" | "duration";
 

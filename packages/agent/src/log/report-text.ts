@@ -4,8 +4,8 @@
  * Source: agent specification §4 (recorded lines).
  */
 import type { SerfReport } from "@x/serf";
-import type { Endpoint, SwimReport } from "@x/swim";
-import { joinHostPort } from "@x/swim/address";
+import type { SwimReport } from "@x/swim";
+import { endpointText as at } from "@x/swim/address";
 
 type Texts<Report extends { readonly kind: string }> = {
   readonly [Kind in Report["kind"]]: (report: Extract<Report, { readonly kind: Kind }>) => string;
@@ -18,10 +18,6 @@ function someNames(names: readonly string[]): string {
   const listed = names.slice(0, LISTED_NAMES).join(", ");
   const moreCount = names.length - LISTED_NAMES;
   return moreCount > 0 ? `${listed} and ${moreCount} more` : listed;
-}
-
-function at(endpoint: Endpoint): string {
-  return joinHostPort(endpoint.address, endpoint.port);
 }
 
 const CHANGE_WORDS = {

@@ -1,4 +1,4 @@
-/** Asks the members which program they run. `../version-query.ts` has the other side. */
+/** Asks the members which program they run. `telemetry/version-query.ts` has the other side. */
 import type { RpcAnswer } from "../../rpc/client/client-records.ts";
 import { VERSION_QUERY, type VersionAnswer } from "../../telemetry/version-query.ts";
 

@@ -24,7 +24,7 @@ export type Prober = (
 ) => Promise<ReadonlyMap<string, ProbeResult>>;
 
 /** Single packets may be lost, and a machine may be busy or far away. */
-export const PROBE_TIMEOUTS_MS: readonly number[] = [500, 700, 2_000];
+const PROBE_TIMEOUTS_MS: readonly number[] = [500, 700, 2_000];
 
 /** Its functions reject if the member has shut down, or cannot send queries. */
 export function proberOf(serf: Pick<RunningSerf, "query">): Prober {
