@@ -6,7 +6,7 @@
 import assert from "node:assert/strict";
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
-import { copyFileSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
@@ -21,10 +21,14 @@ const tests = [
   "tools/run/test/root-manifest",
   "tools/tidy/test/cited-sections",
 ];
+/** The libraries to install, each with an example that has no types in it, and what that prints. */
+const libraries = [
+  ["@x/swim", "packages/swim/examples/three-members.ts", /still here: ann$/m],
+  ["@x/serf", "packages/serf/examples/deploy-event.mjs", /^deploy v1\.2\.3$/m],
+];
 
 const folder = mkdtempSync(join(tmpdir(), "serf-rehearsal-"));
 const clone = join(folder, "clone");
-const project = join(folder, "project");
 let registry;
 try {
   step("Clone the last commit", root, ["git", ["clone", "--quiet", root, clone]]);
@@ -51,15 +55,16 @@ try {
   const again = step("Publish again, as the workflow does", clone, publish(), env);
   assert.doesNotMatch(again, /^\+ /m);
 
-  mkdirSync(project);
-  writeFileSync(join(project, "package.json"), "{}");
-  step("npm install @x/swim", project, npm("install", "@x/swim"), env);
-  assert.equal(manifestOf("node_modules/@x/swim", project).version, version);
-  // This example has no types in it.
-  copyFileSync(join(clone, "packages/swim/examples/three-members.ts"), join(project, "run.mjs"));
-  assert.match(step("Run three members", project, node("run.mjs")), /still here: ann$/m);
+  for (const [name, example, output] of libraries) {
+    const project = mkdtempSync(join(folder, "project-"));
+    writeFileSync(join(project, "package.json"), "{}");
+    step(`npm install ${name}`, project, npm("install", name, ...onlyOursFrom(port)));
+    assert.equal(manifestOf(`node_modules/${name}`, project).version, version);
+    copyFileSync(join(clone, example), join(project, "run.mjs"));
+    assert.match(step(`Run ${example}`, project, node("run.mjs")), output);
+  }
   const npx = npmCommand("npx", ["--yes", "@x/serf-cli", "version"]);
-  assert.equal(step("npx @x/serf-cli version", project, npx, env).split("\n")[0], version);
+  assert.equal(step("npx @x/serf-cli version", folder, npx, env).split("\n")[0], version);
   console.log(`Version ${version} can be released.`);
 } finally {
   await registry?.stop();
@@ -115,6 +120,15 @@ function startRegistry(port) {
       return exited;
     },
   };
+}
+
+/** Flags for npm: our packages come from the local registry, and what they need from the user's. */
+function onlyOursFrom(port) {
+  return [
+    `--@x:registry=http://127.0.0.1:${port}/`,
+    `--cache=${join(folder, "cache")}`,
+    "--no-audit",
+  ];
 }
 
 /**
