@@ -36,7 +36,10 @@ export function pagesOf(results: Results): Readonly<Record<string, Blocks>> {
       start: startTable(values),
     },
     "docs/comparison.md": { headline: headlineTable(results, "bench/cluster.md") },
-    "README.md": { headline: headlineTable(results, "docs/bench/cluster.md") },
+    "README.md": {
+      news: newsReason(results),
+      headline: headlineTable(results, "docs/bench/cluster.md"),
+    },
   };
 }
 
@@ -86,18 +89,34 @@ function summary(values: Values): string {
     .join("\n\n");
 }
 
-function headlineTable({ machine, values }: Results, link: string): string {
+/** The README's third reason. A test checks that the figures support it. */
+function newsReason({ reference, values }: Results): string {
+  const [, ours, theirs] = row(values, "event", ["ours", "reference"], median);
+  return (
+    "**News arrives sooner than with HashiCorp's Serf.** An event reaches 16 members on one machine " +
+    `in ${ours}. With ${REFERENCE} ${reference} that takes ${theirs}. ` +
+    "[All figures of speed and cost](docs/bench/cluster.md)."
+  );
+}
+
+function headlineTable({ machine, reference, values }: Results, link: string): string {
+  const rows = comparison(values, headline, median, `${REFERENCE} ${reference}`);
   const source = `Medians of one run of \`npm run bench:cluster\` on ${machine}.`;
-  return `${comparison(values, headline, median)}\n\n${source} [All figures, and how they are measured](${link}).`;
+  return `${rows}\n\n${source} [All figures, and how they are measured](${link}).`;
 }
 
 type Cell = (figure: Figure, values: readonly number[]) => string;
 
-function comparison(values: Values, names: readonly FigureName[], cell: Cell): string {
+function comparison(
+  values: Values,
+  names: readonly FigureName[],
+  cell: Cell,
+  peer = REFERENCE,
+): string {
   const rows = names.map((name) =>
     row(values, name, ["ours", "reference"], cell).concat(verdictOf(values, name)?.text ?? ""),
   );
-  return table([["", "this project", REFERENCE, "this project is"], ...rows]);
+  return table([["", "this project", peer, "this project is"], ...rows]);
 }
 
 function startTable(values: Values): string {

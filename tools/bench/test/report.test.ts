@@ -22,6 +22,16 @@ describe("the manual", () => {
     expect(read("docs/bench/news.svg")).toBe(newsPlot(saved));
   });
 
+  it("has figures that support the README's reason about news", () => {
+    expect(verdictOf(saved.values, "event")?.kind).toBe("better");
+  });
+
+  it("names the version of HashiCorp's program in the README's table", () => {
+    const blocks = pagesOf({ ...saved, reference: "9.8.7" })["README.md"];
+
+    expect(blocks?.["headline"]).toContain("| this project | HashiCorp Serf 9.8.7 |");
+  });
+
   it("has every figure for both programs", () => {
     expect(figureNames.filter((name) => verdictOf(saved.values, name) === undefined)).toEqual([]);
   });

@@ -7,20 +7,22 @@
  *
  * `--table services`: the requests that a site loses on a bad day, with our agents, with the
  * reference's and `serf check`, and with Consul if it is installed (tools/interop/conda-forge.yml).
- * `--write` puts this table into docs/bench/bad-day.md.
+ * `--write` puts this table into docs/bench/bad-day.md, and its figures into the README's reasons.
+ * `--report` measures nothing: it only writes those reasons again, from that page.
  *
  *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
  *     npm run faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync } from "node:fs";
+import { mkdirSync, mkdtempSync, readFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { machine, today, writeBlocks } from "../../bench/src/pages.ts";
+import { machine, root, today, writeBlocks } from "../../bench/src/pages.ts";
 import { condaProgram } from "../../interop/src/conda-programs.ts";
 import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
 import { SeededRandom } from "../../simulator/src/seeded-random.ts";
+import { BAD_DAY_PAGE, badDayReasons } from "./bad-day/bad-day-reasons.ts";
 import { badDayTable } from "./bad-day/bad-day-table.ts";
 import { BAD_DAY_HOST_COUNT, measureBadDay } from "./bad-day/bad-day.ts";
 import { disturbances } from "./bad-day/disturbances.ts";
@@ -43,8 +45,14 @@ const { values: options } = parseArgs({
     results: { type: "string" },
     anew: { type: "boolean", default: false },
     write: { type: "boolean", default: false },
+    report: { type: "boolean", default: false },
   },
 });
+
+if (options.report) {
+  await writeReasons();
+  process.exit(0);
+}
 
 if (process.env["SERF_FAULTS_INSIDE"] === undefined) {
   // Everything happens in a network and with mounts that vanish with the process.
@@ -93,12 +101,18 @@ if (chosenDisturbances.length > 0) {
   console.log(`${tables}\n\n${results.machine}\n`);
   if (consul !== undefined) {
     const source = `Measured on ${today()} on ${results.machine}, with ${consul}. The three sites ran at the same time.`;
-    await writeBlocks("docs/bench/bad-day.md", { "bad-day": `${tables}\n\n${source}` });
+    await writeBlocks(BAD_DAY_PAGE, { "bad-day": `${tables}\n\n${source}` });
+    await writeReasons();
   }
 }
 console.log(`Logs of all members: ${folder}`);
 for (const host of hosts) host.close();
 process.exit(0);
+
+async function writeReasons(): Promise<void> {
+  const page = readFileSync(join(root, BAD_DAY_PAGE), "utf8");
+  await writeBlocks("README.md", { "bad-day": badDayReasons(page) });
+}
 
 function consulVersion(): string {
   return (
