@@ -1,15 +1,15 @@
 /** The start of a member, from its configuration and from what it has saved. */
 import { nameByteLength } from "@x/swim/wire";
-import type { Declarations } from "../definitions/instance-definition.ts";
+import type { Declarations, InstanceDefinition } from "../definitions/instance-definition.ts";
 import { type LoneCheck, readLoneCheck } from "../definitions/lone-check.ts";
-import { startDrain, type Tags, tagsWhere } from "../instance/service-tags.ts";
 import {
-  hidingWarnings,
-  merged,
-  readConfigured,
-  readRegistered,
-  refuseScripts,
-} from "./declared.ts";
+  isSameService,
+  serviceTagName,
+  startDrain,
+  type Tags,
+  tagsWhere,
+} from "../instance/service-tags.ts";
+import { hidingWarnings, readConfigured, readRegistered, refuseScripts } from "./declared.ts";
 import { requireTagRoom } from "./limits.ts";
 import type { MemberStart } from "./member-change.ts";
 import type { MemberState } from "./member-state.ts";
@@ -61,8 +61,8 @@ export function started(
     for (const entry of saved.registered) {
       let read: Declarations["instances"] = [];
       try {
-        read = readRegistered([entry]).instances;
-        state = having({ instances: merged(state.registered, read), loneChecks: [] });
+        read = readSavedInstance(entry);
+        state = having({ instances: uniqueIds([...state.registered, ...read]), loneChecks: [] });
       } catch (error) {
         for (const { id } of read.flatMap(({ checks }) => checks)) skippedChecks.add(id);
         skip(`instance${read.map(({ fields }) => ` ${JSON.stringify(fields.id)}`).join()}`, error);
@@ -80,7 +80,7 @@ export function started(
   };
   let state: MemberState;
   try {
-    const { instances } = readRegistered(saved.registered);
+    const instances = uniqueIds(saved.registered.flatMap(readSavedInstance));
     state = having({ instances, loneChecks: saved.checks.map(readSavedCheck) });
   } catch (error) {
     if (!isRefusal(error)) throw error;
@@ -108,13 +108,30 @@ export function checkNextStart(state: MemberState, given: Circumstances): void {
       ? state.otherTags
       : { ...state.configuredTags, ...tagsWhere(keptTags(state), isLonger) };
   const expired = state.expired.length === 0 ? state.expired : [];
+  // A check may remove a registered instance at any time, and then the tag that it overrules counts again.
+  const overrulesNoTag = ({ fields }: InstanceDefinition): boolean =>
+    !Object.keys(otherTags).some((tag) => isSameService(tag, serviceTagName(fields.service)));
+  const others = state.registered.filter(overrulesNoTag);
+  const draft = { ...state, otherTags, expired };
   try {
-    requireTagRoom(settle(state, { ...state, otherTags, expired }, given));
+    requireTagRoom(settle(state, draft, given));
+    if (others.length < state.registered.length)
+      requireTagRoom(settle(state, { ...draft, registered: others }, given));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     const text = `A restart brings back the tags and services of the configuration, and would fail: ${error.message}`;
     throw new RangeError(text, { cause: error });
   }
+}
+
+/** Each is read alone: two that were registered in turn may have ids that differ only in capitals. */
+function readSavedInstance(entry: unknown): readonly InstanceDefinition[] {
+  return readRegistered([entry]).instances;
+}
+
+/** Of two with one id, the later one counts. */
+function uniqueIds(list: readonly InstanceDefinition[]): readonly InstanceDefinition[] {
+  return [...new Map(list.map((each) => [each.fields.id, each])).values()];
 }
 
 /** @throws {RangeError} with its faults. */

@@ -154,6 +154,23 @@ describe("a start", () => {
     expect(member.attempt(register("web:80"))).toContain("A restart brings back the tags");
   });
 
+  it("is not made impossible when a check removes the instance that overrules a long tag", () => {
+    const member = new TestMember({ services: [], tags: { "service.web": "x".repeat(470) } });
+    member.apply(register("web:80"));
+
+    expect(member.attempt(register("api:81"))).toContain("A restart brings back the tags");
+  });
+
+  it("keeps two instances whose ids differ only in capitals", () => {
+    const member = new TestMember({ services: [] });
+    member.apply(register("web:80"));
+    member.apply({ kind: "register", services: [{ name: "api", id: "WEB" }, "web:81"] });
+
+    member.restart();
+
+    expect(member.state.registered.map(({ fields }) => fields.id)).toEqual(["web", "WEB"]);
+  });
+
   it("accepts whatever the member has accepted before, and has the same document and drains", () => {
     const id = fc.constantFrom("a", "b", "web", "WEB");
     const long = (most: number) => fc.nat(most).map((length) => "x".repeat(length));
@@ -187,7 +204,7 @@ describe("a start", () => {
       {
         long: long(470),
         "serf.drain": long(470),
-        "service.web": fc.constantFrom("", "8080:passing"),
+        "service.web": fc.constantFrom("", "8080:passing", "x".repeat(470)),
       },
       { requiredKeys: [] },
     );
