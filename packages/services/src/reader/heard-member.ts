@@ -29,6 +29,8 @@ export interface HeardAnnouncement<Member extends TaggedMember> {
   readonly hash: string | undefined;
   /** Set if later letters had no usable one: the names, in lower case, that port tags still showed. */
   readonly spared?: readonly string[] | undefined;
+  /** The member was suspected while a later one waited. Only that one ends the doubt. */
+  readonly wasSuspected?: boolean | undefined;
 }
 
 /** One member. Times are monotonic milliseconds. */
@@ -98,6 +100,15 @@ export function advanced<Member extends TaggedMember>(
   return { ...next, shown, askedMs, isLate, isOverdue, isGivenUp };
 }
 
+/** What counts for a member that is suspected now. */
+export function asSuspected<Member extends TaggedMember>(
+  heard: HeardMember<Member>,
+): HeardMember<Member> {
+  const { shown, waiting } = heard;
+  if (shown === undefined || shown.wasSuspected === true || waiting.length === 0) return heard;
+  return { ...heard, shown: { ...shown, wasSuspected: true } };
+}
+
 /** When `advanced` has something new to do without any news; `Infinity` if never. */
 export function heardDeadlineMs(
   { askedMs = Infinity }: HeardMember<TaggedMember>,
@@ -127,7 +138,7 @@ export function shownInstances<Member extends TaggedMember>(
       ? instances
       : instances.map((each) => (each.isUsable ? { ...each, doubt } : each));
   const suspicion = isSuspected ? "suspected" : undefined;
-  if (isOverdue !== true) return doubted(standing, suspicion);
+  if (isOverdue !== true) return doubted(standing, shown?.wasSuspected ? "suspected" : suspicion);
   const inPortTags = listedInstances(member, []);
   const outdated = standing.filter(({ id }) => !inPortTags.some((each) => each.id === id));
   return [...doubted(outdated, "outdated"), ...doubted(inPortTags, suspicion)].sort(byName);

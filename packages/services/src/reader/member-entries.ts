@@ -8,6 +8,7 @@ import { Deadlines } from "./deadlines.ts";
 import { DocumentShelf } from "./document-shelf.ts";
 import {
   advanced,
+  asSuspected,
   heardDeadlineMs,
   type HeardMember,
   isStopped,
@@ -128,7 +129,8 @@ export class MemberEntries<Member extends TaggedMember> {
   put(facts: MemberFacts<Member>, nowMs: number): void {
     const { name, status } = facts.heard.member;
     const before = this.#entries.get(name);
-    const next = advanced(facts.heard, this.shelf, nowMs);
+    const newest = advanced(facts.heard, this.shelf, nowMs);
+    const next = this.suspects.has(name) ? asSuspected(newest) : newest;
     const heard = this.#settings.fetchesDocuments ? next : withoutWait(next);
     const hasFailed = status === "failed" || heard.shown?.member.status === "failed";
     const failedMs = hasFailed ? (facts.failedMs ?? nowMs) : undefined;

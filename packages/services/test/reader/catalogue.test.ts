@@ -124,6 +124,18 @@ describe("who gets traffic", () => {
     expect(traffic()).toBe("usable: a,b");
   });
 
+  it("is not what a member has removed while it was suspected", () => {
+    for (const name of ["a", "b"]) enter(name, [{ ...web, id: "old" }]);
+    catalogue.update({ suspects: ["a"] }, nowMs);
+
+    const next = announce("a", [{ ...web, id: "new" }]);
+    catalogue.update({ suspects: [] }, nowMs);
+    expect(traffic()).toBe("usable: b");
+
+    deliver(next);
+    expect([traffic(), states("a")]).toEqual(["usable: a,b", "new passing"]);
+  });
+
   it("is nobody in a service that does not exist", () => {
     expect([catalogue.service("web"), catalogue.lastResortOf("web")]).toEqual([
       undefined,
