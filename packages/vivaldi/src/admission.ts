@@ -4,7 +4,7 @@
  * Source: coordinates specification §4 step 1 and §10 numbers 1 to 3.
  */
 import type { Coordinate } from "./coordinate.ts";
-import { isFiniteCoordinate } from "./coordinate.ts";
+import { isFiniteCoordinate, isList } from "./coordinate.ts";
 import type { RejectionReason } from "./errors.ts";
 import { magnitude } from "./euclidean.ts";
 
@@ -17,13 +17,12 @@ export function judgeCoordinate(
   dimensionality: number,
   coordinateBoundSeconds: number | undefined,
 ): RejectionReason | undefined {
-  if (coordinate.vector.length !== dimensionality) return "dimension-mismatch";
-  if (coordinateBoundSeconds !== undefined) {
-    // Most coordinates are within the bounds, and so finite. Only the others need the second check.
-    if (isWithinBounds(coordinate, coordinateBoundSeconds)) return undefined;
-    if (isFiniteCoordinate(coordinate)) return "out-of-bounds";
+  if (!isList(coordinate?.vector) || coordinate.vector.length !== dimensionality) {
+    return "dimension-mismatch";
   }
-  return isFiniteCoordinate(coordinate) ? undefined : "not-finite";
+  if (!isFiniteCoordinate(coordinate)) return "not-finite";
+  if (coordinateBoundSeconds === undefined) return undefined;
+  return isWithinBounds(coordinate, coordinateBoundSeconds) ? undefined : "out-of-bounds";
 }
 
 function isWithinBounds(coordinate: Coordinate, boundSeconds: number): boolean {
@@ -31,12 +30,11 @@ function isWithinBounds(coordinate: Coordinate, boundSeconds: number): boolean {
     coordinate.height >= 0 &&
     coordinate.height <= boundSeconds &&
     Math.abs(coordinate.adjustment) <= boundSeconds &&
-    Number.isFinite(coordinate.error) &&
     magnitude(coordinate.vector) <= boundSeconds
   );
 }
 
 /** Whether a measured RTT is valid. NaN is not. */
 export function isPlausibleRtt(rttSeconds: number): boolean {
-  return rttSeconds >= 0 && rttSeconds <= RTT_MAX_SECONDS;
+  return typeof rttSeconds === "number" && rttSeconds >= 0 && rttSeconds <= RTT_MAX_SECONDS;
 }

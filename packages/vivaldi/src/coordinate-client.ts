@@ -17,7 +17,7 @@ import { Position } from "./position.ts";
 import { ReferenceMotion } from "./reference-motion.ts";
 import { RefinedMotion } from "./refined-motion.ts";
 import type { VivaldiOptions } from "./vivaldi-options.ts";
-import { checkVivaldiOptions } from "./vivaldi-options.ts";
+import { checkVivaldiOptions, defaultVivaldiOptions } from "./vivaldi-options.ts";
 
 /** Counts since the client was created, and its current size. */
 export interface CoordinateStats {
@@ -59,12 +59,16 @@ export class CoordinateClient {
   #zeroRtts = 0;
 
   /**
-   * @param options - a preset, or one spread with changes.
-   * @param random - uniform in `[0, 1)`, such as `Math.random`. Used only to move members apart that are at
-   *   the same point.
+   * @param options - a preset, or one spread with changes. Default: `defaultVivaldiOptions`.
+   * @param random - uniform in `[0, 1)`. Used only to move members apart that are at the same point.
+   *   Default: `Math.random`.
    * @throws {RangeError} naming the option that cannot work.
    */
-  constructor(options: VivaldiOptions, random: () => number) {
+  constructor(
+    options: VivaldiOptions = defaultVivaldiOptions,
+    // oxlint-disable-next-line no-restricted-properties -- Only the default of the port. Our cores give their own.
+    random: () => number = Math.random,
+  ) {
     checkVivaldiOptions(options);
     this.#options = options;
     this.#position = new Position(options);
@@ -157,8 +161,9 @@ export class CoordinateClient {
   restore(saved: Coordinate): Outcome {
     const { defence, errorMax } = this.#options;
     const errorMin = defence?.restoredErrorMin ?? errorMax;
-    const error = Math.min(Math.max(saved.error, errorMin), errorMax);
-    // A NaN error stays NaN here and is refused there.
+    // An error that is NaN, or no number at all, is NaN after this and is refused there.
+    const savedError = typeof saved?.error === "number" ? saved.error : Number.NaN;
+    const error = Math.min(Math.max(savedError, errorMin), errorMax);
     return this.setCoordinate({ ...saved, error });
   }
 

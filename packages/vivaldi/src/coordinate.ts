@@ -54,7 +54,7 @@ export function estimatedRttNanoseconds(a: Coordinate, b: Coordinate): number {
 export function rawDistanceSeconds(a: Coordinate, b: Coordinate): number {
   if (!areCompatible(a, b)) {
     throw new RangeError(
-      `coordinates of ${a.vector.length} and ${b.vector.length} dimensions have no distance: compare members of one cluster`,
+      `coordinates of ${a?.vector?.length ?? 0} and ${b?.vector?.length ?? 0} dimensions have no distance: compare members of one cluster`,
     );
   }
   return euclideanDistance(a.vector, b.vector) + a.height + b.height;
@@ -69,17 +69,23 @@ function adjustedDistanceSeconds(a: Coordinate, b: Coordinate): number {
 
 /** Whether a distance between the two exists: their vectors are equally long (coordinates specification §2). */
 export function areCompatible(a: Coordinate, b: Coordinate): boolean {
-  return a.vector.length === b.vector.length;
+  return isList(a?.vector) && isList(b?.vector) && a.vector.length === b.vector.length;
 }
 
 /** Whether no number is NaN or infinite. The reference checks only this (coordinates specification §2). */
 export function isFiniteCoordinate(coordinate: Coordinate): boolean {
   return (
+    isList(coordinate?.vector) &&
     isFiniteVector(coordinate.vector) &&
     Number.isFinite(coordinate.error) &&
     Number.isFinite(coordinate.adjustment) &&
     Number.isFinite(coordinate.height)
   );
+}
+
+/** Whether this can be a vector. The types promise nothing about what another member has sent as JSON. */
+export function isList(value: unknown): boolean {
+  return Array.isArray(value) || ArrayBuffer.isView(value);
 }
 
 /** The largest whole number of nanoseconds the reference's 64-bit durations hold. */

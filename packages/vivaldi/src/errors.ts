@@ -9,8 +9,8 @@
 /**
  * Why a coordinate or an RTT was refused. No reasons will be added.
  *
- * - `dimension-mismatch`: the vector has another length than ours;
- * - `not-finite`: some number is NaN or infinite;
+ * - `dimension-mismatch`: the vector is missing, or has another length than ours;
+ * - `not-finite`: some number is missing, NaN or infinite, or is no number;
  * - `out-of-bounds`: finite, but impossible in a real network (only with a `defence`);
  * - `rtt-out-of-range`: the RTT is negative, NaN or above 10 s, most often because the clock was changed.
  *

@@ -26,15 +26,10 @@ export function magnitude(a: Vector): number {
   return Math.sqrt(sum);
 }
 
-/** Whether every component is neither NaN nor infinite. */
+/** Whether every component is a number, and neither NaN nor infinite. */
 export function isFiniteVector(a: Vector): boolean {
-  // x − x is 0 for finite x and NaN for all others. So one comparison is enough for the whole vector.
-  let zero = 0;
-  for (let index = 0; index < a.length; index++) {
-    const value = component(a, index);
-    zero += value - value;
-  }
-  return zero === 0;
+  for (let index = 0; index < a.length; index++) if (!Number.isFinite(a[index])) return false;
+  return true;
 }
 
 /**

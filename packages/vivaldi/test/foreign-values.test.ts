@@ -1,0 +1,61 @@
+import { describe, expect, it } from "vitest";
+import {
+  areCompatible,
+  CoordinateClient,
+  defaultVivaldiOptions,
+  isFiniteCoordinate,
+  referenceVivaldiOptions,
+} from "@x/vivaldi";
+
+const { coordinate: valid } = new CoordinateClient();
+
+describe.each([
+  ["default", defaultVivaldiOptions],
+  ["reference", referenceVivaldiOptions],
+])("with the %s options", (_, options) => {
+  it.each<[any, string]>([
+    [null, "dimension-mismatch"],
+    [undefined, "dimension-mismatch"],
+    [{}, "dimension-mismatch"],
+    [7, "dimension-mismatch"],
+    [{ Vec: valid.vector, Error: 1.5, Adjustment: 0, Height: 0 }, "dimension-mismatch"],
+    [{ ...valid, vector: "00000000" }, "dimension-mismatch"],
+    [{ ...valid, vector: { length: 8 } }, "dimension-mismatch"],
+    [{ vector: valid.vector }, "not-finite"],
+    // JSON writes NaN as null.
+    [{ ...valid, vector: valid.vector.with(3, null as never) }, "not-finite"],
+    [{ ...valid, error: null }, "not-finite"],
+    [{ ...valid, height: "0.001" }, "not-finite"],
+    [{ ...valid, adjustment: { valueOf: 1, toString: 1 } }, "not-finite"],
+  ])("%j is refused, and changes nothing", (sent, reason) => {
+    const client = new CoordinateClient(options);
+    const before = client.coordinate;
+
+    const outcomes = [
+      client.observe("b", sent, 0.02),
+      client.restore(sent),
+      client.setCoordinate(sent),
+    ];
+
+    expect(outcomes).toEqual(outcomes.map(() => ({ kind: "rejected", reason })));
+    expect([client.coordinate, client.stats.rejected]).toEqual([before, 3]);
+    expect(areCompatible(valid, sent)).toBe(reason === "not-finite");
+    expect(isFiniteCoordinate(sent)).toBe(false);
+  });
+});
+
+it.each([null, "0.02"])("refuses the RTT %j", (rtt) => {
+  expect(new CoordinateClient().observe("b", valid, rtt as never)).toEqual({
+    kind: "rejected",
+    reason: "rtt-out-of-range",
+  });
+});
+
+it("learns without any argument, also from a typed array", () => {
+  const client = new CoordinateClient();
+  const other = { ...valid, vector: new Float64Array(8) as never };
+
+  for (let round = 0; round < 50; round++) client.observe("b", other, 0.02);
+
+  expect(client.distanceTo(valid)).toBeCloseTo(0.02, 2);
+});
