@@ -58,8 +58,6 @@ describe("an object with more keys than a call knows", () => {
     ["Tags", "tags"],
     ["tag", "tags"],
     ["snapshot", "snapshotPath"],
-    ["encrypt_key", "encryptKey"],
-    ["encryptionKey", "encryptKey"],
     ["label", "swim.label"],
     ["probeIntervalMs", "swim.probeIntervalMs"],
   ])("gets one warning if it has %s and no %s", async (name, meant) => {
@@ -74,18 +72,60 @@ describe("an object with more keys than a call knows", () => {
   });
 
   it("gets a warning for an option that the call has under another name", async () => {
-    const ofSerf = { ...settings, join: "web-2", keyringPath: "keys.json" };
+    const ofSerf = { ...settings, tags: { role: "db" }, swim: { label: "blue" } };
     await (await startSwim(ofSerf)).close();
     await using serf = await startSerf(settings);
-    const filtered = { ...patience, tags: { role: "db" } };
+    const filtered = { ...patience, nodes: ["db-1"] };
 
     serf.query("load", "", filtered).close();
 
     expect(warnings).toEqual([
-      "join is no option of startSwim and is ignored: did you mean retryJoin?",
-      "keyringPath is no option of startSwim and is ignored: did you mean keyring?",
-      "tags is no option of query and is ignored: did you mean filterTags?",
+      "tags is no option of startSwim and is ignored: did you mean meta?",
+      "swim is no option of startSwim and is ignored: did you mean the options in it?",
+      "nodes is no option of query and is ignored: did you mean filterNodes?",
     ]);
+  });
+
+  describe.each([
+    ["startSerf", startSerf],
+    ["startSwim", startSwim],
+  ])("given to %s", (call, start) => {
+    const encryptKey = Buffer.alloc(32, 1).toString("base64");
+
+    it.each([
+      ["encrypt_key", { encrypt_key: encryptKey }],
+      ["encryptionKey", { encryptionKey: encryptKey }],
+      ["secretKey", { secretKey: encryptKey }],
+      ["keyringFile", { keyringFile: "keys.json" }],
+      ["swim.encryptKey", { swim: { label: "", encryptKey } }],
+    ])("gets a warning at each start if %s leaves it unencrypted", async (name, stray) => {
+      await (await start({ ...settings, ...stray })).close();
+      await (await start({ ...settings, ...stray })).close();
+
+      const text = `${name} is no option of ${call} and is ignored, so this member runs unencrypted: did you mean encryptKey?`;
+      expect(warnings).toEqual([text, text]);
+    });
+
+    it("gets a warning if it has another name for bind", async () => {
+      const stray = { name: "web-1", bindAddress: "127.0.0.1", signal: AbortSignal.abort() };
+
+      await expect(start(stray)).rejects.toThrow("aborted");
+
+      expect(warnings).toEqual([expect.stringContaining("listens on all addresses")]);
+    });
+
+    it("gets no warning for the keys of other things, or if the member has a key", async () => {
+      await (await start({ ...settings, ...{ apiKey: "x", host: "db-1" } })).close();
+      await (await start({ ...settings, ...{ secret: "x" }, encryptKey })).close();
+
+      expect(warnings).toEqual([]);
+    });
+  });
+
+  it("gets a warning from a member of SWIM, which reads no file of keys", async () => {
+    await (await startSwim({ ...settings, ...{ keyringPath: "keys.json" } })).close();
+
+    expect(warnings).toEqual([expect.stringContaining("runs unencrypted")]);
   });
 
   it("is accepted by the RPC client, which warns in the same way", async () => {

@@ -6,7 +6,7 @@
 import type { Keyring, SwimOptionsInput, SwimProfile, SwimReport } from "@x/swim";
 import { checkRetryJoin, retryJoinKinds, swimOptionNames } from "@x/swim/internal";
 import type { RetryJoinOptions, Transport, TransportReport } from "@x/swim/node";
-import { warnOfMisplacing } from "@x/swim/options";
+import { warnOfExposure, warnOfMisplacing } from "@x/swim/options";
 import {
   argumentKinds,
   checkArgument,
@@ -123,6 +123,8 @@ const START_KINDS: Readonly<
 
 const KINDS = { ...serfOptionKinds, ...START_KINDS };
 
+const KNOWN = new Set([...Object.keys(KINDS), ...swimOptionNames.map((name) => `swim.${name}`)]);
+
 /** The options that `startSwim` takes directly, and `startSerf` in `swim`. */
 const PLACES = new Map(
   swimOptionNames.filter((name) => !(name in KINDS)).map((name) => [name, `swim.${name}`]),
@@ -131,6 +133,7 @@ const PLACES = new Map(
 /** @throws {TypeError} naming an option of another type, or an entry of `retryJoin` that is no address. */
 export function checkStartOptions(options: StartSerfOptions): void {
   checkArgument('argument "options" of startSerf', options, record);
+  warnOfExposure("startSerf", options, (name) => KNOWN.has(name));
   warnOfMisplacing("startSerf", options, PLACES);
   checkOptions("startSerf", options, KINDS);
   checkRetryJoin(options);

@@ -20,6 +20,23 @@ const SHORTEST_PART = 4;
 /** A misspelt name has about one error in this many letters. */
 const LETTERS_PER_ERROR = 4;
 
+/** The options without which a member is open to strangers, and the letters of names that may stand for them. */
+const PROTECTIONS = [
+  {
+    meant: "encryptKey",
+    others: ["keyring", "keyringPath", "swim.keyring"],
+    lookalikes:
+      /^(gossip|cluster|serf|swim|shared|primary)?(encrypt|keyring|keyfile|(secret)?keys?$|secret$)/,
+    effect: "this member runs unencrypted",
+  },
+  {
+    meant: "bind",
+    others: ["transport"],
+    lookalikes: /^(bind|listen)|^(host|address|iface|interface)$/,
+    effect: "this member listens on all addresses",
+  },
+];
+
 const warnedNames = new Set<string>();
 
 /**
@@ -57,10 +74,39 @@ export function warnOfMisplacing(
   }
 }
 
-function warn(call: string, name: string, meant: string): void {
-  if (warnedNames.has(name) || warnedNames.size >= WARNED_NAME_LIMIT) return;
-  warnedNames.add(name);
-  const message = `${name} is no option of ${call} and is ignored: did you mean ${meant}?`;
+/**
+ * Warns if a member starts without a key or without `bind`, although an unknown option seems to give one.
+ * Other programs have many names for these, which look nothing like ours. Call it before the other two.
+ *
+ * @param isKnown - whether the call takes an option of this name. Those in `swim` are asked for as `swim.NAME`.
+ * @internal
+ */
+export function warnOfExposure(
+  call: string,
+  options: object,
+  isKnown: (name: string) => boolean,
+): void {
+  const { swim } = options as { readonly swim?: unknown };
+  const given = [
+    ...Object.entries(options),
+    ...Object.entries(swim ?? {}).map(([name, value]) => [`swim.${name}`, value] as const),
+  ].flatMap(([name, value]) => (value === undefined || value === false ? [] : name));
+  const ownName = (name: string): string => letters(name.replace("swim.", ""));
+  for (const { meant, others, lookalikes, effect } of PROTECTIONS) {
+    if (given.some((name) => isKnown(name) && [meant, ...others].includes(name))) continue;
+    for (const name of given) {
+      if (!isKnown(name) && lookalikes.test(ownName(name))) warn(call, name, meant, effect);
+    }
+  }
+}
+
+/** A warning with an `effect` comes for every member that has it. */
+function warn(call: string, name: string, meant: string, effect?: string): void {
+  const hasRoom = warnedNames.size < WARNED_NAME_LIMIT;
+  if (effect === undefined && (warnedNames.has(name) || !hasRoom)) return;
+  if (hasRoom) warnedNames.add(name);
+  const ignored = effect === undefined ? "ignored" : `ignored, so ${effect}`;
+  const message = `${name} is no option of ${call} and is ${ignored}: did you mean ${meant}?`;
   const { process, console } = globalThis as Platform;
   if (process?.emitWarning) process.emitWarning(message, { code: "UNKNOWN_OPTION" });
   else console?.warn(message);

@@ -11,11 +11,12 @@ import {
   checkOptions,
   type ArgumentKind,
 } from "../core/arguments.ts";
-import { warnOfMisplacing } from "../core/unknown-option.ts";
+import { warnOfExposure, warnOfMisplacing } from "../core/unknown-option.ts";
+import { Keyring } from "../keyring.ts";
 import { Swim } from "../swim.ts";
 import type { SwimDelegate } from "../swim-delegate.ts";
 import type { SwimEvent } from "../swim-event.ts";
-import { resolveSwimOptions } from "../option-defaults.ts";
+import { resolveSwimOptions, swimOptionNames } from "../option-defaults.ts";
 import type { SwimOptions, SwimOptionsInput } from "../swim-options.ts";
 import type { SwimReport } from "../swim-report.ts";
 import { whereFound } from "./addresses/advertised-address.ts";
@@ -50,6 +51,10 @@ export interface StartSwimOptions
    * Where others reach this member if not at `bind`, for example behind NAT. Default port: that of `bind`.
    */
   readonly advertise?: string;
+  /** One or more members to join at the start: `[name/]host[:port]`. The start fails if none answers. */
+  readonly join?: string | readonly string[];
+  /** Base64 of 16, 24 or 32 bytes: encrypts everything. A `keyring` that has keys counts instead. */
+  readonly encryptKey?: string;
   /** Carries the traffic instead of sockets on `bind`. `close` closes it. */
   readonly transport?: Transport;
   /** Hooks of the layer above. */
@@ -68,21 +73,29 @@ export interface StartSwimOptions
 }
 
 const DEFAULT_BIND = "0.0.0.0";
+/** Source: RFC 4648 §4. */
+const BASE64 = /^([a-z\d+/]{4})*([a-z\d+/]{2}==|[a-z\d+/]{3}=)?$/i;
 
 /**
  * Starts a member: binds UDP and TCP on one port, announces itself, and watches the others.
  *
  * @returns the member. It is alone until it joins others, or others join it.
  * @throws {RangeError | TypeError} naming the option, its value and its bound.
- * @throws {SwimError} `no-private-address`; or the system's error if the address cannot be bound.
+ * @throws {KeyringError} `key-size`.
+ * @throws {SwimError} `no-private-address`, `no-seed-answered`; or the system's error if the address cannot be bound.
  *
  * @example
  * await using swim = await startSwim({ name: "blue", bind: "127.0.0.1:7946", profile: "lan" });
  * await swim.join(["127.0.0.1:7947"]);
  * for await (const event of swim.events()) console.log(event.kind);
  */
-export async function startSwim(options: StartSwimOptions = {}): Promise<RunningSwim> {
-  checkStartOptions(options);
+export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSwim> {
+  checkStartOptions(given);
+  const { encryptKey, join = [], signal: abort } = given;
+  const options =
+    encryptKey === undefined
+      ? given
+      : { ...given, keyring: keyringWith(encryptKey, given.keyring) };
   const events = new EventBuffer<SwimEvent>(
     options.eventBufferLimit === undefined ? {} : { bufferLimit: options.eventBufferLimit },
   );
@@ -109,7 +122,35 @@ export async function startSwim(options: StartSwimOptions = {}): Promise<Running
   const resolve = joinResolver(transport, options.dnsConfigPath);
   const swim = new RunningSwim({ core, driver, events, resolve, wait });
   startSwimRetryJoin(swim, transport, options);
+  try {
+    await swim.join(join, abort === undefined ? {} : { signal: abort });
+  } catch (error) {
+    await swim.close();
+    throw error;
+  }
   return swim;
+}
+
+/** Programs that give both have made the keyring from this key, and may have changed its keys since. */
+function keyringWith(encryptKey: string, keyring = Keyring.create()): Keyring {
+  const key = Buffer.from(encryptKey, "base64");
+  if (!keyring.isEmpty) {
+    if (!keyring.has(key)) {
+      process.emitWarning(
+        "encryptKey is ignored beside a keyring with other keys: choose one of them",
+        {
+          code: "KEY_IGNORED",
+        },
+      );
+    }
+    return keyring;
+  }
+  // `Buffer` skips what is no base64, and would make another key of the rest.
+  if (!BASE64.test(encryptKey.replaceAll(/[\r\n]/g, ""))) {
+    throw new TypeError("encryptKey is no base64: give 16, 24 or 32 bytes in base64");
+  }
+  keyring.add(key);
+  return keyring;
 }
 
 async function bindSockets(options: StartSwimOptions): Promise<Transport> {
@@ -142,7 +183,7 @@ function completeOptions(options: StartSwimOptions, transport: Transport): SwimO
   });
 }
 
-const { callback, record, signal, text, unchecked } = argumentKinds;
+const { callback, record, signal, text, textOrTexts, unchecked } = argumentKinds;
 
 /** The options that are not options of the protocol. */
 const START_KINDS: Readonly<
@@ -151,6 +192,8 @@ const START_KINDS: Readonly<
   name: text,
   bind: text,
   advertise: text,
+  join: textOrTexts,
+  encryptKey: text,
   transport: record,
   delegate: record,
   onReport: callback,
@@ -161,18 +204,23 @@ const START_KINDS: Readonly<
   signal,
 };
 
-/** Options of `startSerf`. A member that ignores its key would send everything unencrypted. */
+const KNOWN = new Set([...Object.keys(START_KINDS), ...swimOptionNames]);
+
+/** Options of `startSerf`, and of the core alone. */
 const PLACES = new Map([
-  ["encryptKey", "keyring"],
   ["keyringPath", "keyring"],
   ["tags", "meta"],
+  ["swim", "the options in it"],
+  ["bindPort", "bind"],
+  ["advertiseEndpoint", "advertise"],
 ]);
 
 /** @throws {TypeError} naming an option of another type. Those of the protocol are checked there. */
 function checkStartOptions(options: StartSwimOptions): void {
   checkArgument("options of startSwim", options, record);
-  checkOptions("startSwim", options, START_KINDS);
+  warnOfExposure("startSwim", options, (name) => KNOWN.has(name));
   warnOfMisplacing("startSwim", options, PLACES);
+  checkOptions("startSwim", options, START_KINDS);
   checkRetryJoin(options);
 }
 

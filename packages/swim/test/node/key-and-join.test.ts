@@ -1,0 +1,62 @@
+import { afterEach, describe, expect, it, vi } from "vitest";
+import { Keyring } from "@x/swim";
+import { endpointText, startSwim } from "@x/swim/node";
+import { createTestNetwork } from "@x/swim/testing";
+import { startSwimThread } from "@x/swim/thread";
+
+const key = new Uint8Array(32).fill(251);
+const encryptKey = Buffer.from(key).toString("base64");
+
+afterEach(() => void vi.restoreAllMocks());
+
+describe("the options encryptKey and join", () => {
+  it.each([
+    ["127.0.0.1:0", startSwim],
+    ["[::1]:0", startSwimThread],
+  ])("admit only members with the key, at %s", async (bind, start) => {
+    await using seed = await startSwim({ name: "seed", bind, keyring: Keyring.create([], key) });
+    const join = endpointText(seed.localEndpoint);
+
+    await using keyed = await start({ name: "keyed", bind, encryptKey: `${encryptKey}\n`, join });
+
+    expect(keyed.members.map(({ name }) => name).sort()).toEqual(["keyed", "seed"]);
+    await expect(
+      startSwim({ name: "open", bind, join: [endpointText(keyed.localEndpoint)] }),
+    ).rejects.toMatchObject({ code: "no-seed-answered" });
+  });
+
+  it("close the member if nobody answers", async () => {
+    await using network = createTestNetwork();
+    const transport = network.transport("lone");
+    const close = vi.spyOn(transport, "close");
+
+    await expect(
+      network.until(startSwim({ name: "lone", transport, join: "nobody" })),
+    ).rejects.toThrow("no seed answered");
+
+    expect(close).toHaveBeenCalledOnce();
+  });
+
+  it.each([
+    ["", "32 bytes, not 0"],
+    ["AAAA", "32 bytes, not 3"],
+    [`${encryptKey.slice(0, 9)} ${encryptKey.slice(9)}`, "encryptKey is no base64"],
+  ])("refuse the key %j", async (text, message) => {
+    await expect(startSwim({ bind: "127.0.0.1:0", encryptKey: text })).rejects.toThrow(message);
+  });
+
+  const other = new Uint8Array(16);
+  it.each([
+    ["an empty keyring gets the key", undefined, key, 0],
+    ["a keyring with the key stays", key, key, 0],
+    ["a keyring with another key counts, with a warning", other, other, 1],
+  ])("%s", async (_, primary, used, warningCount) => {
+    const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+    const keyring = Keyring.create([], primary);
+
+    await using swim = await startSwim({ bind: "127.0.0.1:0", encryptKey, keyring });
+
+    expect(swim.keyring?.keys.map((each) => [...each])).toEqual([[...used]]);
+    expect(warned).toHaveBeenCalledTimes(warningCount);
+  });
+});
