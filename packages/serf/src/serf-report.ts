@@ -152,7 +152,8 @@ export type SerfReport = Readonly<
         | "duplicate-ack"
         | "duplicate-response"
         | "limit-reached"
-        | "ack-unwanted";
+        | "ack-unwanted"
+        | "failure-unwanted";
     }
   /** Members were asked again because their answer did not come. */
   | { kind: "query-reasked"; name: string; memberCount: number }

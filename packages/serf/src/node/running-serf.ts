@@ -64,6 +64,8 @@ export interface QueryOptions extends Cancellable {
   readonly endEarly?: boolean;
   /** @internal Sends this in place of the query. For the doctor of the agent. */
   readonly probe?: PathProbe;
+  /** @internal A typed handler's failure counts as its response. For typed queries, which can read it. */
+  readonly wantsFailures?: boolean;
 }
 
 /**
@@ -150,8 +152,8 @@ export interface RunningSerf extends AsyncDisposable {
    */
   forceLeave(name: string, options?: { prune?: boolean } & Cancellable): Promise<void>;
   /**
-   * Replaces all tags. A drain is a tag too. If the call ends one, the process gets a warning, unless `mayEndDrain`
-   * is set.
+   * Replaces all tags, except those of `announceService`. A drain is a tag too. If the call ends one, the process
+   * gets a warning, unless `mayEndDrain` is set.
    *
    * @throws {SerfError} `tags-too-large`, `broadcast-timeout` (the tags stay changed).
    */

@@ -26,6 +26,7 @@ export interface OutstandingQuery {
   answerBytes: number;
   readonly listener: QueryListener;
   readonly endsEarly: boolean;
+  readonly wantsFailures: boolean;
   isEnded: boolean;
   /** They are cancelled at its end. */
   readonly timers: Timer[];

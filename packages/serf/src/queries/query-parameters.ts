@@ -19,6 +19,8 @@ export interface QueryParameters {
   readonly endEarly?: boolean;
   /** @internal Sends this in place of the query. For the doctor of the agent. */
   readonly probe?: PathProbe;
+  /** @internal A typed handler's failure counts as its response. For typed queries, which can read it. */
+  readonly wantsFailures?: boolean;
 }
 
 const { flag, number, texts, unchecked } = argumentKinds;
@@ -31,6 +33,7 @@ const PARAMETER_KINDS: Readonly<Record<keyof QueryParameters, ArgumentKind>> = {
   ack: flag,
   endEarly: flag,
   probe: unchecked,
+  wantsFailures: flag,
 };
 
 /** The field is a signed 64-bit number. Source: Serf specification §3.5. */

@@ -41,6 +41,7 @@ import { planReasks } from "./reask.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
+import { isFailure } from "../wire/failure-mark.ts";
 import { encodeFilters } from "../wire/filter-codec.ts";
 import {
   DIRECT_BYTES_LIMIT,
@@ -165,6 +166,9 @@ export class Queries {
     const isAck = (message.flags & QueryResponseFlag.ack) !== 0;
     if (isAck && !wantsAcks(query)) {
       return this.#drop(message, "ack-unwanted");
+    }
+    if (!isAck && !query.wantsFailures && isFailure(message.payload ?? NO_PAYLOAD)) {
+      return this.#drop(message, "failure-unwanted");
     }
     const seen = isAck ? query.acked : query.answered;
     if (seen.has(message.from)) {
@@ -313,6 +317,7 @@ export class Queries {
       answerBytes: 0,
       listener,
       endsEarly: parameters.endEarly !== false,
+      wantsFailures: parameters.wantsFailures === true,
       isEnded: false,
       timers: [],
     };

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { createTestNetwork } from "@x/serf/testing";
+import { type LocalSerf, startSerf } from "@x/serf/node";
+import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
+import { startSerfThread } from "@x/serf/thread";
 import { defineQuery, type PayloadProblem } from "@x/serf/typed";
 
 const HOST = "ip-10-0-1-185.eu-west-1.compute.internal";
@@ -102,4 +104,63 @@ it("reports to `ask` that a member which it has named could not answer", async (
   expect((await network.until(answers[Symbol.asyncIterator]().next())).done).toBe(true);
   expect(problems).toMatchObject([{ kind: "unanswered", from: HOST, message: "disk full" }]);
   expect(answers.missing()).toEqual([HOST]);
+});
+
+describe("a plain query that names a member", () => {
+  async function plainQuery(network: SerfTestNetwork, asker: LocalSerf, name: string) {
+    const query = asker.query(name, Uint8Array.of(0xc0), { filterNodes: [HOST] });
+    const { value } = await network.until(query[Symbol.asyncIterator]().next());
+    return { response: value?.payload as Uint8Array | undefined, missing: query.missing() };
+  }
+
+  it.each(["disk full", "x".repeat(1_000)])(
+    "gets no response from a typed handler that throws (%#)",
+    async (message) => {
+      const { network, asker } = await pair(() => Promise.reject(new Error(message)));
+
+      expect(await plainQuery(network, asker, "echo")).toEqual({ missing: [HOST] });
+    },
+  );
+
+  // Handlers of a1f1912c send these bytes, and its `askMember` needs them.
+  const json = '{"name":"Error","message":"disk full","code":"","isTooLarge":false}';
+  const failure = Uint8Array.of(0xc7, json.length, 0x45, ...Buffer.from(json));
+
+  it("is answered on the wire as earlier callers expect it", async () => {
+    const { network, asker } = await pair(() => Promise.reject(new Error("disk full")));
+    const options = { filterNodes: [HOST], wantsFailures: true };
+    const query = asker.query("echo", Uint8Array.of(0xc0), options);
+
+    expect((await network.until(query[Symbol.asyncIterator]().next())).value.payload).toEqual(
+      failure,
+    );
+  });
+
+  it.each([
+    ["drops the failure of an earlier handler", failure, false],
+    ["gets bytes that only begin like a failure", failure.subarray(0, -1), true],
+    ["gets another extension of that number", Uint8Array.of(0xc7, 1, 0x45, 0), true],
+  ])("%s", async (_, bytes, isAnswer) => {
+    const { network, asker, asked } = await pair();
+    void (async () => {
+      for await (const event of asked.events()) if (event.kind === "query") event.respond(bytes);
+    })();
+
+    expect(await plainQuery(network, asker, "raw")).toEqual(
+      isAnswer ? { response: bytes, missing: [] } : { missing: [HOST] },
+    );
+  });
+});
+
+it("gives a failure only to the typed caller, with a key, IPv6 and a thread", async () => {
+  const options = { bind: "[::1]:0", encryptKey: Buffer.alloc(32, 1).toString("base64") };
+  await using asked = await startSerf({ ...options, name: HOST });
+  const join = `[::1]:${asked.localMember.endpoint.port}`;
+  await using asker = await startSerfThread({ ...options, name: "asker", join });
+  void echo.answer(asked, () => Promise.reject(new Error("disk full")), quiet);
+
+  await expect(echo.askMember(asker, HOST, null)).rejects.toThrow("disk full");
+  const query = asker.query("echo", Uint8Array.of(0xc0), { filterNodes: [HOST], timeoutMs: 200 });
+  expect((await query[Symbol.asyncIterator]().next()).done).toBe(true);
+  expect(query.missing()).toEqual([HOST]);
 });

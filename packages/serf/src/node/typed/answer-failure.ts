@@ -1,18 +1,14 @@
 /**
  * What a member sends in place of an answer that it cannot give, so that its asker need not wait.
  *
- * Only the asker of a direct query gets it. It is a MessagePack extension, which no plain value can be,
- * and holds JSON, so that a person can read it in the output of `serf query`.
+ * Only a typed caller of a direct query gets it (`wire/failure-mark.ts`). It is a MessagePack extension,
+ * which no plain value can be, and holds JSON.
  */
 import { decode, encode, ExtData } from "@msgpack/msgpack";
 import { errorCode, isError, messageOf } from "@x/swim/internal";
 import { decodeName, encodeName } from "@x/swim/wire";
+import { FAILURE_TYPE, isFailure } from "../../wire/failure-mark.ts";
 
-/** The number of the extension. */
-const FAILURE_TYPE = 0x45;
-/** The first byte of an extension with a length of 8 bits, and of 16. Source: MessagePack specification. */
-const EXT_8 = 0xc7;
-const EXT_16 = 0xc8;
 /** A longer text is cut. */
 const TEXT_LIMIT = 2_000;
 
@@ -39,8 +35,7 @@ export function encodeFailure(
 
 /** @returns `undefined` for an ordinary answer. @throws if it begins like a failure, and is none. */
 export function readFailure(payload: Uint8Array): AnswerFailure | undefined {
-  const type = payload[0] === EXT_8 ? payload[2] : payload[0] === EXT_16 ? payload[3] : undefined;
-  if (type !== FAILURE_TYPE) return undefined;
+  if (!isFailure(payload)) return undefined;
   const json = decodeName((decode(payload) as ExtData).data as Uint8Array);
   const { name, message, code, isTooLarge } = JSON.parse(json) as Record<string, unknown>;
   const fields = { name: String(name), ...(code !== "" && { code: String(code) }) };

@@ -39,7 +39,8 @@ export async function askMember<Answer>(
   const absence = absenceOf(serf, member);
   // Before the first join, the query waits.
   if (absence !== undefined && serf.isReady) throw absence;
-  for await (const answer of serf.query(name, payload, { ...options, filterNodes: [member] })) {
+  const asking = { ...options, filterNodes: [member], wantsFailures: true };
+  for await (const answer of serf.query(name, payload, asking)) {
     if (answer.kind === "response" && answer.from === member) return valueOf(answer.payload, call);
   }
   if (serf.state === "shutdown") {

@@ -118,7 +118,7 @@ export function defineQuery<Question, Answer>(
   return {
     name,
     ask(serf, question, { onProblem = warn, ...asking } = {}) {
-      const query = serf.query(name, encodeValue(question), asking);
+      const query = serf.query(name, encodeValue(question), { ...asking, wantsFailures: true });
       const failed = new Set<string>();
       return {
         get expected() {
