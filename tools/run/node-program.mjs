@@ -54,6 +54,7 @@ export function programChecks(project, runtime = [process.execPath]) {
     "workers.mjs makes a member of each worker": check(workers),
     "service.mjs serves, and leaves": check(service),
     "client.mjs asks a service": check(client),
+    "health.mjs sets the state of a service": check(health),
     "values.ts compiles, and sends values": check((start) => values(start, project)),
   };
 }
@@ -102,6 +103,12 @@ async function ownership(start) {
   writer.killGroup();
 
   await until(() => writers().some((member) => member !== writer), members);
+}
+
+async function health(start) {
+  const program = start("health.mjs");
+  await program.succeeds();
+  assert.equal(program.output, "8081:critical\n8081:passing\n");
 }
 
 async function blocked(start, file) {

@@ -39,6 +39,7 @@ it("exports exactly what the README promises, for Node.js", () => {
     "refuseSpecialFile",
     "replaceFile",
     "searchingSerf",
+    "setServiceState",
     "startSerf",
     "writeKeyringFile",
   ]);

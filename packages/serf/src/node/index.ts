@@ -8,7 +8,8 @@
  */
 export type { SnapshotRecoveryReport, StartSerfOptions } from "./start-options.ts";
 export { startSerf } from "./start-serf.ts";
-export { announceService, type AnnounceServiceOptions } from "./services/announce-service.ts";
+export type { AnnounceServiceOptions } from "./services/announce-options.ts";
+export { announceService, setServiceState } from "./services/announce-service.ts";
 export type {
   Cancellable,
   CloseReason,

@@ -22,7 +22,6 @@ import {
   checkArgument,
   checkOptions,
   type Payload,
-  plainTags,
   type TagsInput,
 } from "../core/arguments.ts";
 import { SerfError } from "../errors.ts";
@@ -33,7 +32,7 @@ import type { InstanceState } from "../serf-context.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
 import type { Serf } from "../serf.ts";
-import { isDrainTag, type TagChange } from "@x/services/internal";
+import type { TagChange } from "@x/services/internal";
 import { withAdvice } from "./advice.ts";
 import type { DeliveryGate } from "./delivery-gate.ts";
 import { resolveAll, type Resolve } from "./join-targets.ts";
@@ -51,6 +50,7 @@ import type {
   RunningQuery,
 } from "./running-serf.ts";
 import type { SnapshotFile } from "./snapshot-file.ts";
+import { replacedTags, updatedTags, warnOfEndedDrain } from "./tag-changes.ts";
 
 const { flag, number, signal, text } = argumentKinds;
 
@@ -193,27 +193,24 @@ export class LiveSerf implements LocalSerf {
     options: { mayEndDrain?: boolean } & Cancellable = {},
   ): Promise<void> {
     checkOptions("setTags", options, { signal, mayEndDrain: flag });
+    await this.#setTags(replacedTags(this, tags), options);
+  }
+
+  async updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
+    checkOptions("updateTags", options, { signal });
+    await this.#setTags(updatedTags(this, change), { ...options, mayEndDrain: true });
+  }
+
+  async #setTags(tags: Tags, options: { mayEndDrain?: boolean } & Cancellable): Promise<void> {
     const { timedOut } = await this.#wait<{ readonly timedOut: boolean }>(
       options.signal,
       (nowMs, settled) => {
         const before = this.localMember.tags;
         this.#core.setTags(tags, nowMs, settled);
-        if (options.mayEndDrain !== true) warnOfEndedDrain(before, plainTags("tags", tags));
+        if (options.mayEndDrain !== true) warnOfEndedDrain(before, tags);
       },
     );
     if (timedOut) throw new SerfError("broadcast-timeout", "timeout waiting for update broadcast");
-  }
-
-  async updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
-    checkOptions("updateTags", change, { set: argumentKinds.record, deleted: argumentKinds.texts });
-    if (change.set === undefined && change.deleted === undefined) {
-      throw new TypeError("updateTags has no change: give { set: tags } or { deleted: names }");
-    }
-    const { deleted = [], set = {} } = change;
-    const kept = Object.entries(this.localMember.tags).filter(([tag]) => !deleted.includes(tag));
-    const tags = { ...Object.fromEntries(kept), ...plainTags("set", set) };
-    checkOptions("updateTags", options, { signal });
-    await this.setTags(tags, { ...options, mayEndDrain: true });
   }
 
   userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {
@@ -367,15 +364,4 @@ export class LiveSerf implements LocalSerf {
 
 function closedError(): SerfError {
   return new SerfError("not-alive", "this member is shut down: start another one");
-}
-
-/** A program that sets its usual tags again may not think of a drain. Traffic then returns too early. */
-function warnOfEndedDrain(before: Tags, after: Tags): void {
-  const ended = Object.keys(before).find((tag) => isDrainTag(tag) && !Object.hasOwn(after, tag));
-  if (ended === undefined) return;
-  process.emitWarning(
-    `setTags has ended a drain, because it has removed the tag ${JSON.stringify(ended)}: ` +
-      "change single tags with updateTags, or give the option mayEndDrain",
-    { code: "DRAIN_ENDED" },
-  );
 }

@@ -1,9 +1,12 @@
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
-import { describe, expect, it } from "vitest";
+import { connect } from "node:net";
+import { afterEach, describe, expect, it, vi } from "vitest";
 import { announceService, startSerf } from "@x/serf/node";
 import { decodeDocument, DOCUMENT_QUERY, DOCUMENT_TAG, instancesOf } from "@x/serf/services";
 import { createTestNetwork } from "@x/serf/testing";
+
+afterEach(() => void vi.restoreAllMocks());
 
 describe("announceService", () => {
   it("announces, and stops in the order: drain, wait, leave, close", async () => {
@@ -34,9 +37,6 @@ describe("announceService", () => {
     expect(decodeDocument(payload.subarray(payload.indexOf(10) + 1))).toMatchObject([
       { service: "web", port: 8080, serviceTags: ["v2"], meta },
     ]);
-    await expect(announceService(web, { name: "admin", port: 81 })).rejects.toThrow(
-      "second service",
-    );
   });
 
   it("takes the port of a server, and lets its requests end", async () => {
@@ -64,5 +64,111 @@ describe("announceService", () => {
     await serf.close();
 
     await Promise.all([stop(), expect(answer).rejects.toThrow("fetch failed")]);
+  });
+
+  it("closes a WebSocket after `finishMs`, and not before", async () => {
+    await using network = createTestNetwork();
+    const [serf] = await network.startCluster(["web-1"]);
+    const server = createServer().listen(0, "::1");
+    await once(server, "listening");
+    const { port } = server.address() as { port: number };
+    const options = { name: "web", server, address: "::1", drainMs: 0, finishMs: 1_000 };
+    const stop = await network.until(announceService(serf, options));
+    const client = connect(port, "::1").resume();
+    client.write(
+      "GET / HTTP/1.1\r\nHost: web\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n",
+    );
+    const [, socket] = await once(server, "upgrade");
+    const closed = once(client, "close");
+
+    const stopped = stop();
+    await network.advance(900);
+    expect([server.listening, socket.destroyed]).toEqual([false, false]);
+    await network.until(stopped);
+
+    expect(socket.destroyed).toBe(true);
+    await closed;
+  });
+
+  it("keeps the member until every server that stops has finished", async () => {
+    const serf = await startSerf({ name: "web-1", bind: "127.0.0.1:0", leavePropagateDelayMs: 0 });
+    const [idle, busy] = [
+      createServer().listen(0, "127.0.0.1"),
+      createServer().listen(0, "127.0.0.1"),
+    ];
+    const stops = [
+      await announceService(serf, { name: "admin", server: idle, drainMs: 0 }),
+      await announceService(serf, { name: "web", server: busy, drainMs: 0 }),
+    ];
+    const answer = fetch(`http://127.0.0.1:${instancesOf(serf.localMember)[1]?.port}/`);
+    const [, response] = (await once(busy, "request")) as [unknown, ServerResponse];
+
+    const stopped = Promise.all(stops.map((stop) => stop()));
+    await expect.poll(() => idle.listening || busy.listening).toBe(false);
+    expect(serf.state).toBe("alive");
+    response.end("done");
+    await stopped;
+
+    expect([await (await answer).text(), serf.state]).toEqual(["done", "shutdown"]);
+  });
+
+  it.each<[string, string, object, boolean]>([
+    ["127.0.0.1", "10.0.1.185", {}, true],
+    ["::1", "[fd00::185]", {}, true],
+    ["127.0.0.1", "127.0.0.2", {}, true],
+    ["127.0.0.1", "127.0.0.1", { address: "web-1.internal" }, true],
+    ["::1", "127.0.0.1", {}, false],
+    ["127.0.0.1", "10.0.1.185", { address: "127.0.0.1" }, false],
+    ["127.0.0.1", "10.0.1.185", { port: 443 }, false],
+    ["::", "10.0.1.185", {}, false],
+  ])(
+    "of a server at %s on a member at %s with %j, warns: %s",
+    async (host, advertise, more, isWarned) => {
+      const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+      await using network = createTestNetwork();
+      const serf = await network.start({ name: "web-1", advertise });
+      await using server = createServer().listen(0, host);
+
+      await announceService(serf, { name: "web", server, ...more });
+
+      expect(warned.mock.calls).toEqual(
+        isWarned
+          ? [[expect.stringContaining("give listen the host"), { code: "SERVER_UNREACHABLE" }]]
+          : [],
+      );
+    },
+  );
+
+  it.each<[object, string]>([
+    [{ check: { http: "/health" } }, "check is of type Object: give a function"],
+    [{ checks: [], fail_open: true }, "cannot do checks, fail_open"],
+    [{ state: "down" }, 'state is "down"'],
+    [{ check: () => true, checkIntervalMs: 0 }, "checkIntervalMs is 0"],
+    [{ checkTimeoutMs: 50 }, "need the option check"],
+    [{ server: { listen() {} } }, "app.server"],
+    [{ port: 70_000 }, "port"],
+  ])("refuses %j", async (more, message) => {
+    await using network = createTestNetwork();
+    const serf = await network.start({ name: "web-1" });
+
+    await expect(announceService(serf, { name: "web", port: 80, ...more })).rejects.toThrow(
+      message,
+    );
+
+    expect(serf.localMember.tags).toEqual({});
+  });
+
+  it("names the options that it does not use", async () => {
+    const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+    await using network = createTestNetwork();
+    const serf = await network.start({ name: "web-1" });
+    const settings = { name: "web", port: 80, logLevel: "debug" };
+
+    await network.until(announceService(serf, settings));
+
+    expect(warned.mock.calls.map(([text]) => text)).toEqual([
+      expect.stringContaining("does not use logLevel"),
+    ]);
+    expect(serf.localMember.tags).toEqual({ "service.web": "80:passing" });
   });
 });

@@ -18,6 +18,11 @@ export class RecentDocuments {
     if (this.#documents.size > KEPT_COUNT) this.#documents.delete(oldest);
   }
 
+  /** Whether the member has announced the document with this hash lately. */
+  has(hash: string): boolean {
+    return this.#documents.has(hash);
+  }
+
   /** @returns `undefined` if the question is about another document. */
   answer(question: Uint8Array, byteLimit: number): Uint8Array | undefined {
     const document = this.#documents.get(askedHash(question));

@@ -28,6 +28,7 @@ import type {
   QueryOptions,
   RunningQuery,
 } from "../running-serf.ts";
+import { replacedTags, updatedTags } from "../tag-changes.ts";
 import {
   type BegunQuery,
   type MemberList,
@@ -127,12 +128,14 @@ export class ThreadSerf implements LocalSerf {
     return this.#thread.request("member.forceLeave", [name], options);
   }
 
-  setTags(tags: TagsInput, options: Cancellable = {}): Promise<void> {
-    return this.#thread.request("member.setTags", [tags], options);
+  async setTags(tags: TagsInput, options: Cancellable = {}): Promise<void> {
+    await this.#thread.request("member.setTags", [replacedTags(this, tags)], options);
   }
 
-  updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
-    return this.#thread.request("member.updateTags", [change], options);
+  async updateTags(change: Partial<TagChange>, options: Cancellable = {}): Promise<void> {
+    checkOptions("updateTags", options, { signal });
+    const setting = { ...options, mayEndDrain: true };
+    await this.#thread.request("member.setTags", [updatedTags(this, change)], setting);
   }
 
   userEvent(name: string, payload?: Payload, options: { coalesce?: boolean } = {}): void {

@@ -1,0 +1,107 @@
+/** The options of `announceService`. */
+import type { Server } from "node:net";
+import { type CheckState, isCheckState } from "@x/services/internal";
+import {
+  type ArgumentKind,
+  argumentKinds,
+  checkArgument,
+  checkOptions,
+} from "../../core/arguments.ts";
+import type { Tags } from "../../member.ts";
+
+/** A service, with the keys of an agent's configuration, its health, and how it stops. */
+export interface AnnounceServiceOptions {
+  readonly name: string;
+  /**
+   * A server of `node:http`, `node:net` or the like, on which `listen` was called. It is announced with its
+   * port as soon as it listens, and closed when the service stops.
+   */
+  readonly server?: Server;
+  /** Default: that of `server`. */
+  readonly port?: number;
+  /** Unique on its member. Default: the name. */
+  readonly id?: string;
+  /** Default: the member's. */
+  readonly address?: string;
+  readonly tags?: readonly string[];
+  readonly meta?: Tags;
+  readonly weight?: number;
+  /**
+   * Finds out whether the service works. It may be async, and may return `passing`, `warning` or `critical`.
+   * It fails if it throws, takes too long, or returns `false`, `null`, 0 or empty text. Anything else passes.
+   * The first result counts at once; after that, two in a row change the state.
+   */
+  readonly check?: (signal: AbortSignal) => unknown;
+  /** The pause between two runs of `check`. Default 1,000. */
+  readonly checkIntervalMs?: number;
+  /** How long a run may take before its signal aborts. Default 1,000. */
+  readonly checkTimeoutMs?: number;
+  /** The state until `setServiceState` changes it. If `check` finds a worse one, that counts. Default `passing`. */
+  readonly state?: CheckState;
+  /** How long clients get to notice the drain. Default 1,500: `followShards` needs up to a second. */
+  readonly drainMs?: number;
+  /** How long the requests and WebSockets of `server` then get to end. Default 10,000. */
+  readonly finishMs?: number;
+}
+
+const { callback, number, record, text, texts } = argumentKinds;
+
+/** The states that a program can set. */
+export const stateKind: ArgumentKind = {
+  expected: '"passing", "warning" or "critical"',
+  accepts: isCheckState,
+};
+
+const PERIOD: ArgumentKind = {
+  expected: "a finite number of milliseconds above 0",
+  accepts: (value) => Number.isFinite(value) && Number(value) > 0,
+};
+
+const KINDS: Readonly<Record<keyof AnnounceServiceOptions, ArgumentKind>> = {
+  name: text,
+  server: {
+    expected: "a server of node:http or node:net, such as app.server of Fastify",
+    accepts: (value) => ["address", "on"].every((key) => callback.accepts(Object(value)[key])),
+  },
+  port: number,
+  id: text,
+  address: text,
+  tags: texts,
+  meta: record,
+  weight: number,
+  check: { ...callback, expected: "a function; only an agent runs other kinds of checks" },
+  checkIntervalMs: PERIOD,
+  checkTimeoutMs: PERIOD,
+  state: stateKind,
+  drainMs: number,
+  finishMs: number,
+};
+
+/** Keys of an agent's or of Consul's instances that say who gets traffic, and where. */
+const REFUSED = /^(checks|health_?check|weights|fail_?open|tagged_?addresses|socket_?path)$/i;
+
+/**
+ * Any other unknown option gets a warning, since programs pass one object to several calls.
+ *
+ * @throws {TypeError} naming an option that has another type, or that asks for what a program cannot announce.
+ */
+export function checkAnnounceOptions(options: AnnounceServiceOptions): void {
+  checkArgument('argument "options" of announceService', options, record);
+  const entries = Object.entries(options).filter(([, value]) => value !== undefined);
+  const known = entries.filter(([name]) => Object.hasOwn(KINDS, name));
+  checkOptions("announceService", Object.fromEntries(known), KINDS);
+  checkArgument("name", options.name, text);
+  if (options.check === undefined && (options.checkIntervalMs ?? options.checkTimeoutMs)) {
+    throw new TypeError("checkIntervalMs and checkTimeoutMs need the option check");
+  }
+  const unknown = entries.flatMap(([name]) => (Object.hasOwn(KINDS, name) ? [] : name));
+  if (unknown.length === 0) return;
+  const advice = `It takes ${Object.keys(KINDS).join(", ")}`;
+  const refused = unknown.filter((name) => REFUSED.test(name));
+  if (refused.length > 0) {
+    throw new TypeError(`announceService cannot do ${refused.join(", ")}. ${advice}`);
+  }
+  process.emitWarning(`announceService does not use ${unknown.join(", ")}. ${advice}`, {
+    code: "UNKNOWN_OPTION",
+  });
+}

@@ -1,0 +1,48 @@
+/** What `setTags` and `updateTags` make of a member's tags, in whichever thread the member runs. */
+import { isDrainTag, type TagChange, tagsWhere } from "@x/services/internal";
+import { argumentKinds, checkOptions, plainTags, type TagsInput } from "../core/arguments.ts";
+import type { Tags } from "../member.ts";
+import type { RunningSerf } from "./running-serf.ts";
+
+/**
+ * Adds the tags of a member's services to those that its program wants.
+ *
+ * @param deleted - the tags that the program has deleted by their names.
+ */
+export type TagKeeper = (wanted: Tags, deleted: readonly string[]) => Tags;
+
+const keepers = new WeakMap<RunningSerf, TagKeeper>();
+
+/** From now on, every change of the member's tags passes through the keeper. */
+export function keepTags(serf: RunningSerf, keeper: TagKeeper): void {
+  keepers.set(serf, keeper);
+}
+
+/** The tags after `setTags`. @throws as that. */
+export function replacedTags(serf: RunningSerf, tags: TagsInput): Tags {
+  const wanted = plainTags("tags", tags);
+  return keepers.get(serf)?.(wanted, []) ?? wanted;
+}
+
+/** The tags after `updateTags`. @throws as that. */
+export function updatedTags(serf: RunningSerf, change: Partial<TagChange>): Tags {
+  checkOptions("updateTags", change, { set: argumentKinds.record, deleted: argumentKinds.texts });
+  if (change.set === undefined && change.deleted === undefined) {
+    throw new TypeError("updateTags has no change: give { set: tags } or { deleted: names }");
+  }
+  const { deleted = [], set = {} } = change;
+  const kept = tagsWhere(serf.localMember.tags, (tag) => !deleted.includes(tag));
+  const wanted = { ...kept, ...plainTags("set", set) };
+  return keepers.get(serf)?.(wanted, deleted) ?? wanted;
+}
+
+/** A program that sets its usual tags again may not think of a drain. Traffic then returns too early. */
+export function warnOfEndedDrain(before: Tags, after: Tags): void {
+  const ended = Object.keys(before).find((tag) => isDrainTag(tag) && !Object.hasOwn(after, tag));
+  if (ended === undefined) return;
+  process.emitWarning(
+    `setTags has ended a drain, because it has removed the tag ${JSON.stringify(ended)}: ` +
+      "change single tags with updateTags, or give the option mayEndDrain",
+    { code: "DRAIN_ENDED" },
+  );
+}

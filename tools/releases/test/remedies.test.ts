@@ -1,0 +1,40 @@
+/** The remedies of docs/upgrading.md for programs of e206de5. The compiler checks this file too. */
+import type { SerfEvent } from "@x/serf";
+import { type StartedSerf, startSerf } from "@x/serf/node";
+import { instancesOf, type ServiceInstance } from "@x/serf/services";
+import { defineQuery, type TypedQuery } from "@x/serf/typed";
+import { expect, expectTypeOf, it } from "vitest";
+
+it("a replacer gets the bigint and the bytes of a copied event", async () => {
+  const replacer = (_: string, value: unknown): unknown => {
+    if (value instanceof Uint8Array) return Buffer.from(value).toString("hex");
+    return typeof value === "bigint" ? Number(value) : value;
+  };
+  const events: SerfEvent[] = [];
+  const onEvent = (event: SerfEvent) => event.kind === "user" && events.push(event);
+  await using serf = await startSerf({ name: "web-1", bind: "127.0.0.1:0", onEvent });
+  serf.userEvent("deploy", "v1");
+  await expect.poll(() => events).toHaveLength(1);
+  const [event] = events;
+
+  const printed = [event, { ...event }].map((each) => JSON.parse(JSON.stringify(each, replacer)));
+
+  expect(printed).toMatchObject([
+    { lamportTime: expect.any(String), payload: "v1" },
+    { lamportTime: expect.any(Number), payload: "7631" },
+  ]);
+});
+
+it("the earlier types take today's results, and stand-ins that those results would not", () => {
+  const { name, ask, answer } = defineQuery<null, number>("load");
+  const standIn: TypedQuery<null, number> = { name, ask, answer };
+  type Started = Awaited<ReturnType<typeof startSerf>>;
+  type Listed = ReturnType<typeof instancesOf>[number];
+
+  expectTypeOf(defineQuery<null, number>("load")).toExtend<typeof standIn>();
+  expectTypeOf(standIn).not.toExtend<ReturnType<typeof defineQuery<null, number>>>();
+  expectTypeOf<Started>().toExtend<StartedSerf>();
+  expectTypeOf<StartedSerf>().not.toExtend<Started>();
+  expectTypeOf<Listed>().toExtend<ServiceInstance>();
+  expectTypeOf<ServiceInstance>().not.toExtend<Listed>();
+});
