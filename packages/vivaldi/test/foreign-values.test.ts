@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import {
   areCompatible,
+  type Coordinate,
   CoordinateClient,
   defaultVivaldiOptions,
   isFiniteCoordinate,
@@ -13,7 +14,7 @@ describe.each([
   ["default", defaultVivaldiOptions],
   ["reference", referenceVivaldiOptions],
 ])("with the %s options", (_, options) => {
-  it.each<[any, string]>([
+  it.each<[unknown, string]>([
     [null, "dimension-mismatch"],
     [undefined, "dimension-mismatch"],
     [{}, "dimension-mismatch"],
@@ -27,7 +28,8 @@ describe.each([
     [{ ...valid, error: null }, "not-finite"],
     [{ ...valid, height: "0.001" }, "not-finite"],
     [{ ...valid, adjustment: { valueOf: 1, toString: 1 } }, "not-finite"],
-  ])("%j is refused, and changes nothing", (sent, reason) => {
+  ])("%j is refused, and changes nothing", (value, reason) => {
+    const sent = value as Coordinate;
     const client = new CoordinateClient(options);
     const before = client.coordinate;
 

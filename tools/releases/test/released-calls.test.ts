@@ -115,15 +115,21 @@ describe("an object with more keys than a call knows", () => {
     });
 
     it("gets no warning for the keys of other things, or if the member has a key", async () => {
-      await (await start({ ...settings, ...{ apiKey: "x", host: "db-1" } })).close();
-      await (await start({ ...settings, ...{ secret: "x" }, encryptKey })).close();
+      for (const more of [
+        { apiKey: "x", host: "db-1" },
+        { secret: "x", encryptKey },
+      ]) {
+        await (await start({ ...settings, ...more })).close();
+      }
 
       expect(warnings).toEqual([]);
     });
   });
 
   it("gets a warning from a member of SWIM, which reads no file of keys", async () => {
-    await (await startSwim({ ...settings, ...{ keyringPath: "keys.json" } })).close();
+    const ofSerf = { ...settings, keyringPath: "keys.json" };
+
+    await (await startSwim(ofSerf)).close();
 
     expect(warnings).toEqual([expect.stringContaining("runs unencrypted")]);
   });

@@ -1,7 +1,7 @@
 /** The remedies of docs/upgrading.md for programs of e206de5. The compiler checks this file too. */
 import type { SerfEvent } from "@x/serf";
 import { type StartedSerf, startSerf } from "@x/serf/node";
-import { instancesOf, type ServiceInstance } from "@x/serf/services";
+import type { instancesOf, ServiceInstance } from "@x/serf/services";
 import { defineQuery, type TypedQuery } from "@x/serf/typed";
 import { expect, expectTypeOf, it } from "vitest";
 
@@ -26,13 +26,12 @@ it("a replacer gets the bigint and the bytes of a copied event", async () => {
 });
 
 it("the earlier types take today's results, and stand-ins that those results would not", () => {
-  const { name, ask, answer } = defineQuery<null, number>("load");
-  const standIn: TypedQuery<null, number> = { name, ask, answer };
+  const load = defineQuery<null, number>("load");
   type Started = Awaited<ReturnType<typeof startSerf>>;
   type Listed = ReturnType<typeof instancesOf>[number];
 
-  expectTypeOf(defineQuery<null, number>("load")).toExtend<typeof standIn>();
-  expectTypeOf(standIn).not.toExtend<ReturnType<typeof defineQuery<null, number>>>();
+  expectTypeOf(load).toExtend<TypedQuery<null, number>>();
+  expectTypeOf<TypedQuery<null, number>>().not.toExtend<typeof load>();
   expectTypeOf<Started>().toExtend<StartedSerf>();
   expectTypeOf<StartedSerf>().not.toExtend<Started>();
   expectTypeOf<Listed>().toExtend<ServiceInstance>();

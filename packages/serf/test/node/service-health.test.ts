@@ -30,7 +30,7 @@ async function cluster() {
     announce: (options: Partial<AnnounceServiceOptions> = {}) =>
       network.until(announceService(serf, { name: "web", port: 80, ...options })),
     /** What another member sees after this time. */
-    async seenAfter(waitMs: number, name = "web") {
+    seenAfter: async (waitMs: number, name = "web") => {
       await network.advance(waitMs);
       return services
         .service(name)
