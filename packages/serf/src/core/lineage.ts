@@ -46,8 +46,11 @@ export class Lineage {
     return { cluster: this.cluster, isNew: this.isNew && role === "request", unions };
   }
 
-  /** @param metMs - both members have been in one cluster since then, which plain members cannot have told them. */
-  meet(other: LineageReport, metMs: number, nowMs: number): Meeting {
+  /**
+   * @param metMs - the date of the union, if neither lineage has one.
+   * @param provenMs - both members are known to have been in one cluster then, whatever their lineages say.
+   */
+  meet(other: LineageReport, metMs: number, nowMs: number, provenMs: number = Infinity): Meeting {
     const { isNew } = this;
     this.isNew = false;
     if (other.isNew) return "nothing";
@@ -58,9 +61,9 @@ export class Lineage {
       return "adopted";
     }
     const unitedMs = this.#unitedMs(theirs);
+    const dateMs = Math.min(provenMs, unitedMs === Infinity ? metMs : unitedMs);
     for (const [cluster, ms] of theirs) {
-      const sinceMs = Math.max(ms, unitedMs === Infinity ? metMs : unitedMs);
-      this.#note(cluster, Math.min(sinceMs, this.#unions.get(cluster) ?? Infinity));
+      this.#note(cluster, Math.min(Math.max(ms, dateMs), this.#unions.get(cluster) ?? Infinity));
     }
     const isRenamed = other.cluster < this.cluster;
     if (isRenamed) this.cluster = other.cluster;

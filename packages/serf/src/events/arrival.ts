@@ -8,6 +8,7 @@
  * and its snapshot keeps the old cluster: with the new one, a restart would take the other side's past for its own.
  */
 import type { Meeting } from "../core/lineage.ts";
+import { nameHash } from "../core/random-id.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { PushPullStateMessage } from "../wire/message.ts";
@@ -18,6 +19,7 @@ export const SETTLE_MS = 30_000;
 
 /** What is known about the member whose lineage has come. */
 export interface Acquaintance {
+  readonly name: string;
   /** Since when both have listed each other, and so have been in one cluster. */
   readonly sinceMs: number;
   /** Whether it also names all its runs, as the answer to a join does. */
@@ -36,6 +38,8 @@ export class Arrival {
   #isBack = false;
   /** When it last heard of a cluster whose runs it may not know; `undefined` if it is settled. */
   #unsettledMs: number | undefined;
+  /** The `nameHash` of the members that a plain seed has named, until this member has spoken with them. */
+  readonly #fellows = new Set<number>();
 
   constructor(context: SerfContext) {
     this.#context = context;
@@ -46,6 +50,12 @@ export class Arrival {
     const { environment, firstMeeting, nowMs } = this.#context;
     const isRestart = this.#isBack || environment.recovered?.cluster !== undefined;
     return isRestart ? -Infinity : (firstMeeting.atMs ?? nowMs);
+  }
+
+  /** From when on the events of any cluster are meant for it, as far as it knows now. */
+  sinceMs(cluster: number): number {
+    const { lineage, nowMs } = this.#context;
+    return Math.max(this.atMs, lineage.sinceMs(cluster) ?? nowMs);
   }
 
   /** The members of a cluster had seen no event with this or a later time when this member arrived there. */
@@ -106,11 +116,21 @@ export class Arrival {
     if (this.#time > 0n) this.#context.environment.snapshot?.recordArrival?.(this.#time - 1n);
   }
 
+  /**
+   * Takes the first state, if a plain member has written it. That cannot name its cluster, so during a cut this member
+   * may take a new id. But the state names the members, also those out of reach, and to meet one is no merger.
+   */
+  noteFellows({ leftMembers, statusTimes }: PushPullStateMessage): void {
+    for (const [name] of statusTimes ?? []) this.#fellows.add(nameHash(name));
+    for (const name of leftMembers ?? []) this.#fellows.delete(nameHash(name));
+  }
+
   /** Takes the lineage of another member. */
-  meet(other: LineageReport, { namesRuns, sinceMs }: Acquaintance, nowMs: number): Meeting {
+  meet(other: LineageReport, { name, namesRuns, sinceMs }: Acquaintance, nowMs: number): Meeting {
     const { clocks, environment, lineage } = this.#context;
     const knewAll = lineage.covers(other);
-    const meeting = lineage.meet(other, sinceMs, nowMs);
+    const provenMs = this.#fellows.delete(nameHash(name)) ? this.atMs : Infinity;
+    const meeting = lineage.meet(other, sinceMs, nowMs, provenMs);
     const isToldAll =
       meeting === "adopted" && namesRuns && other.unions.every(({ ageMs }) => ageMs > SETTLE_MS);
     if (!knewAll && !isToldAll) this.#unsettledMs = nowMs;

@@ -34,7 +34,7 @@ export function whereToBegin(run: Run, word: Word, member: Beginner): Beginning 
       if (word.event.serial?.number !== 1 || mayBeOlder(word.event, member)) return undefined;
       return { state: "following", number: 1, isVague: false };
     case "report": {
-      const { beganAgeMs, begin, end, isVague, lastAgeMs, lastTime } = word.report;
+      const { beganAgeMs, begin, end, isVague, lastAgeMs, lastTime, pastAgeMs } = word.report;
       const savedTime = arrival.savedTimeFor(nowMs - beganAgeMs);
       const isSaved = savedTime !== undefined && lastTime > 0n && lastTime <= savedTime;
       const isOver = endedBefore(word.report, arrival);
@@ -42,12 +42,14 @@ export function whereToBegin(run: Run, word: Word, member: Beginner): Beginning 
       if (isOver && !isSaved && begin < end && lastAgeMs <= LISTED_MS) return undefined;
       if (isSaved || isOver) return { state: "following", number: end, isVague: false };
       if (savedTime !== undefined) return { state: "resuming", number: begin, isVague: false };
-      return { state: "following", number: begin, isVague };
+      return { state: "following", number: begin, isVague, pastMs: nowMs - pastAgeMs };
     }
     case "silence": {
       const isVague = run
         .waiting()
-        .some(({ isOld, serial }) => !isOld && (serial?.number ?? 0) >= run.oldEnd);
+        .some(
+          ({ plainCopy, serial }) => plainCopy !== "old" && (serial?.number ?? 0) >= run.oldEnd,
+        );
       return { state: "unanswered", number: run.end, isVague };
     }
   }

@@ -36,8 +36,8 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" |
   receivedMs: number;
   /** Whether the user gets this copy: not if it is old, or has come as a plain copy before. */
   isShown: boolean;
-  /** Whether it is known to be from before this member's time: the answer to its join had a plain copy. */
-  isOld: boolean;
+  /** What a plain copy has shown, if one has come: that it is from before this member's time, or that it is not. */
+  plainCopy: "old" | "new" | undefined;
   /** Whether it was queued for gossip. */
   isForwarded: boolean;
 }
@@ -129,7 +129,7 @@ export function loggedEvent(message: UserEventMessage, receivedMs: number): Logg
     bytes: eventBytes(message),
     receivedMs,
     isShown: true,
-    isOld: false,
+    plainCopy: undefined,
     isForwarded: false,
   };
 }

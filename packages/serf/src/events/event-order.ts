@@ -78,10 +78,23 @@ export class EventOrder {
     this.giveUp(run, Math.min(report.gone, run.end), nowMs);
   }
 
-  /** Nobody has said where this member begins in the run. */
+  /** Nobody has said where this member begins in the run. What a plain member has passed on too counts as plain. */
   stopAsking(run: Run, nowMs: number): void {
+    for (const event of run.waiting()) {
+      if (event.plainCopy === "new") this.#release({ ...event, serial: undefined }, nowMs);
+    }
     this.#begin(run, { kind: "silence" }, nowMs);
     this.#advance(run, nowMs);
+  }
+
+  /**
+   * Two members that have both missed a merger take their own meeting for it, and learn the true date later. The
+   * events between the two dates were no past of another cluster. They are lost, and nobody has counted them.
+   */
+  reviewPast(nowMs: number): void {
+    for (const run of this.#runs.listed(nowMs)) {
+      if (run.disownPast(this.#arrival.sinceMs(run.home))) this.#lose(0, true, nowMs);
+    }
   }
 
   /** Stops waiting for the events before this number. */

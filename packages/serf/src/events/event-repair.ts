@@ -131,7 +131,7 @@ export class EventRepair {
     setBounded(this.#partners, partner.name, true, PARTNER_LIMIT);
     if (message.kind === "summary") return this.#compare(message, partner, nowMs);
     const sinceMs = this.#context.registry.find(partner.name)?.metMs ?? nowMs;
-    this.meet(message.lineage, { sinceMs, namesRuns: false }, nowMs);
+    this.meet(message.lineage, { name: partner.name, sinceMs, namesRuns: false }, nowMs);
     if (message.kind === "answer") return this.#takeReports(message, nowMs);
     if (nowMs < this.#budget.paidMs(partner.name)) return;
     const bytes = this.#send(partner, this.#answerTo(message, nowMs), nowMs);
@@ -215,18 +215,18 @@ export class EventRepair {
     const names = new Map(
       this.#context.registry.entries().map(({ name }) => [nameHash(name), name]),
     );
-    let askedCount = 0;
-    return runs.filter((run) => {
+    const unasked: Run[] = [];
+    for (const [index, run] of runs.entries()) {
       const name = run.sender === undefined ? undefined : names.get(run.sender);
       const sender = name === undefined ? undefined : this.#living(name);
-      if (sender === undefined || askedCount === SENDER_LIMIT) return true;
-      askedCount += 1;
-      this.#ask(sender, { unknown: [run] }, nowMs);
-      return false;
-    });
+      if (sender === undefined || index - unasked.length === SENDER_LIMIT) unasked.push(run);
+      else this.#ask(sender, { unknown: [run] }, nowMs);
+    }
+    return unasked;
   }
 
   #compare({ cluster, salt, sums }: SummaryMessage, partner: SwimMember, nowMs: number): void {
+    this.#order.reviewPast(nowMs);
     let buckets = 0;
     for (const [index, byte] of this.#runs.sums(salt, nowMs).entries()) {
       if (byte !== sums[index]) buckets |= 1 << (index >> 1);

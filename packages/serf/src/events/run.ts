@@ -32,6 +32,8 @@ export interface Beginning {
   readonly number: number;
   /** Whether it may have missed earlier events, of which nobody knows the number. */
   readonly isVague: boolean;
+  /** If a date has decided it: when the event before this number came. */
+  readonly pastMs?: number;
 }
 
 /** What this member knows of one run. */
@@ -54,6 +56,8 @@ export class Run {
   #unknownMs = -Infinity;
   /** The same for the early ones among them. */
   #earlyMs = -Infinity;
+  /** When the event before `first` came, if a date has made it old. */
+  #pastMs = -Infinity;
   #oldEnd = 0;
   /** Whether it stands for further runs that we have missed altogether. */
   #isVague = false;
@@ -155,7 +159,9 @@ export class Run {
     const isWhole = this.#beganMs >= sinceMs;
     let begin = isWhole ? 1 : sinceMs > this.#lastMs ? this.#end : this.#next;
     while ((this.#events.get(begin - 1)?.receivedMs ?? -Infinity) > sinceMs) begin -= 1;
-    const isUnknown = begin > 1 && !this.#events.has(begin - 1) && this.#unknownMs > sinceMs;
+    const past = this.#events.get(begin - 1);
+    const isUnknown = begin > 1 && past === undefined && this.#unknownMs > sinceMs;
+    const pastMs = begin === this.#end ? this.#lastMs : (past?.receivedMs ?? this.#unknownMs);
     return {
       id: this.id,
       home: this.#home,
@@ -168,6 +174,7 @@ export class Run {
       lastAgeMs: nowMs - this.#lastMs,
       lastTime: this.#lastTime,
       isVague: isUnknown || (isWhole && this.#isVague),
+      pastAgeMs: begin === 1 || isUnknown ? Infinity : nowMs - pastMs,
     };
   }
 
@@ -207,10 +214,13 @@ export class Run {
   }
 
   /** Ends the state `asking`. The events before the beginning are old, however late they have come. */
-  begin({ isVague, number, state }: Beginning): void {
+  begin({ isVague, number, pastMs = -Infinity, state }: Beginning): void {
     this.#state = state;
     this.#first = this.#next = Math.max(1, Math.min(number, this.#end));
-    if (this.#next > 1) this.#unknownMs = this.#lastMs;
+    if (this.#next > 1) {
+      this.#pastMs = pastMs;
+      this.#unknownMs = pastMs > -Infinity ? pastMs : this.#lastMs;
+    }
     this.#isVague = isVague && this.#next === 1;
     for (const old of this.#waiting) {
       if (old >= this.#next) break;
@@ -219,6 +229,13 @@ export class Run {
       this.#events.delete(old);
     }
     this.#waiting.dropBelow(this.#next);
+  }
+
+  /** @returns whether it was begun too late for a member that gets its events since this moment. It says so once. */
+  disownPast(sinceMs: number): boolean {
+    if (this.#pastMs <= sinceMs) return false;
+    this.#pastMs = -Infinity;
+    return true;
   }
 
   /** Ends the state `resuming`. */

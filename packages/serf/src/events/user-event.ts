@@ -162,13 +162,13 @@ export class UserEvents {
     const event = loggedEvent({ ...message, serial }, nowMs - ageMs);
     const twin = this.log.twinOf(event);
     if (serial === undefined) {
-      const isTooEarly = way !== "old" && lamportTime < this.log.minimumTime;
-      if (twin !== undefined || isTooEarly) return twin;
+      if (way !== "old" && lamportTime < this.log.minimumTime) return twin;
+      (twin ?? event).plainCopy ??= way === "old" ? "old" : "new";
+      if (twin !== undefined) return twin;
       if (lamportTime < this.log.forgottenBelow) return this.#refuse(message, way);
-      event.isOld = way === "old";
-      event.isShown = !event.isOld;
+      event.isShown = way !== "old";
     } else if (twin !== undefined && twin.serial === undefined) {
-      event.isOld = twin.isOld;
+      event.plainCopy = twin.plainCopy;
       event.isShown = !twin.isShown;
     }
     this.log.add(event, nowMs);

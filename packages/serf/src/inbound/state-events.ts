@@ -110,9 +110,12 @@ export class StateEvents {
 
   #begin(state: PushPullStateMessage, { oldEvents }: StateCircumstances, nowMs: number): void {
     const { firstMeeting, lineage } = this.#context;
-    const { own, runs } = this.#events;
-    // Our other members notice this one by its summaries.
-    if (state.standing === undefined && lineage.isNew) runs.changedMs = nowMs;
+    const { arrival, own, runs } = this.#events;
+    if (state.standing === undefined && lineage.isNew) {
+      arrival.noteFellows(state);
+      // Our other members notice this one by its summaries.
+      runs.changedMs = nowMs;
+    }
     const isOwnCluster =
       oldEvents === undefined || firstMeeting.isAwaited || this.#listsSelf(state);
     if (isOwnCluster) own.resend(nowMs);
@@ -135,7 +138,7 @@ export class StateEvents {
     const namesRuns = isFirst && !isReturn && runs !== undefined;
     return this.#events.repair.meet(
       lineage,
-      { sinceMs: isReturn ? -Infinity : metMs, namesRuns },
+      { name: summary.from, sinceMs: isReturn ? -Infinity : metMs, namesRuns },
       nowMs,
     );
   }
@@ -165,7 +168,7 @@ export class StateEvents {
     const { arrival, runs } = this.#events;
     const known = runs.find(report.id);
     if (known?.isTold === true) return report.end > known.end;
-    const sinceMs = Math.max(arrival.atMs, this.#context.lineage.sinceMs(report.home) ?? nowMs);
+    const sinceMs = arrival.sinceMs(report.home);
     return nowMs - report.lastAgeMs > sinceMs + MEETING_MS && !endedBefore(report, arrival);
   }
 

@@ -277,12 +277,13 @@ export class QueryResponder {
     if (kept === undefined || kept.repeatsLeft === 0) return;
     const ack = (message.flags & QueryFlag.ack) === 0 ? undefined : kept.ack;
     // The answer goes to the asker of the first copy, whatever address this copy contains.
-    const sent = [ack, kept.answer].filter((encoded) => {
-      if (encoded === undefined) return false;
+    let isSent = false;
+    for (const encoded of [ack, kept.answer]) {
+      if (encoded === undefined) continue;
       const send = (atMs: number): void => this.#courier.sendAgain(kept.call.asker, encoded, atMs);
-      return this.#sendWithinLimits(kept.call, encoded, send, nowMs);
-    });
-    if (sent.length === 0) return;
+      if (this.#sendWithinLimits(kept.call, encoded, send, nowMs)) isSent = true;
+    }
+    if (!isSent) return;
     kept.repeatsLeft -= 1;
     this.#context.report({ kind: "answer-repeated", id: message.id });
   }

@@ -61,6 +61,8 @@ export interface RunReport {
   readonly lastTime: LamportTime;
   /** A receiver that does not know the run has missed more events than it can count. */
   readonly isVague: boolean;
+  /** The age of the event before `begin`, if it is left out for its age. Earlier releases do not tell it. */
+  readonly pastAgeMs: number;
 }
 
 /** "My runs have these sums." */
@@ -163,6 +165,7 @@ export const runReports: Format<readonly RunReport[]> = list(
     lastAgeMs: age,
     lastTime: unsigned64,
     isVague: flag,
+    pastAgeMs: age,
   }),
   RUN_LIMIT,
   "runs",

@@ -159,7 +159,7 @@ it.each([
   const meet = (cluster: number) =>
     arrival.meet(
       { cluster, isNew: false, unions: [{ cluster, ageMs: Infinity }] },
-      { sinceMs: parts.nowMs, namesRuns: true },
+      { name: "bar", sinceMs: parts.nowMs, namesRuns: true },
       parts.nowMs,
     );
   for (const cluster of [5, 6]) meet(cluster);
@@ -215,6 +215,15 @@ describe("a run whose first event a member has not heard", () => {
       expect([parts.advance(2 * ASKING_MS).delivered, parts.losses]).toEqual([delivered, ""]);
     },
   );
+
+  it("does not take with it the events that a plain member has passed on too", () => {
+    const parts = member(event(A, 3), event(A, 4), { ...event(A, 4), serial: undefined });
+    expect(parts.delivered).toBe("");
+
+    parts.advance(ASKING_MS + 1_000).hear({ ...event(A, 4), serial: undefined });
+
+    expect([parts.delivered, parts.losses]).toEqual(["a4", "missed 1+"]);
+  });
 
   it("is no loss then if the answer to its join has listed these events", () => {
     const parts = member();

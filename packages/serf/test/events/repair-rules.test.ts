@@ -20,7 +20,7 @@ import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
 const NOTHING = { entryAgeMs: 0, buckets: 0, known: [], wanted: [], unknown: [], stamp: 0 };
-const STRANGER = { sinceMs: Infinity, namesRuns: true };
+const STRANGER = { name: "bar", sinceMs: Infinity, namesRuns: true };
 
 /** A member that has joined a minute ago, and to which `bar` has spoken. */
 class Member extends Listener {

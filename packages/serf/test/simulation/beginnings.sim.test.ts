@@ -156,6 +156,40 @@ describe("two clusters that become one", () => {
   });
 });
 
+describe("two members that have both missed a merger, and meet each other first", () => {
+  function missMerger(between: (story: Story) => void): Story {
+    const story = new Story(2).arrive("b1", "b1").arrive("b2", "b1").wait(5_000);
+    story.send("b2", "west").wait(5_000).kill("m1");
+    const cut = story.simulation.partition([["m1", "b2"]]);
+    story.wait(40_000).join("m0", "b1");
+    between(story.wait(5_000));
+    story.wait(10_000).revive("m1", "b2").wait(5_000).send("b2", "new").wait(5_000);
+    cut.heal();
+    return story.wait(150_000);
+  }
+
+  it("report a loss when they learn the true date", () => {
+    const story = missMerger((during) => during.send("b2", "between"));
+
+    expect(story.got("m1")).toBe("new -?");
+  });
+
+  it("report none if nothing was sent between the two dates", () => {
+    expect(missMerger(() => {}).got("m1")).toBe("new");
+  });
+});
+
+it("a member that was cut off during a merger reports no loss of the other side's past", () => {
+  const story = new Story(2).addTold("b").arrive("c", "b");
+  const cut = story.simulation.isolate("m1");
+  story.send("b", "old").wait(70_000).send("b", "early").wait(5_000).join("b", "m0");
+  story.wait(5_000).kill("b").kill("c").wait(100_000);
+
+  cut.heal();
+
+  expect(story.wait(150_000).got("m1")).toBe("early");
+});
+
 describe("a restart from a snapshot is no new arrival", () => {
   const WITHOUT_POSITIONS = { cluster: undefined, runs: undefined };
 
@@ -225,7 +259,22 @@ describe("a restart from a snapshot is no new arrival", () => {
 });
 
 describe("a newcomer that joins through a plain member", () => {
-  const optionsOf = (name: string) => (name === "m0" || name === "new" ? {} : PLAIN);
+  const optionsOf = (name: string) => (name === "m0" || name.startsWith("new") ? {} : PLAIN);
+
+  it.each([1, 2, 3])("catches up after a cut in which it has met another newcomer (%i)", (seed) => {
+    // So few slots leave the plain member nothing to pass on.
+    const story = new Story(2, { seed, optionsOf, options: { eventBufferSlots: 1 } });
+    const cut = story.simulation.isolate("m0");
+    story.wait(60_000).arrive("new1", "m1").arrive("new2", "m1").wait(10_000);
+    story.send("m0", "a b c").send("new1", "x y z").wait(10_000);
+
+    cut.heal();
+    story.join("m0", "new2");
+
+    story.wait(100_000);
+    const sorted = (name: string): string => story.got(name).split(" ").toSorted().join(" ");
+    expect(["m0", "new1", "new2"].map(sorted)).toEqual(Array(3).fill("a b c x y z"));
+  });
 
   it("gets the events of a sender whose Lamport time has stood still", () => {
     const story = new Story(2, { optionsOf });

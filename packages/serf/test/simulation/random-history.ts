@@ -238,9 +238,7 @@ class History {
     const again = (): void => cluster.simulation.after(2_000, () => this.#join(life, joined));
     const seeds = this.#living().filter((other) => other !== life && other.joinedMs < Infinity);
     if (seeds.length === 0) return again();
-    // Members that meet during a cut, and know of the others only through a plain member, are a cluster of their own.
-    const isWhole = this.judge.isCalm(this.#nowMs, this.#nowMs);
-    const isThroughPlain = isWhole && cluster.names.includes(PLAIN) && this.#random.chance(0.5);
+    const isThroughPlain = cluster.names.includes(PLAIN) && this.#random.chance(0.5);
     const seed = isThroughPlain ? PLAIN : this.#random.pick(seeds).name;
     const target = { endpoint: cluster.core(seed).localMember.endpoint, text: seed };
     cluster.call(life.name, (core, nowMs) =>

@@ -189,9 +189,9 @@ export class FiveSentences {
       const isGot = reader.got.has(sent);
       if (isGot && this.#isOldFor(reader, sent))
         this.#problems.push(`${title} gets old ${sent.name}`);
-      if (!this.#isDue(reader, sent) || !isWithinReach(reader, sent)) continue;
+      if (!isMeantFor(reader, sent) || !isWithinReach(reader, sent)) continue;
       this.count("deliveries that were due");
-      if (!isGot)
+      if (!isGot && !(reader.mayHaveLostMore && this.#hasMissedMerger(reader, sent)))
         this.#problems.push(`${title} lacks ${sent.name} of ${Math.round(sentMs(sent))} ms`);
     }
   }
@@ -236,7 +236,7 @@ export class FiveSentences {
     const isKnown = ({ index, sender }: Sent): boolean =>
       (!this.hasPlainMember || company.includes(sender)) &&
       company.some((other) => index <= (other.reader.lastIndex.get(sender) ?? -1));
-    const least = all.filter((sent) => this.#isDue(reader, sent) && isKnown(sent));
+    const least = all.filter((sent) => isMeantFor(reader, sent) && isKnown(sent));
     const most = all.filter((sent) => !this.#isOldFor(reader, sent));
     const equalCount = (some: readonly Sent[]): number =>
       some.filter(({ name }) => name === EQUAL).length;
@@ -256,15 +256,14 @@ export class FiveSentences {
     }
   }
 
-  /** A member that was down during a merger may first be told of it by one that has missed it too, with too late a date. */
-  #isDue(reader: Reader, sent: Sent): boolean {
+  /** Whether the reader was down during a merger and this event. Its loss may then have no number. */
+  #hasMissedMerger(reader: Reader, sent: Sent): boolean {
     const mergersMs = this.#lives.flatMap(({ island }) => island?.mergedMs ?? []);
-    const isMisdated = reader.lives.some(({ joinedMs }, index) => {
+    return reader.lives.some(({ joinedMs }, index) => {
       const downMs = reader.lives[index - 1]?.endMs ?? Infinity;
       const isInAbsence = (ms: number): boolean => downMs < ms && ms < joinedMs;
       return isInAbsence(sentMs(sent)) && mergersMs.some(isInAbsence);
     });
-    return isMeantFor(reader, sent) && !isMisdated;
   }
 
   /** A newcomer stands where its seed stands, and that may have yet to catch up. */
