@@ -152,6 +152,12 @@ export class EventRepair {
     return (this.#stampBase + Math.floor(nowMs)) % ID_SPAN;
   }
 
+  /** Whether a member of ours that has spoken to this one has failed since. */
+  get hasFailedPartner(): boolean {
+    const { registry } = this.#context;
+    return [...this.#partners.keys()].some((name) => registry.find(name)?.status === "failed");
+  }
+
   /** A living member of ours. Every other time it is the latest, which has probably told us what we lack. */
   choosePartner(): SwimMember | undefined {
     const living = [...this.#partners.keys()].flatMap((name) => this.#living(name) ?? []);

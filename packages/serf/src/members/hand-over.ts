@@ -34,7 +34,9 @@ export function handOver(
     const partner = openCount > 0 ? repair.choosePartner() : undefined;
     const isLast = registry.presentCount - registry.leaving.size <= 1;
     // A member that has just appeared may be one of ours, which has not spoken yet.
-    const mayFindPartner = isLast || nowMs - registry.lastMetMs < MEETING_MS;
+    const hasNewMember = nowMs - registry.lastMetMs < MEETING_MS;
+    // After a cut, the members that still count as alive may just not have been probed yet.
+    const mayFindPartner = isLast || hasNewMember || repair.hasFailedPartner;
     const isCutOff = mayFindPartner && (firstMeeting.isAwaited || registry.failed.size > 0);
     const unconfirmedCount = partner !== undefined || isCutOff ? openCount : 0;
     const isSent = laterCount > 0 || (laterCount === 0 && !queues.hasFreshEvents);

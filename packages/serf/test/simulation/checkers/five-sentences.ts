@@ -62,7 +62,7 @@ interface Sent {
 export class FiveSentences {
   /** What the history has put to the test. */
   readonly counts = new Map<string, number>();
-  /** A plain member may disturb the order, and passes on old events. Its copies are not counted. */
+  /** A plain member passes on old events. Its copies have no number, so a count of losses may include them. */
   hasPlainMember = false;
   #queryCount = 0;
   readonly #lives: Life[] = [];
@@ -136,7 +136,7 @@ export class FiveSentences {
     const sent = this.#byName.get(event.name);
     if (sent === undefined || event.name === EQUAL) return void (reader.equalCount += 1);
     if (reader.got.has(sent)) this.#problems.push(`${title} gets ${sent.name} twice`);
-    else if (!this.hasPlainMember && sent.index < (reader.lastIndex.get(sent.sender) ?? 0)) {
+    else if (this.#keepsOrder(nowMs) && sent.index < (reader.lastIndex.get(sent.sender) ?? 0)) {
       this.#problems.push(`${title} gets ${sent.name} after a later one`);
     }
     reader.got.add(sent);
@@ -145,10 +145,7 @@ export class FiveSentences {
   }
 
   report({ reader, title }: Life, report: SerfReport | SwimReport): void {
-    if (
-      (report.kind === "message-outdated" && !this.hasPlainMember) ||
-      report.kind === "message-rejected"
-    ) {
+    if (report.kind === "message-outdated" || report.kind === "message-rejected") {
       this.#problems.push(`${title} reports ${report.kind}`);
     }
     if (report.kind !== "events-lost" || report.cause !== "missed") return;
@@ -221,8 +218,7 @@ export class FiveSentences {
         witnesses.some(({ joinedMs }) => joinedMs <= sentMs(one) && isSentToAll(one)) &&
         [...one.holders.keys()].every((holder) => holder === life),
     );
-    // A plain member confirms nothing, so nobody notices what does not reach it.
-    if (nowhere.length > unsentCount && !this.hasPlainMember) {
+    if (nowhere.length > unsentCount) {
       this.#problems.push(
         `${title} leaves with ${nowhere.length} events, and tells of ${unsentCount}`,
       );
@@ -264,6 +260,11 @@ export class FiveSentences {
       const isInAbsence = (ms: number): boolean => downMs < ms && ms < joinedMs;
       return isInAbsence(sentMs(sent)) && mergersMs.some(isInAbsence);
     });
+  }
+
+  /** A plain member can disturb the order after a cut. */
+  #keepsOrder(nowMs: number): boolean {
+    return !this.hasPlainMember || this.isCalm(-Infinity, nowMs);
   }
 
   /** A newcomer stands where its seed stands, and that may have yet to catch up. */
