@@ -141,7 +141,9 @@ export class EventRepair {
   #takeReports({ runs, stamp }: AnswerMessage, nowMs: number): void {
     const isFresh = stamp === 0 || (this.#stamp(nowMs) - stamp + ID_SPAN) % ID_SPAN <= FRESH_MS;
     for (const report of runs) {
-      if (!isFresh && this.#runs.find(report.id)?.isTold !== true) continue;
+      // This member may have learned an earlier date since it asked. Then it asks again.
+      const isLate = !isFresh || nowMs - report.pastAgeMs > this.#arrival.sinceMs(report.home);
+      if (isLate && this.#runs.find(report.id)?.isTold !== true) continue;
       this.#order.learn(report, nowMs);
       this.#own.confirm(report, nowMs);
     }

@@ -459,3 +459,34 @@ describe("an answer", () => {
     expect(counts).toEqual([counts[0], counts[0], undefined]);
   });
 });
+
+describe("a beginning that leaves out an event for its age", () => {
+  /** Of a cluster that the member has met 10 s ago. */
+  function told(pastAgeMs: number): Member {
+    const member = new Member();
+    meetAt(member, 10_000);
+    const numbers = { begin: 3, first: 1, next: 3, end: 3, gone: 1 };
+    const times = { beganAgeMs: 50_000, lastAgeMs: pastAgeMs, lastTime: 0n, pastAgeMs };
+    return member.answered([{ id: A, home: 5, isVague: false, ...numbers, ...times }]);
+  }
+
+  function meetAt(member: Member, ageMs: number): Member {
+    const own = { cluster: member.lineage.cluster, ageMs };
+    const unions = [{ cluster: 5, ageMs: Infinity }, own];
+    member.repair.meet({ cluster: 5, isNew: false, unions }, STRANGER, member.nowMs);
+    return member.handle({ ...member.repair.summary(member.nowMs), from: "bar" }).advance(0);
+  }
+
+  it("is not taken if the member knows by now that the event was meant for it", () => {
+    expect([told(9_999).tell()?.next, told(10_000).tell()?.next]).toEqual([undefined, 3]);
+  });
+
+  it("is a loss, once, if the member learns that later", () => {
+    const member = told(20_000);
+    expect(meetAt(member, 20_000).losses).toBe("");
+
+    meetAt(member, 20_001).advance(5_000);
+
+    expect(meetAt(member, 40_000).losses).toBe("missed 1+");
+  });
+});

@@ -1,8 +1,9 @@
+import { MsgpackReader, MsgpackWriter } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
 import { loggedEvent } from "../../src/events/event-log.ts";
 import { FETCHED_MS, Run } from "../../src/events/run.ts";
 import { BUCKET_COUNT, LISTED_MS, Runs } from "../../src/events/runs.ts";
-import { RUN_LIMIT } from "../../src/wire/run-codec.ts";
+import { RUN_LIMIT, runReports } from "../../src/wire/run-codec.ts";
 import { A, event } from "../support/numbered-events.ts";
 
 /** A run that began at 100 ms. Event n came at n times 100 ms, and was delivered if its turn had come. */
@@ -115,4 +116,16 @@ describe("the runs of a member", () => {
       5,
     );
   });
+});
+
+it("a report of an earlier release, which ends before the age of the past, tells of no past", () => {
+  const writer = new MsgpackWriter();
+  writer.writeArrayHeader(1);
+  writer.writeArrayHeader(11);
+  for (let field = 0; field < 10; field += 1) writer.writeUnsigned(5);
+  writer.writeBoolean(false);
+
+  const reports = runReports.read(new MsgpackReader(writer.finish()));
+
+  expect(reports).toMatchObject([{ begin: 5, pastAgeMs: Infinity }]);
 });

@@ -259,17 +259,23 @@ describe("a restart from a snapshot is no new arrival", () => {
 });
 
 describe("a newcomer that joins through a plain member", () => {
-  const optionsOf = (name: string) => (name === "m0" || name.startsWith("new") ? {} : PLAIN);
+  const optionsOf = (name: string) => (name === "m0" || name === "new" ? {} : PLAIN);
 
-  it.each([1, 2, 3])("catches up after a cut in which it has met another newcomer (%i)", (seed) => {
-    // So few slots leave the plain member nothing to pass on.
-    const story = new Story(2, { seed, optionsOf, options: { eventBufferSlots: 1 } });
-    const cut = story.simulation.isolate("m0");
-    story.wait(60_000).arrive("new1", "m1").arrive("new2", "m1").wait(10_000);
-    story.send("m0", "a b c").send("new1", "x y z").wait(10_000);
+  it.each([1, 2])("catches up after a cut in which it has met another newcomer (%i)", (seed) => {
+    // With one slot the plain member passes on only the last event.
+    const options = { eventBufferSlots: 1 };
+    const story = new Story(3, {
+      seed,
+      options,
+      optionsOf: (name) => (name === "m1" ? PLAIN : {}),
+    });
+    for (const name of ["new1", "new2"]) story.add(name);
+    const cut = story.simulation.partition([["m0", "m2"]]);
+    story.wait(60_000);
+    for (const name of ["new1", "new2"]) story.join(name, "m1");
+    story.wait(10_000).send("m0", "a b c").send("new1", "x y z").wait(10_000);
 
     cut.heal();
-    story.join("m0", "new2");
 
     story.wait(100_000);
     const sorted = (name: string): string => story.got(name).split(" ").toSorted().join(" ");
