@@ -4,6 +4,7 @@ import { argumentKinds, checkOptions } from "@x/swim";
 import { systemClock } from "@x/swim/internal";
 import type { Clock, LongTimer } from "@x/swim/node";
 import { candidates, type ListedMember, type Selection } from "./candidates.ts";
+import { PauseGuard } from "./pause-guard.ts";
 import { Shards } from "./shards.ts";
 
 /** What `startSerf` and `startSwim` return, in a thread or on a test network too. */
@@ -13,6 +14,8 @@ export interface RunningMember<Member extends ListedMember> {
   readonly clock?: Clock;
   readonly ready?: Promise<void>;
   readonly isReady?: boolean;
+  /** @internal See `pause-guard.ts`. */
+  readonly catchUp?: () => number;
   events(options: { readonly signal: AbortSignal }): AsyncIterable<{ readonly kind: string }>;
 }
 
@@ -41,7 +44,7 @@ const KINDS = {
 
 /**
  * Shares out keys among the living members of a cluster, until the member or the result is closed.
- * Nobody owns anything until the member is `ready`.
+ * Nobody owns anything until the member is `ready`, nor after a pause until it has heard from the others.
  *
  * @throws {TypeError | RangeError} naming a wrong option.
  *
@@ -56,11 +59,14 @@ export function followShards<Member extends ListedMember>(
   checkFollowOptions(member.localMember, options);
   const { settleMs = DEFAULT_SETTLE_MS } = options;
   const { clock = systemClock } = member;
+  const lagMs = Math.max(SHORTEST_LAG_MS, LONGEST_WAIT_FACTOR * settleMs);
+  const guard = new PauseGuard({ member, clock, lagMs, onChange: () => update() });
   const shards = new Shards(member.localMember.name, {
     serf: "query" in member ? (member as object as LocalSerf) : undefined,
     service: options.service,
     clock,
-    lagMs: Math.max(SHORTEST_LAG_MS, LONGEST_WAIT_FACTOR * settleMs),
+    lagMs,
+    guard,
   });
   const { signal } = shards;
   let quiet: LongTimer | undefined;
@@ -72,8 +78,10 @@ export function followShards<Member extends ListedMember>(
     latest = undefined;
   };
   const update = (): void => {
+    guard.check();
     stopTimers();
-    shards.update(member.isReady === false ? [] : candidates(member.members, options));
+    const isUnsure = guard.isHolding || member.isReady === false;
+    shards.update(isUnsure ? [] : candidates(member.members, options));
   };
   const follow = async (): Promise<void> => {
     try {
@@ -92,6 +100,7 @@ export function followShards<Member extends ListedMember>(
     }
   };
 
+  guard.start(signal);
   update();
   void follow();
   // It rejects when the member is closed, which ends `follow` too.

@@ -2,7 +2,7 @@
  * Which member of a cluster owns a key.
  *
  * Read `ownership.ts` (owners among a list of names), `shards.ts` (owners that change), then
- * `follow-shards.ts` and `candidates.ts` (the members of a running cluster), and `owner-query.ts`.
+ * `follow-shards.ts`, `candidates.ts` and `pause-guard.ts` (the members of a running cluster), and `owner-query.ts`.
  *
  * @packageDocumentation
  */

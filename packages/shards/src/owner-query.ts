@@ -43,6 +43,8 @@ export interface QueriedShards {
   ownership(): Ownership;
   /** The owners before the last change, if that was less than `lagMs` ago. */
   recentOwnership(): Ownership | undefined;
+  /** Whether nobody owns anything only because this member was paused. */
+  isCatchingUp(): boolean;
   /** Resolves when the condition holds, the time is over, the signal aborts, or the shards are closed. */
   until(condition: () => boolean, limitMs: number, signal?: AbortSignal): Promise<void>;
 }
@@ -52,6 +54,8 @@ type Reply<Answer> = { readonly value: Answer } | { readonly owner: string | nul
 const DEFAULT_TIMEOUT_MS = 15_000;
 /** If this many owners of a key fail at once, a call waits until the shards have heard of it. */
 const SUCCESSOR_LIMIT = 8;
+/** How long a call waits for a member that was paused, in multiples of `lagMs`. That needs about two. */
+const CATCH_UP_LAGS = 4;
 
 const { callback, number, signal: signalKind, text } = argumentKinds;
 
@@ -84,6 +88,8 @@ export class OwnerQuery<Question, Answer> {
     const shards = this.#shards;
     const reply = async ([key, question]: readonly [string, Question]): Promise<Reply<Answer>> => {
       const isMine = (): boolean => shards.ownership().owner(key) === shards.name;
+      if (shards.isCatchingUp())
+        await shards.until(() => !shards.isCatchingUp(), CATCH_UP_LAGS * shards.lagMs);
       if (!isMine() && shards.recentOwnership()?.owner(key) !== shards.name) {
         await shards.until(isMine, shards.lagMs);
       }

@@ -9,6 +9,7 @@ import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
 import type { Clock } from "@x/swim/node";
 import { OwnerQuery, type OwnerQueryOptions } from "./owner-query.ts";
 import { Ownership } from "./ownership.ts";
+import type { PauseGuard } from "./pause-guard.ts";
 
 /** The step from one list of owners to another. */
 export interface ShardChange {
@@ -34,6 +35,7 @@ export interface Followed {
   readonly clock: Clock;
   /** How much later than another member this one may learn of a change. */
   readonly lagMs: number;
+  readonly guard?: Pick<PauseGuard, "check" | "isHolding">;
 }
 
 const NOBODY = new Ownership([]);
@@ -59,12 +61,13 @@ export class Shards implements Disposable {
 
   /** The owners at this moment. The object never changes. */
   get ownership(): Ownership {
+    this.#followed?.guard?.check();
     return this.#ownership;
   }
 
   /** The sorted names of the members that own keys. */
   get members(): readonly string[] {
-    return this.#ownership.members;
+    return this.ownership.members;
   }
 
   /** Aborts when the shards are closed. */
@@ -74,12 +77,12 @@ export class Shards implements Disposable {
 
   /** @returns `undefined` while no member may own keys. */
   owner(key: string): string | undefined {
-    return this.#ownership.owner(key);
+    return this.ownership.owner(key);
   }
 
   /** See {@link Ownership.owners}. */
   owners(key: string, count: number): string[] {
-    return this.#ownership.owners(key, count);
+    return this.ownership.owners(key, count);
   }
 
   isMine(key: string): boolean {
@@ -116,17 +119,28 @@ export class Shards implements Disposable {
     name: string,
     options: OwnerQueryOptions<Question, Answer> = {},
   ): OwnerQuery<Question, Answer> {
-    const { serf, clock, lagMs } = this.#withSerf("query");
+    const { serf, clock, lagMs, guard } = this.#withSerf("query");
     const until = async (condition: () => boolean, limitMs: number, signal?: AbortSignal) => {
       const done = new AbortController();
       const timer = clock.startTimer(() => done.abort(), limitMs);
       await this.#until(condition, signal, done);
       timer.cancel();
     };
-    const ownership = (): Ownership => this.#ownership;
+    const ownership = (): Ownership => this.ownership;
+    const isCatchingUp = (): boolean =>
+      ownership().members.length === 0 && guard?.isHolding === true;
     const recentOwnership = (): Ownership | undefined =>
       clock.nowMs() - this.#lastChange.atMs < lagMs ? this.#lastChange.before : undefined;
-    const shards = { name: this.#name, serf, clock, lagMs, ownership, recentOwnership, until };
+    const shards = {
+      name: this.#name,
+      serf,
+      clock,
+      lagMs,
+      ownership,
+      recentOwnership,
+      isCatchingUp,
+      until,
+    };
     return new OwnerQuery(shards, name, options);
   }
 
@@ -145,7 +159,7 @@ export class Shards implements Disposable {
    */
   changes(options: Stoppable = {}): AsyncIterableIterator<ShardChange> {
     checkOptions("changes", options, { signal: argumentKinds.signal });
-    return this.#changesSince(this.#ownership, options.signal);
+    return this.#changesSince(this.ownership, options.signal);
   }
 
   /**

@@ -2,7 +2,7 @@
 import { expect, it } from "vitest";
 import { announceService, startSerf } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
-import { followShards } from "@x/shards";
+import { followShards, type Shards } from "@x/shards";
 
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "web-2", "web-3", "web-4", "web-5"];
 const FAULTS = ["restart", "crash", "pause"] as const;
@@ -22,6 +22,8 @@ it.each(seeds)(
     const runs = new Map<number, string[]>();
     const struck: { name: string; fromMs: number; untilMs: number }[] = [];
     const stops = new Map<string, () => Promise<void>>();
+    const views = new Map<string, Shards>();
+    const ownedAfterPause: string[] = [];
     const start = async (name: string): Promise<void> => {
       const serf = await startSerf({
         name,
@@ -29,7 +31,9 @@ it.each(seeds)(
         retryJoin: "router",
         ...UNDAMPED,
       });
-      const query = followShards(serf, { service: "count" }).query<number, string>("who");
+      const shards = followShards(serf, { service: "count" });
+      views.set(name, shards);
+      const query = shards.query<number, string>("who");
       const respond = (_key: string, call: number): string => {
         runs.set(call, [...(runs.get(call) ?? []), name]);
         return name;
@@ -62,8 +66,12 @@ it.each(seeds)(
         if (fault === "restart") await stops.get(name)?.();
         else network[fault ?? "crash"](name);
         await sleep(random() ** 2 * 15_000);
-        if (fault === "pause") network.resume(name);
-        else await start(name);
+        if (fault === "pause") {
+          network.resume(name);
+          const isLong = network.clock.nowMs() - fromMs >= 2_000;
+          if (isLong && views.get(name)?.members.includes(name) === true)
+            ownedAfterPause.push(name);
+        } else await start(name);
         // The others may hear of the failure only now.
         if (fault !== "restart")
           struck.push({ name, fromMs, untilMs: network.clock.nowMs() + 2_000 });
@@ -86,6 +94,7 @@ it.each(seeds)(
       return isRight ? [] : [{ ...call, names }];
     });
     expect(unexplained).toEqual([]);
+    expect(ownedAfterPause).toEqual([]);
     const failedCount = results.filter(({ answer }) => !NAMES.includes(answer)).length;
     expect(failedCount).toBeLessThan(results.length / 100);
   },

@@ -190,6 +190,14 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     if (this.#phase === "running") this.#pushPull.repairSoon(nowMs);
   }
 
+  /** Exchanges state with a random live member now. @param merged - not called if that fails. @internal */
+  refreshState(nowMs: number, merged: (nowMs: number) => void): void {
+    if (this.#phase !== "running") return;
+    this.#pushPull.exchangeWithAny(nowMs, (failure, endMs) => {
+      if (failure === undefined) merged(endMs);
+    });
+  }
+
   /** Stops at once. Without a `leave` before, others will find this member dead. */
   shutdown(nowMs: number): void {
     if (this.#phase === "shut-down") return;

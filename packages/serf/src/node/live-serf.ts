@@ -7,8 +7,9 @@
  * Read next: `running-serf.ts` (the interface), `start-serf.ts` (creates one).
  */
 import type { JoinOutcome, SwimReport } from "@x/swim";
-import { addressOutcomes, type ClusterWait } from "@x/swim/internal";
+import { addressOutcomes, type ClusterWait, PauseRecovery } from "@x/swim/internal";
 import {
+  type AddressOutcome,
   type Clock,
   endpointText,
   type EventBuffer,
@@ -78,6 +79,7 @@ export class LiveSerf implements LocalSerf {
   readonly #pending = new PendingCalls();
   readonly keys: KeyManager;
   readonly closed: Promise<void>;
+  readonly catchUp: () => number;
   #markClosed: () => void = () => undefined;
   #closing: Promise<void> | undefined;
   #closeReason: CloseReason | undefined;
@@ -87,6 +89,7 @@ export class LiveSerf implements LocalSerf {
     this.#core = parts.core;
     this.#driver = parts.driver;
     this.#events = parts.events;
+    this.catchUp = new PauseRecovery(parts.core.swim, parts.driver).catchUp;
     this.#snapshot = parts.snapshot;
     this.#gate = parts.gate;
     this.#clusterWait = parts.wait;
@@ -126,6 +129,10 @@ export class LiveSerf implements LocalSerf {
   }
   get isReady(): boolean {
     return this.#clusterWait.isReady;
+  }
+
+  noteSeeds(outcomes: readonly AddressOutcome[]): void {
+    this.#clusterWait.noteSeeds(outcomes);
   }
 
   member(name: string): Member | undefined {

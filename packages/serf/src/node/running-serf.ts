@@ -212,7 +212,7 @@ export interface StartedSerf extends RunningSerf {
 /** The member that runs in this program: what `startSerf` and `startSerfThread` return. */
 export interface LocalSerf extends StartedSerf {
   /**
-   * Resolves when the list of members can be trusted. With `retryJoin`, or with members in its snapshot,
+   * Resolves when the list of members can be trusted. If `retryJoin` or the snapshot names other members,
    * that is when this member has met another one, or after `readyTimeoutMs`; otherwise at once.
    * It rejects with `not-alive` if the member is closed before.
    */
@@ -221,4 +221,8 @@ export interface LocalSerf extends StartedSerf {
   readonly isReady: boolean;
   /** The member of this name, in any status; `undefined` if it is unknown. */
   member(name: string): Member | undefined;
+  /** @internal For `@x/shards`: see `PauseRecovery` of `@x/swim/internal`. */
+  readonly catchUp?: () => number;
+  /** @internal With the option `joinsLater`: takes in the last outcome at every seed. */
+  noteSeeds?(outcomes: readonly AddressOutcome[]): void;
 }

@@ -1,6 +1,7 @@
 /** Lets a member of Serf use the search of `@x/swim/node`: for the option `retryJoin`, and for the agent. */
 import { type FirstAttempts, type SearchingMember, startRetryJoin } from "@x/swim/internal";
 import type { Transport } from "@x/swim/node";
+import type { LiveSerf } from "./live-serf.ts";
 import type { RunningSerf } from "./running-serf.ts";
 import type { StartSerfOptions } from "./start-options.ts";
 
@@ -24,7 +25,7 @@ export function searchingSerf(serf: RunningSerf): Omit<SearchingMember, "resolve
 
 /** Does nothing without `retryJoin`. A member that has left refuses joins; the end comes when it closes. */
 export function startSerfRetryJoin(
-  serf: RunningSerf,
+  serf: LiveSerf,
   transport: Transport,
   options: StartSerfOptions,
 ): void {
@@ -32,6 +33,9 @@ export function startSerfRetryJoin(
   const { ignoreOldEvents = true } = options;
   const joinFirst: FirstAttempts["join"] = ({ addresses }, joinOptions) =>
     serf.join(addresses, { ...joinOptions, ignoreOldEvents });
-  const search = startRetryJoin(searchingSerf(serf), joinFirst, transport, options);
+  const search = startRetryJoin(searchingSerf(serf), joinFirst, transport, {
+    ...options,
+    wait: serf,
+  });
   void serf.closed.then(() => search.stop());
 }

@@ -41,6 +41,11 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
   readonly join?: string | readonly string[];
   /** Do not deliver user events from before `join`, or the first join of `retryJoin`. Default `true`. */
   readonly ignoreOldEvents?: boolean;
+  /**
+   * @internal For the agent, which opens its ports before it joins, and logs why it waits: whether it has seeds.
+   * It reports them to `noteSeeds`.
+   */
+  readonly joinsLater?: boolean;
 
   /** Base64 of 16, 24 or 32 bytes: encrypts everything. Not together with `keyringPath` or `keyring`. */
   readonly encryptKey?: string;
@@ -104,6 +109,7 @@ const START_KINDS: Readonly<
   join: textOrTexts,
   ...retryJoinKinds,
   ignoreOldEvents: flag,
+  joinsLater: flag,
   encryptKey: text,
   keyringPath: text,
   keyring: record,

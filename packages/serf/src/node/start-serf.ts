@@ -6,7 +6,7 @@
 import { hostname } from "node:os";
 import zlib from "node:zlib";
 import { Keyring, type SwimReport } from "@x/swim";
-import { ClusterWait, hasRetryJoin, joinResolver, messageOf, systemClock } from "@x/swim/internal";
+import { ClusterWait, hasRetryJoin, joinResolver, messageOf } from "@x/swim/internal";
 import {
   fillRandom,
   nodeAead,
@@ -110,6 +110,7 @@ function launch(
   // The environment calls the driver, but must exist before it.
   let driver: NodeDriver<SerfEvent, SerfReport | SwimReport> | undefined;
   let live: LiveSerf | undefined;
+  let wait: ClusterWait | undefined;
   const enter: Enter = (action) => {
     if (driver === undefined || driver.isClosed) {
       throw new SerfError("not-alive", "this member is shut down: start another one");
@@ -139,18 +140,12 @@ function launch(
             }),
         });
   const { onReport = conflictWarner(core.name) } = options;
-  const { alive = [], failed = [] } = snapshot?.recovered ?? {};
-  const wait = new ClusterWait({
-    isTold: hasRetryJoin(options) || [...alive, ...failed].some(([name]) => name !== core.name),
-    clock: transport.simulation?.clock ?? systemClock,
-    timeoutMs: options.readyTimeoutMs,
-  });
   const raise: typeof deliver = gate === undefined ? deliver : (event) => gate.push(event);
   driver = new NodeDriver<SerfEvent, SerfReport | SwimReport>(core, transport, {
     onEvent: raise,
     onReport(report) {
       // Events may wait for the snapshot, or for others to be coalesced with. Reports do not.
-      if (report.kind === "member-changed" && report.member.name !== core.name) wait.end();
+      if (report.kind === "member-changed" && report.member.name !== core.name) wait?.end();
       const overflow = overflowOf(report);
       if (overflow !== undefined) raise(overflow);
       onReport(report);
@@ -163,6 +158,18 @@ function launch(
     ...(options.onTransportReport && { onTransportReport: options.onTransportReport }),
     ...(options.onMeasure && { onMeasure: options.onMeasure }),
   });
+  reportRecovery(opened);
+  driver.call((nowMs) => {
+    core.start(nowMs);
+    if (hasRetryJoin(options)) core.expectCluster(nowMs);
+  });
+  wait = new ClusterWait({
+    isTold: hasRetryJoin(options) || options.joinsLater === true,
+    missing: () => core.missingMembers(),
+    clock: driver.clock,
+    timeoutMs: options.readyTimeoutMs,
+    isExplained: options.onRetryJoin !== undefined || options.joinsLater !== undefined,
+  });
   live = new LiveSerf({
     core,
     driver,
@@ -171,11 +178,6 @@ function launch(
     gate,
     wait,
     resolve: joinResolver(transport, options.dnsConfigPath),
-  });
-  reportRecovery(opened);
-  driver.call((nowMs) => {
-    core.start(nowMs);
-    if (hasRetryJoin(options)) core.expectCluster(nowMs);
   });
   return live;
 }

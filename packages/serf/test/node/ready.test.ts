@@ -1,8 +1,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished } from "vitest";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { SerfEvent } from "@x/serf";
+import { startSerf } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
 
 function onEvent(event: SerfEvent): void {
@@ -50,11 +51,58 @@ describe("a member is ready", () => {
 
   it("after `readyTimeoutMs` if it is the first one", async () => {
     await using network = createTestNetwork();
-    const serf = await network.start({ name: "web-1", retryJoin: "web-1", readyTimeoutMs: 9_000 });
+    const serf = await network.start({
+      name: "web-1",
+      retryJoin: ["web-1", "web-2"],
+      readyTimeoutMs: 9_000,
+    });
+    const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
 
     await network.until(serf.ready);
 
     expect(network.clock.nowMs()).toBe(9_000);
+    expect(warn.mock.calls).toEqual([
+      [
+        expect.stringContaining("no other one (web-2: unresolved). It waits for 9s"),
+        { code: "NOT_READY" },
+      ],
+    ]);
+  });
+
+  it.each([
+    ["127.0.0.1", "localhost"],
+    ["[::1]", "[::1]"],
+  ])("at once if its only seed is itself, at %s", async (address, host) => {
+    const encryptKey = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
+    let resolve = (_seeds: string[]): void => undefined;
+    const own = new Promise<string[]>((given) => (resolve = given));
+    await using serf = await startSerf({
+      bind: `${address}:0`,
+      encryptKey,
+      retryJoin: () => own,
+      readyTimeoutMs: Infinity,
+    });
+
+    resolve([`${host}:${serf.localMember.endpoint.port}`]);
+
+    await serf.ready;
+    expect(serf.members).toHaveLength(1);
+  });
+
+  it("not for being its only seed, while its snapshot names another member", async () => {
+    const folder = mkdtempSync(join(tmpdir(), "serf-ready-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const options = { name: "web-2", snapshotPath: join(folder, "snapshot") };
+    await using network = createTestNetwork();
+    await network.start({ name: "web-1" });
+    await (await network.start({ ...options, join: "web-1" })).close();
+    network.crash("web-1");
+
+    const again = await network.start({ ...options, retryJoin: "web-2" });
+    await network.advance(2_000);
+
+    expect(again.isReady).toBe(false);
   });
 
   it("never if it is closed before", async () => {

@@ -121,6 +121,12 @@ export class PushPull {
     this.#exchange(partner, isJoin ? "join" : "regular", nowMs, settled);
   }
 
+  /** As `exchange`, with a random member. It does nothing if no other one lives. */
+  exchangeWithAny(nowMs: number, settled: Settled): void {
+    const partner = this.#choosePartner();
+    if (partner !== undefined) this.#exchange(partner, "regular", nowMs, settled);
+  }
+
   #exchange(
     partner: ExchangePartner,
     purpose: ExchangePurpose,

@@ -34,6 +34,7 @@ import type { EventBuffer, Overflow, SubscribeOptions } from "./driver/event-buf
 import type { JoinResolver } from "./lookup/join-resolver.ts";
 import type { LoopDelay } from "./driver/loop-delay.ts";
 import type { NodeDriver } from "./driver/node-driver.ts";
+import { PauseRecovery } from "./driver/pause-recovery.ts";
 import { PendingCalls } from "./driver/pending-calls.ts";
 
 export interface Cancellable {
@@ -74,6 +75,8 @@ export class RunningSwim implements AsyncDisposable {
   readonly #resolve: JoinResolver;
   readonly #clusterWait: ClusterWait;
   readonly #pending = new PendingCalls();
+  /** @internal See {@link PauseRecovery.catchUp}. */
+  readonly catchUp?: () => number;
   #closing: Promise<void> | undefined;
 
   /** @internal Made by `startSwim`. */
@@ -81,13 +84,14 @@ export class RunningSwim implements AsyncDisposable {
     this.#core = parts.core;
     this.#driver = parts.driver;
     this.#events = parts.events;
+    this.catchUp = new PauseRecovery(parts.core, parts.driver).catchUp;
     this.#resolve = parts.resolve;
     this.#clusterWait = parts.wait ?? new ClusterWait({ isTold: false, clock: parts.driver.clock });
   }
 
   /**
-   * Resolves when the list of members can be trusted: at once without `retryJoin`, and otherwise when
-   * this member has met another one, or after `readyTimeoutMs`. Rejects if it is closed before.
+   * Resolves when the list of members can be trusted: at once if `retryJoin` names nobody else, and otherwise
+   * when this member has met another one, or after `readyTimeoutMs`. Rejects if it is closed before.
    */
   get ready(): Promise<void> {
     return this.#clusterWait.ready;

@@ -104,6 +104,7 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
     isTold: hasRetryJoin(options),
     clock: transport.simulation?.clock ?? systemClock,
     timeoutMs: options.readyTimeoutMs,
+    isExplained: options.onRetryJoin !== undefined,
   });
   let core: Swim;
   let driver: NodeDriver<SwimEvent, SwimReport> | undefined;
@@ -121,7 +122,7 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
   }
   const resolve = joinResolver(transport, options.dnsConfigPath);
   const swim = new RunningSwim({ core, driver, events, resolve, wait });
-  startSwimRetryJoin(swim, transport, options);
+  startSwimRetryJoin(swim, transport, { ...options, wait });
   try {
     await swim.join(join, abort === undefined ? {} : { signal: abort });
   } catch (error) {

@@ -34,6 +34,15 @@ describe("retryJoin of startSwim", () => {
     expect(member.members).toHaveLength(2);
   });
 
+  it("is ready at once if the member is its only seed", async () => {
+    await using network = createTestNetwork();
+    const member = await network.start({ name: "web", retryJoin: "web" });
+
+    await network.until(member.ready, { withinMs: 100 });
+
+    expect(member.isReady).toBe(true);
+  });
+
   it("does not bring back a member that has left, neither itself nor another", async () => {
     await using network = createTestNetwork();
     const retryJoin = ["a", "b"];

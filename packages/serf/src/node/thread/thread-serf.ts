@@ -110,6 +110,9 @@ export class ThreadSerf implements LocalSerf {
     return this.#thread.read("member.isReady");
   }
 
+  readonly catchUp = (): number =>
+    this.#thread.isEnded ? Infinity : this.#thread.call("member.catchUp");
+
   member(name: string): Member | undefined {
     checkArgument("name", name, text);
     if (!this.#thread.isEnded) return this.#thread.call("member.member", name);

@@ -15,6 +15,7 @@ import { systemClock, type Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 import { coreFault } from "./core-fault.ts";
 import { LoopDelayMeter, type LoopDelay } from "./loop-delay.ts";
+import { PauseMeter } from "./pause-meter.ts";
 import type { Transport, TransportHandler, TransportReport } from "../transport/transport.ts";
 
 /**
@@ -59,6 +60,7 @@ const STALL_MS = 10;
 export class NodeDriver<Event, Report> implements AsyncDisposable {
   /** The time that the core gets: real, or that of a simulated transport. */
   readonly clock: Clock;
+  readonly pauses: PauseMeter;
   readonly #core: ProtocolCore<Event, Report>;
   readonly #transport: Transport;
   readonly #listener: DriverListener<Event, Report>;
@@ -86,6 +88,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     this.clock = transport.simulation?.clock ?? systemClock;
     this.#lastNowMs = this.clock.nowMs();
     this.#core = core;
+    this.pauses = new PauseMeter(core, this.clock);
     this.#transport = transport;
     this.#listener = listener;
     transport.start(this.#inputs());
@@ -182,6 +185,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   /** Times come from several places. This makes sure that they never go back for the core. */
   #advance(timeMs: number): number {
     this.#lastNowMs = Math.max(this.#lastNowMs, timeMs);
+    this.pauses.observe(this.#lastNowMs);
     return this.#lastNowMs;
   }
 
@@ -296,6 +300,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
       }
     }
     this.#disarm();
+    this.pauses.noteOnTime(nowMs);
     if (this.#core.nextDeadlineMs() > nowMs) this.#arm();
     else this.#enterUnasked(nowMs, (now) => this.#core.handleTimeout(now));
   }

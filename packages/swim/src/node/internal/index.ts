@@ -8,6 +8,7 @@
 // Driving a core.
 export { systemClock } from "../runtime/clock.ts";
 export { isCoreFault } from "../driver/core-fault.ts";
+export { PauseRecovery } from "../driver/pause-recovery.ts";
 export { errorCode, isError, messageOf } from "../runtime/thrown.ts";
 
 // Finding a cluster.

@@ -2,61 +2,98 @@
  * Decides when a member's list of members can be trusted: for programs, and for the agent.
  *
  * A member that has just started knows only itself. If it was told where to join, that list is probably
- * wrong. So it is *ready* only when it has met another member, or has waited for one long enough: somebody
- * has to be the first.
+ * wrong. So it is *ready* only when it has met another member, or has found that it is its only seed, or
+ * has waited long enough: somebody has to be the first.
  */
+import { durationText } from "../../words/duration.ts";
 import type { Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
+import type { AddressOutcome } from "./address-outcome.ts";
 
 /** The same as the agent's `ready_timeout`. */
 const DEFAULT_TIMEOUT_MS = 60_000;
+/** A join that works takes less. */
+const WARNING_MS = 3_000;
+/** How many addresses the warning names. */
+const NAMED_LIMIT = 3;
 
 /** What a {@link ClusterWait} waits for. */
 export interface ClusterWaitOptions {
-  /** Whether the member was told where to join. If not, it is ready at once. */
+  /** Whether the member was given seeds. Without seeds and missing members, it is ready at once. */
   readonly isTold: boolean;
+  /** The members of its snapshot that have not answered. */
+  readonly missing?: () => readonly { readonly address: string }[];
   readonly clock: Pick<Clock, "startTimer">;
   readonly timeoutMs?: number | undefined;
-  /** Called when the member has become ready without having met anybody. */
-  readonly onTimeout?: () => void;
+  /** Whether the caller tells why the member waits. If not, a long wait causes a process warning. */
+  readonly isExplained?: boolean;
 }
 
 /** Waits until a member has met another one, or has waited long enough. */
 export class ClusterWait {
   /** Rejects if the member is closed before it is ready. Nobody has to wait for it. */
   readonly ready: Promise<void>;
+  readonly #missing: NonNullable<ClusterWaitOptions["missing"]>;
+  readonly #timers: LongTimer[] = [];
   #isReady = false;
-  #timer: LongTimer | undefined;
+  #seeds: readonly AddressOutcome[] = [];
   #settle: { resolve(): void; reject(reason: Error): void } | undefined;
 
-  constructor({ isTold, clock, timeoutMs = DEFAULT_TIMEOUT_MS, onTimeout }: ClusterWaitOptions) {
+  constructor(options: ClusterWaitOptions) {
+    const { clock, isTold, missing = () => [], timeoutMs = DEFAULT_TIMEOUT_MS } = options;
+    this.#missing = missing;
     this.ready = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
     this.ready.catch(() => undefined);
-    if (!isTold) this.end();
-    else {
-      this.#timer = clock.startTimer(() => {
-        this.end();
-        onTimeout?.();
-      }, timeoutMs);
+    if (!isTold && missing().length === 0) {
+      this.end();
+      return;
     }
+    this.#timers.push(clock.startTimer(() => this.end(), timeoutMs));
+    if (options.isExplained === true) return;
+    this.#timers.push(clock.startTimer(() => this.#warn(timeoutMs), WARNING_MS));
   }
 
   get isReady(): boolean {
     return this.#isReady;
   }
 
+  /** Takes in the last outcome at every seed. */
+  noteSeeds(outcomes: readonly AddressOutcome[]): void {
+    if (this.#isReady) return;
+    this.#seeds = outcomes;
+    const isOwnSeed = outcomes.length > 0 && outcomes.every(({ kind }) => kind === "only-itself");
+    if (isOwnSeed && this.#missing().length === 0) this.end();
+  }
+
   /** The member has met another one. */
   end(): void {
     this.#isReady = true;
-    this.#timer?.cancel();
+    for (const timer of this.#timers) timer.cancel();
     this.#settle?.resolve();
   }
 
   /** The member is closed. */
   abandon(reason: Error): void {
-    this.#timer?.cancel();
+    for (const timer of this.#timers) timer.cancel();
     this.#settle?.reject(reason);
+  }
+
+  #warn(timeoutMs: number): void {
+    const facts = [
+      ...this.#seeds
+        .filter(({ kind }) => kind !== "only-itself")
+        .map(({ kind, text }) => `${text}: ${kind}`),
+      ...this.#missing().map(({ address }) => `${address} of the snapshot: unanswered`),
+    ];
+    const moreCount = facts.length - NAMED_LIMIT;
+    const named = [...facts.slice(0, NAMED_LIMIT), ...(moreCount > 0 ? [`${moreCount} more`] : [])];
+    const limit = timeoutMs === Infinity ? "for ever" : `for ${durationText(timeoutMs)}`;
+    process.emitWarning(
+      `this member is not ready, because it has met no other one (${named.join("; ") || "no seed has answered"}). ` +
+        `It waits ${limit}: check retryJoin, or lower readyTimeoutMs if it runs alone`,
+      { code: "NOT_READY" },
+    );
   }
 }

@@ -10,6 +10,7 @@ import { argumentKinds, checkArgument, type ArgumentKind } from "../../core/argu
 import { systemClock } from "../runtime/clock.ts";
 import { joinResolver } from "../lookup/join-resolver.ts";
 import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
+import type { ClusterWait } from "./cluster-wait.ts";
 import {
   type FirstAttempts,
   type JoinList,
@@ -38,7 +39,10 @@ export interface RetryJoinOptions {
   readonly retryJoinIntervalMs?: number;
   /** A member that has met nobody after this time is `ready` all the same, as the first one. Default 60,000. */
   readonly readyTimeoutMs?: number;
-  /** Receives the last outcome at each address after each attempt. An error that it throws is an uncaught exception. */
+  /**
+   * Receives the last outcome at each address after each attempt. An error that it throws is an uncaught exception.
+   * Default: one process warning, if the member is not `ready` after 3 s.
+   */
   readonly onRetryJoin?: (outcomes: readonly AddressOutcome[]) => void;
 }
 
@@ -92,7 +96,9 @@ export function hasRetryJoin({ retryJoin = [] }: RetryJoinOptions): boolean {
 }
 
 /** The options of a start that the search uses. */
-export type RetryJoinSetup = RetryJoinOptions & SrvLookupOptions;
+export interface RetryJoinSetup extends RetryJoinOptions, SrvLookupOptions {
+  readonly wait: Pick<ClusterWait, "noteSeeds">;
+}
 
 /** Makes its first attempts with `join`. The caller stops it when the member leaves or closes. */
 export function startRetryJoin(
@@ -107,8 +113,11 @@ export function startRetryJoin(
     member: { ...member, resolve: joinResolver(transport, options.dnsConfigPath) },
     attempts: { readList, join, maxAttempts: 0 },
     readList,
-    // An error of the program's callback must not look like a failed join.
-    onOutcomes: (outcomes) => queueMicrotask(() => options.onRetryJoin?.(outcomes)),
+    onOutcomes(outcomes) {
+      options.wait.noteSeeds(outcomes);
+      // An error of the program's callback must not look like a failed join.
+      queueMicrotask(() => options.onRetryJoin?.(outcomes));
+    },
     intervalMs: options.retryJoinIntervalMs ?? DEFAULT_INTERVAL_MS,
     wait: (ms, signal) => longDelay(ms, signal, (end) => clock.startTimer(end, ms)),
     random,

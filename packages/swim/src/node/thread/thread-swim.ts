@@ -116,6 +116,7 @@ function swimIn(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>)
       thread.isEnded
         ? allMembers().find((each) => each.name === name)
         : thread.call("member.member", name),
+    catchUp: () => (thread.isEnded ? Infinity : thread.call("member.catchUp")),
     events: (options) => events.subscribe(options),
     join: (addresses, options) => thread.request("member.join", [addresses], options),
     leave: (options) => thread.request("member.leave", [], options),

@@ -1,0 +1,79 @@
+/**
+ * Keeps a member from owning keys after a pause, in which the others may have taken them.
+ *
+ * The member notices its pauses itself, and catches up when it is asked. The guard asks it on a timer. After
+ * a pause other code may run before that timer, so each lookup checks that the last answer is recent.
+ */
+import { systemClock } from "@x/swim/internal";
+import type { Clock, LongTimer } from "@x/swim/node";
+
+const LOOK_INTERVAL_MS = 250;
+/** An older answer is not used. A member takes twice this time for a pause. */
+const ANSWER_AGE_LIMIT_MS = 500;
+
+/** What a guard watches. */
+export interface PauseGuardOptions {
+  /** `catchUp` returns for how long its list has been up to date again. Without it, it has no pauses. */
+  readonly member: { readonly catchUp?: () => number };
+  readonly clock: Clock;
+  /** The time that the others need to hear that this member is back, and to give up its keys. */
+  readonly lagMs: number;
+  /** Called when `isHolding` has changed, or news of the member may have waited for this program. */
+  readonly onChange: () => void;
+}
+
+/** Says whether a member must own nothing because it was paused. */
+export class PauseGuard {
+  readonly #options: PauseGuardOptions;
+  /** The wall clock, because only that goes on while a machine is suspended. */
+  readonly #nowMs: () => number;
+  #isRunning = false;
+  #isHolding = false;
+  #lookedMs: number;
+
+  constructor(options: PauseGuardOptions) {
+    const { clock } = options;
+    this.#options = options;
+    this.#nowMs = clock === systemClock ? () => Date.now() : () => clock.nowMs();
+    this.#lookedMs = this.#nowMs();
+  }
+
+  get isHolding(): boolean {
+    return this.#isHolding;
+  }
+
+  /** Watches until the signal aborts. */
+  start(signal: AbortSignal): void {
+    const { clock, member } = this.#options;
+    if (member.catchUp === undefined) return;
+    let timer: LongTimer;
+    const look = (): void => {
+      timer = clock.startTimer(look, LOOK_INTERVAL_MS);
+      this.#look();
+    };
+    signal.addEventListener("abort", () => {
+      this.#isRunning = false;
+      timer.cancel();
+    });
+    this.#isRunning = true;
+    look();
+  }
+
+  /** Called before each lookup. It costs one reading of the clock. */
+  check(): void {
+    if (this.#isRunning && this.#isStale()) this.#look();
+  }
+
+  #isStale(): boolean {
+    return Math.abs(this.#nowMs() - this.#lookedMs) > ANSWER_AGE_LIMIT_MS;
+  }
+
+  #look(): void {
+    const { lagMs, member, onChange } = this.#options;
+    const [wasHolding, wasStale] = [this.#isHolding, this.#isStale()];
+    this.#lookedMs = this.#nowMs();
+    this.#isHolding = (member.catchUp?.() ?? Infinity) < lagMs;
+    // A member in a thread has gone on while this program was blocked, and its events still wait.
+    if (wasStale || this.#isHolding !== wasHolding) onChange();
+  }
+}

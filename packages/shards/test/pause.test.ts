@@ -1,0 +1,118 @@
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { startSerf } from "@x/serf/node";
+import { createTestNetwork } from "@x/serf/testing";
+import { followShards, Ownership } from "@x/shards";
+import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
+
+const SLEEPER = "ip-10-0-1-185.eu-west-1.compute.internal";
+const NAMES = [SLEEPER, "web-2", "web-3"] as const;
+const KEYS = Array.from({ length: 50 }, (_, index) => `job:${index}`);
+
+const KEY = KEYS.find((key) => new Ownership(NAMES).owner(key) === SLEEPER) ?? "";
+
+describe("a member that was paused", () => {
+  it.each([2_100, 9_000, 120_000])(
+    "owns nothing at first, and its key again only when the others have let go (%i ms)",
+    async (pauseMs) => {
+      await using network = createTestNetwork({ latencyMs: 5 });
+      const views = (await network.startCluster(NAMES)).map((member) => followShards(member));
+      const owners = (): string[] => NAMES.filter((_, index) => views[index]?.isMine(KEY));
+      const runs: AbortSignal[] = [];
+      void views[0]?.whileOwner(KEY, (signal) => runs.push(signal));
+      await network.advance(5_000);
+      network.pause(SLEEPER);
+      await network.advance(pauseMs);
+
+      network.resume(SLEEPER);
+
+      expect(owners()).not.toContain(SLEEPER);
+      await network.until(() => owners().includes(SLEEPER), { withinMs: 3_000 });
+      expect(owners()).toEqual([SLEEPER]);
+      await network.advance(0);
+      expect(runs.map(({ aborted }) => aborted)).toEqual([true, false]);
+    },
+  );
+
+  it("takes no packet that has waited for news, and owns all when the others have failed", async () => {
+    await using network = createTestNetwork();
+    const [sleeper] = await network.startCluster(NAMES);
+    const shards = followShards(sleeper);
+    network.pause(SLEEPER);
+    await network.advance(4_000);
+    network.partition([SLEEPER]);
+
+    network.resume(SLEEPER);
+
+    await network.until(() => shards.isMine(KEY), { withinMs: 120_000 });
+    expect(shards.members).toEqual([SLEEPER]);
+  });
+
+  it("does not take back a key that belongs to a member that came meanwhile", async () => {
+    await using network = createTestNetwork();
+    const [sleeper] = await network.startCluster(NAMES);
+    const shards = followShards(sleeper);
+    network.pause(SLEEPER);
+    await network.advance(60_000);
+    await network.start({ name: "web-4", join: "web-2" });
+    await network.advance(60_000);
+
+    network.resume(SLEEPER);
+
+    await network.until(() => shards.members.length > 0);
+    expect(shards.members).toEqual([...NAMES, "web-4"]);
+  });
+
+  it("keeps its keys if it has no others", async () => {
+    await using network = createTestNetwork();
+    const shards = followShards(await network.start({ name: SLEEPER }));
+    network.pause(SLEEPER);
+    await network.advance(60_000);
+
+    network.resume(SLEEPER);
+
+    expect(shards.isMine(KEY)).toBe(true);
+  });
+
+  it("answers a call that has waited for it", async () => {
+    await using network = createTestNetwork({ latencyMs: 1 });
+    const [sleeper, asker] = await network.startCluster(NAMES);
+    void followShards(sleeper)
+      .query("who")
+      .answer(() => SLEEPER);
+    network.pause(SLEEPER);
+    const answer = followShards(asker).query("who").ask(KEY);
+    await network.advance(2_100);
+
+    network.resume(SLEEPER);
+
+    expect(await network.until(answer)).toBe(SLEEPER);
+  });
+
+  it("owns nothing at first with SWIM, also if the shards begin after the pause", async () => {
+    await using network = createSwimNetwork();
+    const [sleeper] = await network.startCluster(NAMES);
+    network.pause(SLEEPER);
+    await network.advance(10_000);
+    network.resume(SLEEPER);
+    await network.advance(0);
+
+    const shards = followShards(sleeper);
+
+    expect(shards.isMine(KEY)).toBe(false);
+    await network.until(() => shards.isMine(KEY), { withinMs: 3_000 });
+  });
+
+  it("notices a suspended machine, on which only the wall clock has gone on", async () => {
+    await using seed = await startSerf({ name: "web-2", bind: "127.0.0.1:0" });
+    const join = `127.0.0.1:${seed.localMember.endpoint.port}`;
+    await using sleeper = await startSerf({ name: SLEEPER, bind: "127.0.0.1:0", join });
+    const shards = followShards(sleeper);
+    await expect.poll(() => shards.isMine(KEY), { timeout: 30_000 }).toBe(true);
+    const realNow = Date.now.bind(Date);
+
+    const clock = vi.spyOn(Date, "now").mockImplementation(() => realNow() + 3_600_000);
+    onTestFinished(() => clock.mockRestore());
+
+    expect(shards.isMine(KEY)).toBe(false);
+  });
+});
