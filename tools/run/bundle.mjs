@@ -26,7 +26,7 @@ const PARTS = [
   { name: "re2.cjs", entry: "re2js" },
   {
     name: "gateway.cjs",
-    entry: "./apps/agent/src/gateway.ts",
+    entry: "./packages/gateway/src/node/gateway.ts",
     loadedBy: /^(\.\/gateway\.ts|@x\/gateway)$/,
   },
   {

@@ -6,23 +6,23 @@
  * Source: agent specification §2 (order), §3 (start output), §7 (signals and exit codes).
  */
 import {
-  Agent,
   AgentError,
-  type AgentLog,
-  type CompleteAgentConfig,
+  AgentLog,
   errnoText,
   limitLines,
+  type LogLevel,
   type Metrics,
+  type Agent,
   type ReloadOutcome,
 } from "@x/agent";
 import { agentFlags, flagAdvice, FlagError } from "@x/agent/flags";
+import { FullNode, SettingError } from "@x/gateway/node/internal";
 import { longDelay } from "@x/swim/node";
 import type { AgentWorld } from "./agent-world.ts";
 import { banner } from "./banner.ts";
 import { tuneEngine } from "./engine.ts";
 import { unwritableFileWarnings } from "./file-advice.ts";
 import { keepSampling, sampleProcess } from "./process-gauges.ts";
-import type { RunningGateway } from "./gateway.ts";
 import { formatInWords, ProgramOutput } from "./program-output.ts";
 import { type ReadConfig, readConfig } from "./read-config.ts";
 import { Reloader } from "./reload.ts";
@@ -30,8 +30,6 @@ import { ServiceNotifier } from "./service-notify.ts";
 import { SignalLoop } from "./signal-loop.ts";
 import { startAdvice } from "./start-advice.ts";
 import { placedFaults } from "./start-checks.ts";
-import { openGateway, openLog, openMetrics, openNetwork, StartFailure } from "./start-parts.ts";
-import { readAuthKey, readServicesToken } from "./tokens.ts";
 
 /**
  * Runs an agent until it is told to stop.
@@ -74,36 +72,51 @@ async function startAndRun(
   world: AgentWorld,
   output: ProgramOutput,
 ): Promise<number> {
-  let program: AgentProgram;
+  const { config, origin, words } = read;
+  const log = new AgentLog({
+    level: config.logLevel.toUpperCase() as LogLevel,
+    format: config.logFormat === "json" ? "json" : "text",
+    writeTerminal: (text) => world.writeOut(text),
+    now: () => new Date(),
+  });
+  const signals = new SignalLoop(world);
+  let program: AgentProgram | undefined;
   try {
-    program = await AgentProgram.start(read, world, output);
+    const node = await FullNode.open(config, {
+      log,
+      say: (text) => output.say(text),
+      onAgentStart: () => signals.listen(),
+      onEnd: (kind) => signals.noteEnd(kind),
+      async onReloadRequest() {
+        if (program === undefined) throw new AgentError("refused", "the agent is still starting");
+        return program.reload();
+      },
+    });
+    program = new AgentProgram(node, { world, output, signals, words });
   } catch (error) {
-    if (!(error instanceof StartFailure)) throw error;
-    const origin = error.field === undefined ? "" : read.origin(error.field);
+    signals.close();
+    if (!(error instanceof AgentError)) throw error;
     // Deviation: the reference does not show the log lines from before a failed start. The reason
     // comes last, where it is seen.
-    error.log?.openGate();
-    error.log?.close();
-    output.say(`${error.message}${origin}${error.advice}`, "ERR");
+    log.openGate();
+    log.close();
+    const place = error.field === undefined ? "" : origin(error.field);
+    output.say(`${startText(error, origin)}${place}${startAdvice(error, config)}`, "ERR");
     return 1;
   }
   return program.run();
 }
 
-/** The parts that a start has opened. */
+/** What a process adds to its node. */
 interface ProgramParts {
-  readonly agent: Agent;
-  readonly log: AgentLog;
-  readonly metrics: Metrics;
-  readonly signals: SignalLoop;
-  readonly gateway: RunningGateway | undefined;
+  readonly world: AgentWorld;
   readonly output: ProgramOutput;
-  /** The token that the RPC server has got. */
-  readonly authKey: string;
-  readonly servicesToken: string;
+  readonly signals: SignalLoop;
+  readonly words: readonly string[];
 }
 
 class AgentProgram {
+  readonly #node: FullNode;
   readonly #world: AgentWorld;
   readonly #output: ProgramOutput;
   readonly #agent: Agent;
@@ -111,77 +124,25 @@ class AgentProgram {
   readonly #metrics: Metrics;
   readonly #reloader: Reloader;
   readonly #signals: SignalLoop;
-  readonly #gateway: RunningGateway | undefined;
   readonly #service: ServiceNotifier;
 
-  private constructor(world: AgentWorld, parts: ProgramParts, words: readonly string[]) {
+  constructor(node: FullNode, { world, output, signals, words }: ProgramParts) {
+    const { agent, log, metrics } = node.parts;
+    this.#node = node;
     this.#world = world;
-    this.#output = parts.output;
-    this.#agent = parts.agent;
-    this.#log = parts.log;
-    this.#metrics = parts.metrics;
-    this.#signals = parts.signals;
-    this.#gateway = parts.gateway;
-    this.#reloader = new Reloader(words, parts);
-    this.#service = new ServiceNotifier(process.env, (text) =>
-      parts.log.log("WARN", "agent", text),
-    );
-  }
-
-  /**
-   * Opens everything, and prints the banner.
-   *
-   * @throws {StartFailure} with the line for the operator.
-   */
-  static async start(
-    { config, origin, words }: ReadConfig,
-    world: AgentWorld,
-    output: ProgramOutput,
-  ): Promise<AgentProgram> {
-    const log = await openLog(config, (text) => world.writeOut(text));
-    const metrics = openMetrics(config, log);
-    const network = await openNetwork(config);
-    if (network.notice !== undefined) output.say(network.notice);
-    const authKey = readAuthKey(config);
-    const servicesToken = readServicesToken(config);
-    const signals = new SignalLoop(world);
-    output.say("Starting Serf agent...");
-    let agent: Agent | undefined;
-    let gateway: RunningGateway | undefined;
-    let program: AgentProgram | undefined;
-    try {
-      const onShutdownRequest = (): void => signals.requestShutdown();
-      const onReloadRequest = async (): Promise<ReloadOutcome> => {
-        if (program === undefined) throw new AgentError("refused", "the agent is still starting");
-        return program.#reload();
-      };
-      const requests = { onShutdownRequest, onReloadRequest };
-      agent = await Agent.start({ config, network, log, metrics, ...requests });
-      await agent.startDiscovery();
-      await agent.startRpc(authKey, { servicesToken });
-      output.say("Starting Serf agent RPC...");
-      gateway = await openGateway({ agent, config, log, metrics, authKey, servicesToken });
-    } catch (error) {
-      await agent?.close();
-      signals.close();
-      metrics.close();
-      if (!(error instanceof AgentError)) throw error;
-      throw new StartFailure(
-        startText(error, origin),
-        error.field,
-        startAdvice(error, config),
-        log,
-      );
-    }
-    const parts = { agent, log, metrics, signals, gateway, output, authKey, servicesToken };
-    program = new AgentProgram(world, parts, words);
-    return program;
+    this.#output = output;
+    this.#agent = agent;
+    this.#log = log;
+    this.#metrics = metrics;
+    this.#signals = signals;
+    this.#reloader = new Reloader(words, { ...node.parts, output });
+    this.#service = new ServiceNotifier(process.env, (text) => log.log("WARN", "agent", text));
   }
 
   /** Joins, prints the log, and handles signals until the end. @returns the exit code. */
   async run(): Promise<number> {
-    const { config, serf } = this.#agent;
-    this.#output.write(banner(config, this.#agent.network, this.#agent.rpcAddress, this.#gateway));
+    const { config } = this.#agent;
+    this.#output.write(banner(config, this.#agent.network, this.#agent.rpcAddress, this.#node));
     const logFault = limitLines("faults", (level, text) => this.#log.log(level, "agent", text));
     for (const text of unwritableFileWarnings(config, process.env)) logFault("WARN", text);
     const stopSurviving = this.#world.onFault?.((text) => logFault("ERR", text));
@@ -194,13 +155,11 @@ class AgentProgram {
     let gate: NodeJS.Timeout | undefined;
     try {
       // A join may take long. A signal to stop during that time ends the agent.
-      const hasJoined = await this.#signals.untilSignal(this.#startJoin(config));
+      const hasJoined = await this.#signals.untilSignal(this.#join());
       if (hasJoined !== true) return await this.#end(1);
       this.#output.write("\n==> Log data will now stream in as it occurs:\n\n");
       gate = setTimeout(() => this.#log.openGate(), GATE_DELAY_MS);
       this.#service.tellWhenReady(this.#agent);
-      this.#agent.startRetryJoin(() => this.#signals.retryExhausted());
-      void serf.closed.then(() => this.#signals.serfClosed());
       return await this.#end(await this.#loop());
     } finally {
       clearTimeout(gate);
@@ -208,17 +167,17 @@ class AgentProgram {
       stopSampling();
       stopSurviving?.();
       this.#signals.close();
-      this.#metrics.close();
       this.#log.close();
     }
   }
 
-  async #startJoin({ startJoin, replayOnJoin }: CompleteAgentConfig): Promise<boolean> {
-    if (startJoin.length === 0) return true;
-    this.#output.say(`Joining cluster...(replay: ${replayOnJoin})`);
+  async #join(): Promise<boolean> {
+    const { startJoin, replayOnJoin } = this.#agent.config;
+    if (startJoin.length > 0) this.#output.say(`Joining cluster...(replay: ${replayOnJoin})`);
     try {
-      const count = await this.#agent.startJoin();
-      this.#output.write(`    Join completed. Synced with ${count} initial agents\n`);
+      const count = await this.#node.join();
+      if (count > 0)
+        this.#output.write(`    Join completed. Synced with ${count} initial agents\n`);
       return true;
     } catch (error) {
       this.#output.say((error as Error).message, "ERR");
@@ -240,7 +199,7 @@ class AgentProgram {
       switch (cause.kind) {
         case "shutdown-requested":
           return 0;
-        case "serf-closed":
+        case "member-closed":
           this.#log.log("WARN", "agent", "Serf shutdown detected, quitting");
           this.#output.say(
             "This member was shut down: another one holds its name, and is running. " +
@@ -258,7 +217,7 @@ class AgentProgram {
             break;
           }
           this.#output.say(`Caught signal: ${signalText(cause.signal)}`);
-          if (cause.signal === "SIGHUP") await this.#reload();
+          if (cause.signal === "SIGHUP") await this.reload();
           else return this.#isGraceful(cause.signal) ? this.#leaveGracefully() : 1;
           break;
         }
@@ -301,7 +260,7 @@ class AgentProgram {
   }
 
   /** For the signal and for `serf reload`. */
-  async #reload(): Promise<ReloadOutcome> {
+  async reload(): Promise<ReloadOutcome> {
     void this.#service.tell("reloading");
     try {
       return await this.#reloader.reload();
@@ -313,10 +272,9 @@ class AgentProgram {
   async #end(exitCode: number): Promise<number> {
     const told = this.#service.tell("stopping");
     void this.#hurry();
-    await this.#gateway?.close();
     let hasClosed = true;
     try {
-      await this.#agent.close();
+      await this.#node.close();
     } catch (error) {
       // For example a full disk, on which the last lines of the snapshot are missing.
       this.#output.say(`Error shutting down: ${errnoText(error)}`, "ERR");
@@ -343,6 +301,7 @@ function signalText(signal: NodeJS.Signals): string {
 }
 
 function startText(error: AgentError, origin: ReadConfig["origin"]): string {
+  if (error instanceof SettingError) return error.message;
   if (error.code === "setup-failed") {
     const { cause, message } = error;
     const faults = cause instanceof AggregateError ? placedFaults(cause, origin) : [message];

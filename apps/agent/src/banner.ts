@@ -5,7 +5,7 @@
  */
 import type { AgentNetwork, CompleteAgentConfig } from "@x/agent";
 import { joinHostPort } from "@x/agent/formats";
-import type { RunningGateway } from "./gateway.ts";
+import type { RunningNode } from "@x/gateway/node";
 
 /** The colon after each label is the 32nd character of its line. */
 const LABEL_WIDTH = 31;
@@ -23,7 +23,7 @@ export function banner(
   config: CompleteAgentConfig,
   network: AgentNetwork,
   rpcAddress: string | undefined,
-  gateway?: Pick<RunningGateway, "httpUrl" | "consulUrl">,
+  gateway?: Partial<Pick<RunningNode, "httpUrl" | "consulUrl">>,
 ): string {
   const bind = joinHostPort(network.bind.address, network.bind.port);
   const { advertise } = network;

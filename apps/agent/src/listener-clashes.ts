@@ -9,6 +9,7 @@ import {
   resolveNetwork,
 } from "@x/agent";
 import { joinHostPort } from "@x/agent/formats";
+import { loadGateway } from "@x/gateway/node/internal";
 
 const KEYS = {
   bind: "bind",
@@ -50,7 +51,7 @@ async function listenerOf(config: CompleteAgentConfig, field: Field): Promise<Li
   try {
     let bind = config[field];
     if (field !== "bind" && field !== "rpcAddress") {
-      const { host, port } = (await import("./gateway.ts")).gatewayAddress(config, field);
+      const { host, port } = (await loadGateway()).gatewayAddress(config, field);
       bind = joinHostPort(host, port);
     }
     const interfaceName = field === "bind" ? config.interfaceName : "";

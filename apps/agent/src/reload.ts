@@ -8,8 +8,6 @@
  */
 import { hostname } from "node:os";
 import {
-  type Agent,
-  type AgentLog,
   configChanges,
   examineConfig,
   isLogLevel,
@@ -17,21 +15,14 @@ import {
   type ReloadOutcome,
   reloadedConfig,
 } from "@x/agent";
+import { changedTokenFiles, type NodeParts } from "@x/gateway/node/internal";
 import { joinFaults } from "./list-checks.ts";
-import type { RunningGateway } from "./gateway.ts";
 import type { ProgramOutput } from "./program-output.ts";
 import { placedFaults, runChecks, startChecks } from "./start-checks.ts";
-import { changedTokenFiles } from "./tokens.ts";
 
 /** The parts that a reload changes. */
-export interface ReloadedParts {
-  readonly agent: Agent;
-  readonly log: AgentLog;
-  readonly gateway: RunningGateway | undefined;
+export interface ReloadedParts extends NodeParts {
   readonly output: ProgramOutput;
-  /** The tokens that the RPC server has got. */
-  readonly authKey: string;
-  readonly servicesToken: string;
 }
 
 /** Reloads one agent, and prints what it has done. */

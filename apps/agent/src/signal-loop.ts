@@ -1,13 +1,11 @@
 /** Handles signals and other causes for an action of the agent, one after the other. */
+import type { NodeEnd } from "@x/gateway/node";
 import type { AgentWorld } from "./agent-world.ts";
 
 /** The causes that the program must handle. */
 export type Cause =
   | { readonly kind: "signal"; readonly signal: NodeJS.Signals }
-  /** An RPC client's `leave` is complete and was answered. */
-  | { readonly kind: "shutdown-requested" }
-  | { readonly kind: "serf-closed" }
-  | { readonly kind: "retry-exhausted" };
+  | { readonly kind: NodeEnd };
 
 /** How many causes may wait while another one is handled. Further ones are dropped. */
 export const WAITING_LIMIT = 64;
@@ -17,28 +15,26 @@ type Signals = readonly NodeJS.Signals[];
 /** A queue of causes with one reader. */
 export class SignalLoop {
   readonly #waiting: Cause[] = [];
-  readonly #stopListening: () => void;
+  readonly #world: Pick<AgentWorld, "onSignal">;
+  #stopListening: (() => void) | undefined;
   #wake: (() => void) | undefined;
   /** Who waits for one of these signals, which then is no cause. */
   #waiter: { readonly signals: Signals; readonly resolve: () => void } | undefined;
 
   constructor(world: Pick<AgentWorld, "onSignal">) {
-    this.#stopListening = world.onSignal((signal) => {
+    this.#world = world;
+  }
+
+  /** Until this call, a signal has its usual effect on the process. */
+  listen(): void {
+    this.#stopListening = this.#world.onSignal((signal) => {
       if (this.#waiter?.signals.includes(signal) === true) this.#waiter.resolve();
       else this.#push({ kind: "signal", signal });
     });
   }
 
-  requestShutdown(): void {
-    this.#push({ kind: "shutdown-requested" });
-  }
-
-  serfClosed(): void {
-    this.#push({ kind: "serf-closed" });
-  }
-
-  retryExhausted(): void {
-    this.#push({ kind: "retry-exhausted" });
+  noteEnd(kind: NodeEnd): void {
+    this.#push({ kind });
   }
 
   /** Waits for the next cause. */
@@ -72,7 +68,7 @@ export class SignalLoop {
   }
 
   close(): void {
-    this.#stopListening();
+    this.#stopListening?.();
   }
 
   /** A signal that is still in the queue counts too. */

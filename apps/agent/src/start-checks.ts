@@ -14,9 +14,14 @@ import {
   defaultAgentConfig,
   type ExaminedConfig,
 } from "@x/agent";
-import type { gatewayChecks, GatewayField } from "./gateway.ts";
-import { openNetwork, StartFailure } from "./start-parts.ts";
-import { readAuthKey, readServicesToken } from "./tokens.ts";
+import {
+  type gatewayChecks,
+  type GatewayField,
+  loadGateway,
+  openNetwork,
+  readAuthKey,
+  readServicesToken,
+} from "@x/gateway/node/internal";
 
 /** One check of a configuration. */
 export interface StartCheck {
@@ -56,7 +61,7 @@ function ofGateway(
 ): StartCheck["run"] {
   return async (config) => {
     if (addresses.every((address) => config[address] === "")) return;
-    await (await import("./gateway.ts")).gatewayChecks[check](config);
+    await (await loadGateway()).gatewayChecks[check](config);
   };
 }
 
@@ -90,8 +95,7 @@ export function placedFaults(
   return errors.map((each) => {
     // Each entry of `services` may come from another file.
     if ("entry" in each) return each.message + origin("services", each.entry);
-    const hasField = each instanceof StartFailure || each instanceof AgentError;
-    const faulty = (hasField ? each.field : undefined) ?? field;
+    const faulty = (each instanceof AgentError ? each.field : undefined) ?? field;
     return each.message + (faulty === undefined ? "" : origin(faulty));
   });
 }

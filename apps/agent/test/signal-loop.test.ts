@@ -13,6 +13,7 @@ function start() {
       };
     },
   });
+  loop.listen();
   return { loop, send: (signal: NodeJS.Signals) => handler(signal), listens: () => isListening };
 }
 
@@ -20,14 +21,14 @@ describe("SignalLoop (agent specification §7)", () => {
   it("gives causes in the order they came, before and after somebody waits", async () => {
     const { loop, send } = start();
     send("SIGHUP");
-    loop.retryExhausted();
+    loop.noteEnd("retry-exhausted");
 
     expect(await loop.next()).toEqual({ kind: "signal", signal: "SIGHUP" });
     expect(await loop.next()).toEqual({ kind: "retry-exhausted" });
     const next = loop.next();
-    loop.serfClosed();
-    loop.requestShutdown();
-    expect(await next).toEqual({ kind: "serf-closed" });
+    loop.noteEnd("member-closed");
+    loop.noteEnd("shutdown-requested");
+    expect(await next).toEqual({ kind: "member-closed" });
     expect(await loop.next()).toEqual({ kind: "shutdown-requested" });
   });
 
@@ -39,9 +40,9 @@ describe("SignalLoop (agent specification §7)", () => {
 
       send(signal);
       await second;
-      loop.serfClosed();
+      loop.noteEnd("member-closed");
 
-      expect(await loop.next()).toEqual({ kind: "serf-closed" });
+      expect(await loop.next()).toEqual({ kind: "member-closed" });
     },
   );
 

@@ -6,8 +6,7 @@
  *
  * Source: agent specification §3 (sequence).
  */
-import { hostname } from "node:os";
-import { type RunningSerf, searchingSerf, startSerf } from "@x/serf/node";
+import { type LocalSerf, searchingSerf, startSerf } from "@x/serf/node";
 import { prepareAead, resolveJoinAddress } from "@x/swim/node";
 import { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
@@ -20,6 +19,7 @@ import { setUpAgent } from "./start/agent-setup.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 
 import { reloadedConfig } from "./config/running-config.ts";
+import { openDiscovery } from "./agent-discovery.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
 import { reportedEvent, type EventOrLoss } from "./events/agent-event.ts";
 import { EventFanout } from "./events/event-fanout.ts";
@@ -41,6 +41,7 @@ import {
   type FoundMemory,
   type MemberReport,
 } from "./start/agent-memory.ts";
+import { LeftOut } from "./start/left-out.ts";
 import { memberOptions } from "./start/member-options.ts";
 import type { Readiness } from "./readiness.ts";
 import { ReadinessWatch } from "./joining/readiness-watch.ts";
@@ -64,12 +65,13 @@ export class Agent {
   /** Registers, drains and reports to the instances of this member. */
   readonly services: ServiceCalls;
   readonly #parts: CompleteAgentParts;
-  readonly #serf: RunningSerf;
+  readonly #serf: LocalSerf;
   readonly #handlers: HandlerRunner;
   readonly #events: EventFanout;
   readonly #own: AgentServices;
   readonly #readiness: ReadinessWatch;
   readonly #memory: AgentMemory;
+  readonly #leftOut = new LeftOut();
   #config: CompleteAgentConfig;
   #rpc: RpcServer | undefined;
   #mdns: MdnsDiscovery | undefined;
@@ -79,7 +81,7 @@ export class Agent {
 
   private constructor(
     parts: CompleteAgentParts,
-    serf: RunningSerf,
+    serf: LocalSerf,
     events: EventFanout,
     { own, found, serviceLog }: StartedParts,
   ) {
@@ -135,7 +137,8 @@ export class Agent {
   }
 
   /**
-   * Reads the agent's files and starts its member. Discovery and RPC are started later.
+   * Reads the agent's files and starts its member. Discovery, RPC and joins are started by further calls.
+   * A process warning names the settings that stay unused. `startNode` of `@x/gateway/node` uses all.
    *
    * @throws {AgentError} `setup-failed` or `start-failed`, with the text for the operator.
    * @throws {TypeError} naming a configuration field that has the wrong type.
@@ -155,7 +158,7 @@ export class Agent {
     // Events may come before the agent's constructor has run. They wait for its listeners.
     const early: EventOrLoss[] = [];
     let deliver = (event: EventOrLoss): void => void early.push(event);
-    let serf: RunningSerf;
+    let serf: LocalSerf;
     const earlyReports: MemberReport[] = [];
     let follow = (report: MemberReport): void => void earlyReports.push(report);
     try {
@@ -192,6 +195,7 @@ export class Agent {
       if (!answersVersionQuery(event, answering) && !own.answers(event)) events.handle(event);
     };
     for (const event of early.splice(0)) deliver(event);
+    if (given.isFullNode !== true) agent.#leftOut.watch(config, given);
     return agent;
   }
 
@@ -203,7 +207,8 @@ export class Agent {
     return this.#parts.network;
   }
 
-  get serf(): RunningSerf {
+  /** The member, as `startSerf` gives it. */
+  get serf(): LocalSerf {
     return this.#serf;
   }
 
@@ -229,41 +234,23 @@ export class Agent {
    * @throws {AgentError} `join-failed` if none did.
    */
   startJoin(): Promise<number> {
-    return this.backend.join(this.#config.startJoin, {
+    const joined = this.backend.join(this.#config.startJoin, {
       ignoreOldEvents: !this.#config.replayOnJoin,
       onOutcomes: (outcomes) => this.#readiness.replaceOutcomes("start_join", outcomes),
     });
+    this.#leftOut.noteUsed("startJoin", joined);
+    return joined;
   }
 
   /** @throws {AgentError} `listener-failed`, with the text for the operator. */
   async startDiscovery(): Promise<void> {
-    const { config, log } = this.#parts;
-    if (config.discover === "") return;
-    const interfaceName = config.mdnsInterface || config.interfaceName;
-    if (config.mdnsInterface !== "") {
-      log.log("INFO", "agent", `Starting mDNS listener on interface ${config.mdnsInterface}`);
-    }
-    try {
-      const mdns = await import("./discovery/mdns.ts");
-      this.#mdns = await mdns.MdnsDiscovery.start({
-        cluster: config.discover,
-        memberName: config.nodeName,
-        hostName: hostname(),
-        advertised: this.#serf.localMember.endpoint,
-        ...(interfaceName === "" ? {} : { interfaceName }),
-        disableIpv4: config.mdnsDisableIpv4,
-        disableIpv6: config.mdnsDisableIpv6,
-        join: (addresses) =>
-          this.backend.join(addresses, {
-            ignoreOldEvents: !config.replayOnJoin,
-            onOutcomes: (outcomes) => this.#readiness.addOutcomes("discover", outcomes),
-          }),
-        log: (level, text) => log.log(level, "agent.mdns", text),
-      });
-    } catch (error) {
-      const text = `Error starting mDNS listener: ${(error as Error).message}`;
-      throw new AgentError("listener-failed", text, { cause: error });
-    }
+    this.#leftOut.noteUsed("discover");
+    this.#mdns = await openDiscovery(this.#parts, this.#serf.localMember.endpoint, (addresses) =>
+      this.backend.join(addresses, {
+        ignoreOldEvents: !this.#parts.config.replayOnJoin,
+        onOutcomes: (outcomes) => this.#readiness.addOutcomes("discover", outcomes),
+      }),
+    );
   }
 
   /**
@@ -277,6 +264,7 @@ export class Agent {
   ): Promise<void> {
     const { config, metrics } = this.#parts;
     if (config.disableRpc) return;
+    this.#leftOut.noteRpc({ ...options, authKey });
     const onDrop = (count: number): void => metrics.count(LOST_EVENTS, count);
     const settings = { ...options, authKey, backend: this.backend, onDrop };
     this.#rpc = await openRpc(this.#parts, settings, this.#serf);
@@ -309,6 +297,7 @@ export class Agent {
    * @param onExhausted - called when all attempts have failed and no other live member is known.
    */
   startRetryJoin(onExhausted: () => void): void {
+    this.#leftOut.noteUsed("retryJoin");
     const { log, network } = this.#parts;
     const defaultPort = network.bind.port || this.#serf.localMember.endpoint.port;
     this.#retries ??= new JoinRetries(
@@ -378,6 +367,7 @@ export class Agent {
     const { log } = this.#parts;
     this.#retries?.stop();
     this.#readiness.close();
+    this.#leftOut.close();
     const saving = Promise.all([this.#own.close(), this.#memory.close()]);
     this.#mdns?.close();
     this.#events.beginStop();

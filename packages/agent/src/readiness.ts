@@ -11,7 +11,7 @@ import type { AddressOutcome } from "@x/swim/node";
 
 /** What an agent knows about its own list. Names and messages in it come from other machines. */
 export interface Readiness {
-  /** It was told nothing, or has met another member, or `ready_timeout` is over. */
+  /** It was told of nobody else, or has met another member, or `ready_timeout` is over. */
   readonly isReady: boolean;
   /** One sentence for people while it was told where to join and has met nobody; otherwise empty. */
   readonly reason: string;

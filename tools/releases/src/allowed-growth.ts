@@ -13,7 +13,9 @@ export function isOpenUnion(name: string): boolean {
  * Only the RPC client gets an `RpcSession`, whose type grows with every command.
  */
 export function isOnlyWritten(name: string): boolean {
-  return /(Options|Input|Parameters|Filter|Config|^RpcQuery|^RpcSession)$/.test(name);
+  return /(Options|Input|Parameters|Filter|Config|^RpcQuery|^RpcSession|^LocalAgentParts)$/.test(
+    name,
+  );
 }
 
 /** Only our packages make values of these types, so they may get fields that are always there. */

@@ -105,6 +105,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "http/routes",
       "http/server",
       "consul",
+      "node",
     ],
   },
   "packages/cli": { folders: ["format", "commands"] },

@@ -2,13 +2,12 @@
  * Finds out whether an agent's list of members can be trusted, and why not.
  *
  * A load balancer that used the list of an agent that has just started would lose all its servers.
- * `ClusterWait` has the rule; this file adds what the agent knows about its joins.
+ * The member has the rule (`serf.ready`); this file adds what the agent knows about its joins.
  */
 import type { Member, SerfReport } from "@x/serf";
-import type { RunningSerf } from "@x/serf/node";
+import type { LocalSerf } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
-import { ClusterWait } from "@x/swim/internal";
-import { type AddressOutcome, endpointText, startLongTimer } from "@x/swim/node";
+import { type AddressOutcome, endpointText } from "@x/swim/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import type { AgentKnowledge, Readiness } from "../readiness.ts";
@@ -35,7 +34,10 @@ const OUTCOME_WORDS: Readonly<Record<AddressOutcome["kind"], string>> = {
 
 /** What it needs from the agent. */
 export interface ReadinessWatchOptions {
-  readonly serf: Pick<RunningSerf, "localMember" | "members" | "missingMembers">;
+  readonly serf: Pick<
+    LocalSerf,
+    "localMember" | "members" | "missingMembers" | "ready" | "isReady" | "noteSeeds"
+  >;
   readonly config: Pick<
     CompleteAgentConfig,
     "startJoin" | "retryJoin" | "discover" | "readyTimeoutMs"
@@ -54,9 +56,9 @@ export class ReadinessWatch {
   readonly #listeners = new Set<() => void>();
   readonly #knowledgeListeners = new Set<() => void>();
   readonly #isTold: boolean;
-  readonly #wait: ClusterWait;
   #hasMetOthers: boolean;
   #wasInDoubt: boolean;
+  #wasWaiting: boolean;
   #hasExchanged = false;
 
   constructor(options: ReadinessWatchOptions) {
@@ -68,18 +70,17 @@ export class ReadinessWatch {
     this.#hasMetOthers = serf.members.length > 1;
     this.#isTold = this.#outcomes.size > 0 || config.discover !== "" || this.#missing.length > 0;
     this.#wasInDoubt = this.#isTold && !this.#hasMetOthers;
-    const timeoutMs = config.readyTimeoutMs;
-    this.#wait = new ClusterWait({
-      isTold: this.#wasInDoubt,
-      clock: { startTimer: (callback, ms) => startLongTimer(callback, ms, { keepsAlive: false }) },
-      timeoutMs,
-      onTimeout: () => this.#timeOut(timeoutMs),
-    });
+    this.#wasWaiting = this.#wasInDoubt;
+    // It rejects when the agent stops.
+    serf.ready.then(
+      () => this.#noteReady(),
+      () => undefined,
+    );
   }
 
   get readiness(): Readiness {
     return {
-      isReady: this.#wait.isReady,
+      isReady: this.#options.serf.isReady,
       reason: this.#reason(),
       isToldWhereToJoin: this.#isTold,
       hasMetOthers: this.#hasMetOthers,
@@ -94,7 +95,7 @@ export class ReadinessWatch {
   get knowledge(): AgentKnowledge {
     // Nothing tells whether discovery has no more to find.
     this.#hasExchanged ||= this.#options.config.discover === "" && !this.#looksForOthers();
-    const [isReady, hasExchanged] = [this.#wait.isReady, this.#hasExchanged];
+    const [isReady, hasExchanged] = [this.#options.serf.isReady, this.#hasExchanged];
     return { isReady, isInDoubt: this.#isInDoubt(), reason: this.#reason(), hasExchanged };
   }
 
@@ -158,7 +159,6 @@ export class ReadinessWatch {
   }
 
   close(): void {
-    this.#wait.abandon(new Error("the agent has stopped"));
     this.#listeners.clear();
     this.#knowledgeListeners.clear();
   }
@@ -176,23 +176,30 @@ export class ReadinessWatch {
   #meet(name: string): void {
     if (name === this.#options.serf.localMember.name) return;
     this.#hasMetOthers = true;
-    this.#wait.end();
     this.#tell();
   }
 
-  #timeOut(timeoutMs: number): void {
-    const text = `Ready without a cluster after ${durationText(timeoutMs)} (ready_timeout)`;
-    this.#options.log("WARN", `${text}: ${this.#reason()}`);
+  /** Every other end of the wait has been told at once, so this is the timeout. */
+  #noteReady(): void {
+    if (!this.#wasWaiting) return;
+    const { config, log } = this.#options;
+    const text = `Ready without a cluster after ${durationText(config.readyTimeoutMs)} (ready_timeout)`;
+    log("WARN", `${text}: ${this.#reason()}`);
     this.#tell();
   }
 
   /** After a change that may have changed the reason, or ended the doubt. */
   #look(): void {
+    const { config, serf } = this.#options;
+    const hasTriedAll = [...this.#outcomes.values()].every((known) => known.size > 0);
+    if (!serf.isReady && hasTriedAll && config.discover === "")
+      serf.noteSeeds?.(this.#joinAddresses());
     if (this.#isInDoubt() !== this.#wasInDoubt) this.#tell();
     else if (!this.#hasExchanged) this.#tellKnowledge();
   }
 
   #tell(): void {
+    this.#wasWaiting = !this.#options.serf.isReady;
     this.#wasInDoubt = this.#isInDoubt();
     for (const listener of this.#listeners) listener();
     this.#tellKnowledge();
@@ -205,7 +212,7 @@ export class ReadinessWatch {
 
   #isInDoubt(): boolean {
     if (this.#hasMetOthers || !this.#isTold) return false;
-    return !this.#wait.isReady || this.#looksForOthers();
+    return !this.#options.serf.isReady || this.#looksForOthers();
   }
 
   #looksForOthers(): boolean {

@@ -3,7 +3,7 @@ import { hostname } from "node:os";
 import { argumentKinds, checkOptions, shownValue } from "@x/swim";
 import { resolveNetwork } from "../config/agent-network.ts";
 import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
-import type { AgentConfig } from "../config/agent-config.ts";
+import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
 import { completeConfig } from "../config/complete-config.ts";
 import { AgentLog } from "../log/agent-log.ts";
 import { isLogLevel, logLevels } from "../log/log-level.ts";
@@ -16,15 +16,18 @@ import { Metrics } from "../telemetry/metrics.ts";
 export interface AgentStartOptions extends Partial<Omit<AgentParts, "config">> {
   /** Fields that are missing get their defaults. */
   readonly config?: Partial<AgentConfig>;
+  /** @internal The caller applies all other settings, so no warning is needed. */
+  readonly isFullNode?: boolean;
 }
 
-const { callback, record } = argumentKinds;
+const { callback, flag, record } = argumentKinds;
 const KINDS = {
   config: record,
   network: record,
   log: record,
   metrics: record,
   onShutdownRequest: callback,
+  isFullNode: flag,
 };
 
 /**
@@ -37,8 +40,7 @@ export async function completeParts(
   close: () => void,
 ): Promise<CompleteAgentParts> {
   checkOptions("Agent.start", given, KINDS);
-  const complete = completeConfig((given.config ?? {}) as AgentConfig);
-  const config = { ...complete, nodeName: complete.nodeName || hostname() };
+  const config = startConfig(given.config ?? {});
   return {
     ...given,
     config,
@@ -49,7 +51,14 @@ export async function completeParts(
   };
 }
 
-function standardErrorLog({ logFormat, logLevel }: AgentConfig): AgentLog {
+/** Gives each missing field its default. @throws {TypeError} naming a field of the wrong type. */
+export function startConfig(given: Partial<AgentConfig>): CompleteAgentConfig {
+  const complete = completeConfig(given as AgentConfig);
+  return { ...complete, nodeName: complete.nodeName || hostname() };
+}
+
+/** @throws {TypeError} for a level that does not exist. */
+export function standardErrorLog({ logFormat, logLevel }: AgentConfig): AgentLog {
   const level = logLevel.toUpperCase();
   if (!isLogLevel(level)) {
     throw new TypeError(`config.logLevel is ${shownValue(logLevel)}: give ${logLevels.join(", ")}`);

@@ -38,6 +38,8 @@ export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): Sta
     ...(config.keyringFile === "" ? {} : { keyringPath: config.keyringFile }),
     ...(config.snapshotPath === "" ? {} : { snapshotPath: config.snapshotPath }),
     rejoinAfterLeave: config.rejoinAfterLeave,
+    joinsLater: config.startJoin.length + config.retryJoin.length > 0 || config.discover !== "",
+    readyTimeoutMs: config.readyTimeoutMs,
     memberCoalesce: COALESCE,
     userCoalesce: COALESCE,
     broadcastTimeoutMs: config.broadcastTimeoutMs,

@@ -8,7 +8,12 @@ function member(name: string): Member {
 }
 
 function watch(): ReadinessWatch {
-  const serf = { localMember: member("self"), members: [member("self")] };
+  const serf = {
+    localMember: member("self"),
+    members: [member("self")],
+    isReady: false,
+    ready: new Promise<void>(() => {}),
+  };
   return new ReadinessWatch({
     serf,
     config: { ...defaultAgentConfig, discover: "prod" },

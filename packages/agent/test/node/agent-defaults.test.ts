@@ -1,5 +1,5 @@
 import { hostname } from "node:os";
-import { afterEach, expect, it, vi } from "vitest";
+import { afterEach, expect, it, onTestFinished, vi } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import { connectRpc } from "../../src/rpc/client/index.ts";
 
@@ -23,4 +23,33 @@ it("names a log level that does not exist", async () => {
   const start = Agent.start({ config: { bind: "127.0.0.1:0", logLevel: "loud" } });
 
   await expect(start).rejects.toThrow('config.logLevel is "loud": give ');
+});
+
+it("warns of the settings that nothing uses, and not of those that a later call has started", async () => {
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  const config = {
+    bind: "127.0.0.1:0",
+    rpcAddress: "127.0.0.1:0",
+    logLevel: "ERR",
+    httpAddress: "127.0.0.1:0",
+    dnsAddress: "127.0.0.1:0",
+    rpcAuth: "secret",
+    startJoin: ["127.0.0.1:7946"],
+    retryJoin: ["file:/no/such/file"],
+  };
+  const agent = await Agent.start({ config });
+  onTestFinished(() => agent.close());
+
+  await agent.startRpc("");
+  agent.startRetryJoin(() => {});
+
+  await expect
+    .poll(() => warn.mock.calls.map(([text]) => String(text).replace(/start a full node.*/, "")), {
+      timeout: 30_000,
+    })
+    .toEqual([
+      "Agent.start leaves out httpAddress, dnsAddress: ",
+      "Agent.start leaves out rpcAuth: pass the token to startRpc(), or ",
+      "Agent.start leaves out startJoin: call startJoin(), or ",
+    ]);
 });

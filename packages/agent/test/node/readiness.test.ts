@@ -62,6 +62,20 @@ describe("the readiness of an agent", () => {
     expect(changes).toEqual([true]);
   });
 
+  it("is that of its member: at once if it is its only seed, and not before a join otherwise", async () => {
+    const port = await freePort();
+    const own = `127.0.0.1:${port}`;
+    const lone = await agents.start("lone", { retryJoin: [own] }, port);
+    const waiting = await agents.start(WEB, { retryJoin: [`127.0.0.1:${await freePort()}`] });
+
+    await lone.agent.serf.ready;
+    await until("an attempt", () => waiting.agent.readiness.joinAddresses.length > 0);
+
+    expect(lone.agent.readiness).toMatchObject({ isReady: true, isInDoubt: false });
+    expect(lone.log()).not.toContain("Ready without a cluster");
+    expect([waiting.agent.readiness.isReady, waiting.agent.serf.isReady]).toEqual([false, false]);
+  });
+
   it("forgets a failure at a second address of a seed when a join by hand succeeds there", async () => {
     const port = await freePort();
     const address = `127.0.0.1:${port}`;

@@ -12,6 +12,7 @@ import type { Diagnosis } from "@x/agent/doctor";
 import { OwnCatalogue, toRpcMember } from "@x/agent/readers/internal";
 import { RpcError, type RpcEvent, type RpcKeyOutcome } from "@x/agent/rpc-client";
 import type { AgentCatalogue } from "@x/agent/services";
+import type { RunningSerf } from "@x/serf/node";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord, lossRecord } from "./event-record.ts";
 import {
@@ -31,7 +32,7 @@ import { askedMembers } from "./member-filter.ts";
 import { keptList, listedMembers } from "./trusted-list.ts";
 
 export interface LocalAgentParts {
-  readonly agent: Pick<Agent, "backend" | "serf" | "rpcAddress">;
+  readonly agent: Pick<Agent, "backend" | "rpcAddress"> & { readonly serf: RunningSerf };
   readonly log: Pick<AgentLog, "ring"> & Partial<Pick<AgentLog, "log">>;
   readonly metrics: Pick<Metrics, "snapshot"> & Partial<Pick<Metrics, "count">>;
   /** Has no effect, since nothing goes through the agent's RPC port. */

@@ -1,8 +1,8 @@
 /**
  * The gateway inside the agent: HTTP, metrics and DNS for programs that do not use RPC.
  *
- * The program calls this only when an address is configured, so that an agent without a gateway
- * does not load it.
+ * A node loads this only when an address is configured, so that an agent without a gateway
+ * starts sooner.
  */
 import type { Agent, AgentLog, CompleteAgentConfig, Metrics } from "@x/agent";
 import {
@@ -20,10 +20,10 @@ import {
   startConsulApi,
   startDnsServer,
   startHttpServer,
-} from "@x/gateway";
+} from "../index.ts";
 
 // The commands that run a gateway for an agent load everything from this bundle.
-export * from "@x/gateway";
+export * from "../index.ts";
 
 const USUAL_PORTS = { httpAddress: 8373, dnsAddress: 8653, consulAddress: 8500 } as const;
 
@@ -48,6 +48,8 @@ export interface RunningGateway {
   readonly httpUrl?: string;
   /** The address for tools that read Consul; absent if it is off. */
   readonly consulUrl?: string;
+  /** The address of the DNS server; absent if it is off. */
+  readonly dnsAddress?: string;
   /**
    * Applies the names, the read token and the certificate of the HTTP servers, and reads their files.
    *
@@ -152,6 +154,7 @@ export async function startGateway(parts: GatewayParts): Promise<RunningGateway>
   return {
     ...(http !== undefined && { httpUrl: http.url }),
     ...(consul !== undefined && { consulUrl: consul.url }),
+    ...(dns !== undefined && { dnsAddress: dns.address }),
     async reload(next) {
       if (http === undefined && consul === undefined) return;
       const settings = { names: next.httpNames, ...(await readHttpSecrets(next)) };

@@ -7,10 +7,9 @@ import { hostname } from "node:os";
 import {
   type AgentConfig,
   AgentError,
-  AgentLog,
+  type AgentLog,
   type AgentNetwork,
   type CompleteAgentConfig,
-  type LogLevel,
   Metrics,
   NetworkError,
   openStatsd,
@@ -19,46 +18,26 @@ import {
   resolveNetwork,
 } from "@x/agent";
 
-import type { GatewayParts, RunningGateway } from "./gateway.ts";
+import type * as Gateway from "./gateway.ts";
 
-/** The start has failed. The log lines so far help to find the reason. */
-export class StartFailure extends Error {
-  /** The configuration value that caused the error, if there is one. */
-  readonly field: keyof AgentConfig | undefined;
-  /** Follows the message and the place of the value. */
-  readonly advice: string;
-  readonly log: AgentLog | undefined;
-
-  constructor(message: string, field?: keyof AgentConfig, advice = "", log?: AgentLog) {
-    super(message);
-    this.field = field;
-    this.advice = advice;
-    this.log = log;
+/** A setting cannot be used. The message is the whole line for the operator. */
+export class SettingError extends AgentError {
+  constructor(message: string, field: keyof AgentConfig | undefined) {
+    super("setup-failed", message, { field });
   }
 }
 
-/** @throws {StartFailure} if syslog is configured but not available. */
-export async function openLog(
-  config: CompleteAgentConfig,
-  writeTerminal: (text: string) => void,
-): Promise<AgentLog> {
-  const log = new AgentLog({
-    level: config.logLevel.toUpperCase() as LogLevel,
-    format: config.logFormat === "json" ? "json" : "text",
-    writeTerminal,
-    now: () => new Date(),
-  });
-  if (config.enableSyslog) {
-    try {
-      log.addSink(await openSyslog(config.syslogFacility));
-    } catch (error) {
-      throw new StartFailure(`Syslog setup failed: ${(error as Error).message}`, "enableSyslog");
-    }
+/** @throws {SettingError} if syslog is configured but not available. */
+export async function addSyslog(config: CompleteAgentConfig, log: AgentLog): Promise<void> {
+  if (!config.enableSyslog) return;
+  try {
+    log.addSink(await openSyslog(config.syslogFacility));
+  } catch (error) {
+    throw new SettingError(`Syslog setup failed: ${(error as Error).message}`, "enableSyslog");
   }
-  return log;
 }
 
-/** @throws {StartFailure} if an address is invalid. */
+/** @throws {SettingError} if an address is invalid. */
 export function openMetrics(config: CompleteAgentConfig, log: AgentLog): Metrics {
   const onFault = (text: string): void => log.log("WARN", "agent", text);
   const hasDaemon = config.statsiteAddress !== "" || config.statsdAddress !== "";
@@ -72,21 +51,27 @@ export function openMetrics(config: CompleteAgentConfig, log: AgentLog): Metrics
     try {
       metrics.addSink(open(config[field], { onFault }));
     } catch (error) {
+      metrics.close();
       const text = `Failed to start ${name} sink. Got: ${(error as Error).message}`;
-      throw new StartFailure(text, field);
+      throw new SettingError(text, field);
     }
   }
   return metrics;
 }
 
-/** @throws {StartFailure} if an address cannot be resolved. */
+/** @throws {SettingError} if an address cannot be resolved. */
 export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNetwork> {
   try {
     return await resolveNetwork(config);
   } catch (error) {
     if (!(error instanceof NetworkError)) throw error;
-    throw new StartFailure(error.message, error.field);
+    throw new SettingError(error.message, error.field);
   }
+}
+
+/** Loads the gateway's code, which a program has in a bundle of its own. */
+export function loadGateway(): Promise<typeof Gateway> {
+  return import("./gateway.ts");
 }
 
 /**
@@ -94,11 +79,13 @@ export async function openNetwork(config: CompleteAgentConfig): Promise<AgentNet
  *
  * @throws {AgentError} `listener-failed` if it cannot start.
  */
-export async function openGateway(parts: GatewayParts): Promise<RunningGateway | undefined> {
+export async function openGateway(
+  parts: Gateway.GatewayParts,
+): Promise<Gateway.RunningGateway | undefined> {
   const { httpAddress, dnsAddress, consulAddress } = parts.config;
   if (httpAddress === "" && dnsAddress === "" && consulAddress === "") return undefined;
   try {
-    const { startGateway } = await import("./gateway.ts");
+    const { startGateway } = await loadGateway();
     return await startGateway(parts);
   } catch (error) {
     const text = `Error starting the gateway: ${(error as Error).message}`;

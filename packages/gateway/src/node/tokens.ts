@@ -1,20 +1,20 @@
 /** The tokens that an agent reads once, at its start. */
 import { type CompleteAgentConfig, errnoText, readTextFile } from "@x/agent";
 import type { DecodedText } from "@x/swim/node";
-import { StartFailure } from "./start-parts.ts";
+import { SettingError } from "./start-parts.ts";
 
-/** @throws {StartFailure} if the file is empty or cannot be read. */
+/** @throws {SettingError} if the file is empty or cannot be read. */
 export function readAuthKey(config: CompleteAgentConfig): string {
   return config.rpcAuth || readTokenFile(config, "rpcAuthFile");
 }
 
-/** @throws {StartFailure} as `readAuthKey`, or if the token would limit nobody. */
+/** @throws {SettingError} as `readAuthKey`, or if the token would limit nobody. */
 export function readServicesToken(config: CompleteAgentConfig): string {
   const token = config.servicesToken || readTokenFile(config, "servicesTokenFile");
   const fault = token === "" ? undefined : servicesTokenFault(token, config);
   if (fault === undefined) return token;
   const field = config.servicesToken === "" ? "servicesTokenFile" : "servicesToken";
-  throw new StartFailure(`The token for services ${fault}`, field);
+  throw new SettingError(`The token for services ${fault}`, field);
 }
 
 /** The keys of those files that no longer have the token that the agent asks for. */
@@ -46,11 +46,11 @@ function servicesTokenFault(token: string, config: CompleteAgentConfig): string 
   return isOneLine ? undefined : "must be one line, without blanks around it";
 }
 
-function tokenOrFault(config: CompleteAgentConfig, field: TokenFile): string | StartFailure {
+function tokenOrFault(config: CompleteAgentConfig, field: TokenFile): string | SettingError {
   try {
     return readTokenFile(config, field);
   } catch (error) {
-    if (!(error instanceof StartFailure)) throw error;
+    if (!(error instanceof SettingError)) throw error;
     return error;
   }
 }
@@ -62,14 +62,14 @@ function readTokenFile(config: CompleteAgentConfig, field: TokenFile): string {
   try {
     file = readTextFile(path);
   } catch (error) {
-    throw new StartFailure(`Error reading '${path}': open ${path}: ${errnoText(error)}`, field);
+    throw new SettingError(`Error reading '${path}': open ${path}: ${errnoText(error)}`, field);
   }
   if (file.invalidLine !== undefined) {
     const text = `Error reading '${path}': line ${file.invalidLine} is not UTF-8 text`;
-    throw new StartFailure(text, field);
+    throw new SettingError(text, field);
   }
   const token = file.text.trim();
   // With an empty token, every client could connect.
-  if (token === "") throw new StartFailure(`Error reading '${path}': it holds no token`, field);
+  if (token === "") throw new SettingError(`Error reading '${path}': it holds no token`, field);
   return token;
 }

@@ -1,0 +1,36 @@
+/** Starts the mDNS discovery of an agent. Its code is loaded only if it is configured. */
+import { hostname } from "node:os";
+import type { Endpoint } from "@x/swim";
+import { AgentError } from "./agent-error.ts";
+import type { MdnsDiscovery } from "./discovery/mdns.ts";
+import type { CompleteAgentParts } from "./start/agent-parts.ts";
+
+/** @throws {AgentError} `listener-failed`, with the text for the operator. */
+export async function openDiscovery(
+  { config, log }: CompleteAgentParts,
+  advertised: Endpoint,
+  join: (addresses: readonly string[]) => Promise<number>,
+): Promise<MdnsDiscovery | undefined> {
+  if (config.discover === "") return undefined;
+  const interfaceName = config.mdnsInterface || config.interfaceName;
+  if (config.mdnsInterface !== "") {
+    log.log("INFO", "agent", `Starting mDNS listener on interface ${config.mdnsInterface}`);
+  }
+  try {
+    const mdns = await import("./discovery/mdns.ts");
+    return await mdns.MdnsDiscovery.start({
+      cluster: config.discover,
+      memberName: config.nodeName,
+      hostName: hostname(),
+      advertised,
+      ...(interfaceName === "" ? {} : { interfaceName }),
+      disableIpv4: config.mdnsDisableIpv4,
+      disableIpv6: config.mdnsDisableIpv6,
+      join,
+      log: (level, text) => log.log(level, "agent.mdns", text),
+    });
+  } catch (error) {
+    const text = `Error starting mDNS listener: ${(error as Error).message}`;
+    throw new AgentError("listener-failed", text, { cause: error });
+  }
+}

@@ -1,0 +1,20 @@
+/** A full node inside your own program. Give it the addresses of other members, or none. */
+import { startNode } from "@x/gateway/node";
+
+const node = await startNode({
+  config: {
+    nodeName: "web-1",
+    bind: "127.0.0.1:0",
+    rpcAddress: "127.0.0.1:0",
+    httpAddress: "127.0.0.1:0",
+    dnsAddress: "127.0.0.1:0",
+    retryJoin: process.argv.slice(2),
+  },
+});
+await node.ready;
+
+const answer = await fetch(`${node.httpUrl}v1/members`);
+console.log(await answer.text());
+
+await node.leave();
+await node.close();

@@ -1,0 +1,169 @@
+/**
+ * Opens the parts of a full node in order, joins, and closes them in the opposite order.
+ *
+ * `startNode` and the agent program both run this. The program prints its banner between `open` and `join`.
+ *
+ * Source: agent specification §2 (order), §3 (start output).
+ */
+import {
+  Agent,
+  type AgentLog,
+  type CompleteAgentConfig,
+  errnoText,
+  type Metrics,
+  type ReloadOutcome,
+} from "@x/agent";
+import type { LocalSerf } from "@x/serf/node";
+import type { RunningGateway } from "./gateway.ts";
+import type { NodeEnd, RunningNode } from "./running-node.ts";
+import { addSyslog, openGateway, openMetrics, openNetwork } from "./start-parts.ts";
+import { readAuthKey, readServicesToken } from "./tokens.ts";
+
+/** The program around a node. */
+export interface NodeHost {
+  /** The host closes it. */
+  readonly log: AgentLog;
+  /** Gets the lines that an operator sees during the start. */
+  readonly say?: (text: string) => void;
+  /** Called when the settings are read, before the first port or file is opened. */
+  readonly onAgentStart?: () => void;
+  /** The host then closes the node. Default: the node closes itself. */
+  readonly onEnd?: (end: NodeEnd) => void;
+  /** Default: a client that asks for a reload gets an error. */
+  readonly onReloadRequest?: () => Promise<ReloadOutcome>;
+}
+
+/** The parts that a start has opened. */
+export interface NodeParts {
+  readonly agent: Agent;
+  readonly log: AgentLog;
+  readonly metrics: Metrics;
+  readonly gateway: RunningGateway | undefined;
+  /** The tokens that the RPC server has got. */
+  readonly authKey: string;
+  readonly servicesToken: string;
+}
+
+/** An agent with its servers. `running-node.ts` documents the calls. */
+export class FullNode implements RunningNode {
+  readonly closed: RunningNode["closed"];
+  /** Private, so that a printed node shows no token. */
+  readonly #parts: NodeParts;
+  readonly #host: NodeHost;
+  #markClosed: (reason: NodeEnd | "requested") => void = () => undefined;
+  #closing: Promise<void> | undefined;
+
+  private constructor(parts: NodeParts, host: NodeHost) {
+    this.#parts = parts;
+    this.#host = host;
+    this.closed = new Promise((resolve) => {
+      this.#markClosed = resolve;
+    });
+    void parts.agent.serf.closed.then(() => this.#end("member-closed"));
+  }
+
+  /** @throws {AgentError} with the text for the operator. Nothing but the log stays open then. */
+  static async open(config: CompleteAgentConfig, host: NodeHost): Promise<FullNode> {
+    const { log, onReloadRequest, say } = host;
+    await addSyslog(config, log);
+    const metrics = openMetrics(config, log);
+    let agent: Agent | undefined;
+    try {
+      const network = await openNetwork(config);
+      if (network.notice !== undefined) say?.(network.notice);
+      const authKey = readAuthKey(config);
+      const servicesToken = readServicesToken(config);
+      host.onAgentStart?.();
+      say?.("Starting Serf agent...");
+      // A client may ask before the gateway is open.
+      let onShutdownRequest = (): void => undefined;
+      const isShutdownRequested = new Promise<void>((resolve) => (onShutdownRequest = resolve));
+      const requests = { onShutdownRequest, ...(onReloadRequest && { onReloadRequest }) };
+      agent = await Agent.start({ config, network, log, metrics, isFullNode: true, ...requests });
+      await agent.startDiscovery();
+      await agent.startRpc(authKey, { servicesToken });
+      say?.("Starting Serf agent RPC...");
+      const parts = { agent, log, metrics, authKey, servicesToken };
+      const node = new FullNode(
+        { ...parts, gateway: await openGateway({ ...parts, config }) },
+        host,
+      );
+      void isShutdownRequested.then(() => node.#end("shutdown-requested"));
+      return node;
+    } catch (error) {
+      await agent?.close();
+      metrics.close();
+      throw error;
+    }
+  }
+
+  get parts(): NodeParts {
+    return this.#parts;
+  }
+  get agent(): Agent {
+    return this.parts.agent;
+  }
+  get serf(): LocalSerf {
+    return this.agent.serf;
+  }
+  get ready(): Promise<void> {
+    return this.serf.ready;
+  }
+  get rpcAddress(): string | undefined {
+    return this.agent.rpcAddress;
+  }
+  get httpUrl(): string | undefined {
+    return this.parts.gateway?.httpUrl;
+  }
+  get consulUrl(): string | undefined {
+    return this.parts.gateway?.consulUrl;
+  }
+  get dnsAddress(): string | undefined {
+    return this.parts.gateway?.dnsAddress;
+  }
+
+  /**
+   * Joins `start_join`, and then begins with `retry_join`.
+   *
+   * @returns how many addresses of `start_join` have answered.
+   * @throws {AgentError} `join-failed` if it has addresses, and none has answered.
+   */
+  async join(): Promise<number> {
+    const { agent } = this;
+    const count = agent.config.startJoin.length > 0 ? await agent.startJoin() : 0;
+    if (this.#closing === undefined) agent.startRetryJoin(() => this.#end("retry-exhausted"));
+    return count;
+  }
+
+  leave(): Promise<void> {
+    return this.agent.leave();
+  }
+
+  close(): Promise<void> {
+    return (this.#closing ??= this.#close("requested"));
+  }
+
+  [Symbol.asyncDispose](): Promise<void> {
+    return this.close();
+  }
+
+  #end(end: NodeEnd): void {
+    if (this.#closing !== undefined) return;
+    if (this.#host.onEnd !== undefined) return this.#host.onEnd(end);
+    this.#closing = this.#close(end);
+    this.#closing.catch((error: unknown) => {
+      this.parts.log.log("ERR", "agent", `Error shutting down: ${errnoText(error)}`);
+    });
+  }
+
+  async #close(reason: NodeEnd | "requested"): Promise<void> {
+    const { agent, gateway, metrics } = this.parts;
+    try {
+      await gateway?.close();
+      await agent.close();
+    } finally {
+      metrics.close();
+      this.#markClosed(reason);
+    }
+  }
+}

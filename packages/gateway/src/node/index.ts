@@ -1,0 +1,9 @@
+/**
+ * A full node inside your program: all that `serf agent` runs, with one call.
+ *
+ * Read `start-node.ts`, then `full-node.ts` (the parts and their order).
+ *
+ * @packageDocumentation
+ */
+export type { NodeEnd, RunningNode } from "./running-node.ts";
+export { startNode, type StartNodeOptions } from "./start-node.ts";

@@ -1,0 +1,9 @@
+/**
+ * The steps of a full node, for the agent program. Not for other programs: it may change in any release.
+ *
+ * @packageDocumentation
+ */
+export { FullNode, type NodeParts } from "./full-node.ts";
+export type { gatewayChecks, GatewayField } from "./gateway.ts";
+export { loadGateway, openNetwork, SettingError } from "./start-parts.ts";
+export { changedTokenFiles, readAuthKey, readServicesToken } from "./tokens.ts";

@@ -1,0 +1,46 @@
+/** Starts a full node with one call. */
+import type { AgentConfig, AgentLog } from "@x/agent";
+import { standardErrorLog, startConfig } from "@x/agent/start/internal";
+import { argumentKinds, checkOptions } from "@x/swim";
+import { FullNode } from "./full-node.ts";
+import type { RunningNode } from "./running-node.ts";
+
+/** What `startNode` takes. */
+export interface StartNodeOptions {
+  /** The settings of an agent. Fields that are missing get their defaults. */
+  readonly config?: Partial<AgentConfig>;
+  /** Default: a log to standard error. The caller closes its own. */
+  readonly log?: AgentLog;
+}
+
+const KINDS = { config: argumentKinds.record, log: argumentKinds.record };
+
+/**
+ * Starts an agent with all servers that its configuration names, joins `startJoin`, and then looks for
+ * `retryJoin` in the background. It handles no signals, and never ends the process.
+ *
+ * @throws {AgentError} with the text for the operator. Nothing stays open then.
+ * @throws {TypeError} naming an option or a field of the wrong type.
+ *
+ * @example
+ * await using node = await startNode({ config: { httpAddress: "127.0.0.1:8373", retryJoin: ["10.0.0.1"] } });
+ * await node.ready;
+ */
+export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
+  checkOptions("startNode", options, KINDS);
+  const config = startConfig(options.config ?? {});
+  const log = options.log ?? standardErrorLog(config);
+  const closeLog = (): void => void (log === options.log || log.close());
+  let node: FullNode | undefined;
+  try {
+    node = await FullNode.open(config, { log });
+    await node.join();
+  } catch (error) {
+    // The error of the start says more than one of this stop.
+    await node?.close().catch(() => undefined);
+    closeLog();
+    throw error;
+  }
+  void node.closed.then(closeLog);
+  return node;
+}

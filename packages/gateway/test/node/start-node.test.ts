@@ -1,0 +1,120 @@
+import { Resolver } from "node:dns/promises";
+import { once } from "node:events";
+import { type AddressInfo, createServer } from "node:net";
+import { type AgentConfig, AgentLog } from "@x/agent";
+import { connectRpc } from "@x/agent/rpc-client";
+import { startNode } from "@x/gateway/node";
+import { defineQuery } from "@x/serf/typed";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+
+const WEB = "ip-10-0-1-185.eu-west-1.compute.internal";
+const encryptKey = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
+
+function start(nodeName: string, config: Partial<AgentConfig> = {}) {
+  const now = (): Date => new Date(0);
+  const log = new AgentLog({ level: "ERR", format: "text", writeTerminal() {}, now });
+  const usual = { nodeName, encryptKey, bind: "127.0.0.1:0", rpcAddress: "127.0.0.1:0" };
+  return startNode({ config: { ...usual, profile: "local", ...config }, log });
+}
+
+/** Rejects if the port is in use. */
+async function freeAddress(port = 0): Promise<string> {
+  const server = createServer();
+  await once(server.listen(port, "127.0.0.1"), "listening");
+  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
+  await once(server.close(), "close");
+  return address;
+}
+
+describe("startNode", () => {
+  it.each([
+    ["127.0.0.1", "localhost"],
+    ["[::1]", "[::1]"],
+  ])("opens every server with its token, and joins: %s", async (address, host) => {
+    const warn = vi.spyOn(process, "emitWarning");
+    onTestFinished(() => warn.mockRestore());
+    const signalCount = process.listenerCount("SIGINT") + process.listenerCount("SIGTERM");
+    const any = `${address}:0`;
+    await using seed = await start("db-1", { bind: any });
+    const load = defineQuery<null, number>("load");
+    void load.answer(seed.serf, () => 0.5);
+    const servers = { rpcAddress: any, httpAddress: any, dnsAddress: any, consulAddress: any };
+    const retryJoin = [`${host}:${seed.serf.localMember.endpoint.port}`];
+
+    await using node = await start(WEB, { ...servers, bind: any, rpcAuth: "secret", retryJoin });
+    await node.ready;
+
+    const get = (url: string, token = "secret") =>
+      fetch(url, { headers: { authorization: `Bearer ${token}` } });
+    const resolver = new Resolver();
+    resolver.setServers([node.dnsAddress ?? ""]);
+    const type = address === "[::1]" ? "AAAA" : "A";
+    await using client = await connectRpc({ address: node.rpcAddress ?? "", authKey: "secret" });
+    expect(await client.members()).toHaveLength(2);
+    expect(await (await get(`${node.httpUrl}v1/members`)).text()).toContain("db-1");
+    expect((await get(`${node.httpUrl}v1/members`, "wrong")).status).toBe(401);
+    expect(await (await get(`${node.consulUrl}v1/catalog/nodes`)).text()).toContain("db-1");
+    expect(await resolver.resolve("db-1.node.serf", type)).toHaveLength(1);
+    expect(await load.askMember(node.serf, "db-1", null)).toBe(0.5);
+    expect(warn).not.toHaveBeenCalled();
+    expect(process.listenerCount("SIGINT") + process.listenerCount("SIGTERM")).toBe(signalCount);
+  });
+
+  it("has joined `startJoin` when it returns", async () => {
+    await using seed = await start("db-1");
+    const startJoin = [`127.0.0.1:${seed.serf.localMember.endpoint.port}`];
+
+    await using node = await start(WEB, { startJoin });
+
+    expect([node.serf.isReady, node.serf.members.length, node.httpUrl]).toEqual([
+      true,
+      2,
+      undefined,
+    ]);
+  });
+
+  it.each([
+    ["join-failed", async () => ({ startJoin: [await freeAddress()] })],
+    ["listener-failed", () => ({ dnsAddress: "127.0.0.1:99999" })],
+    ["setup-failed", () => ({ rpcAuthFile: "/no/such/file" })],
+  ])("leaves no port open after %s", async (code, fault) => {
+    const [bind, rpcAddress, httpAddress] = [
+      await freeAddress(),
+      await freeAddress(),
+      await freeAddress(),
+    ];
+
+    const started = start(WEB, { bind, rpcAddress, httpAddress, ...(await fault()) });
+
+    await expect(started).rejects.toMatchObject({ name: "AgentError", code });
+    for (const each of [bind, rpcAddress, httpAddress])
+      await freeAddress(Number(each.split(":")[1]));
+  });
+
+  it("closes itself when a client makes it leave", async () => {
+    await using node = await start(WEB, { httpAddress: "127.0.0.1:0" });
+    await using client = await connectRpc({ address: node.rpcAddress ?? "" });
+
+    await client.leave();
+
+    expect(await node.closed).toBe("shutdown-requested");
+    await expect(fetch(`${node.httpUrl}v1/members`)).rejects.toThrow("fetch failed");
+  });
+
+  it("closes itself after the last attempt to join, and is never ready", async () => {
+    const retries = { retryJoin: [await freeAddress()], retryIntervalMs: 10, retryMaxAttempts: 1 };
+
+    await using node = await start(WEB, retries);
+
+    expect(await node.closed).toBe("retry-exhausted");
+    await expect(node.ready).rejects.toMatchObject({ code: "not-alive" });
+  });
+
+  it("closes its servers when its member is closed", async () => {
+    await using node = await start(WEB);
+
+    await node.serf.close();
+
+    expect(await node.closed).toBe("member-closed");
+  });
+});
