@@ -21,7 +21,7 @@ metadata:
 spec:
   # The name gives the addresses of all pods.
   clusterIP: None
-  # A pod is ready only after it has met another one, so they must find each other before that.
+  # A pod is ready only after it has looked for the others, so they must find each other before that.
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: serf
@@ -38,7 +38,7 @@ metadata:
 spec:
   serviceName: serf
   replicas: 3
-  # Otherwise the first pod would wait for a second one, which starts only when the first is ready.
+  # Otherwise a pod that waits for the others would keep them from starting.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
