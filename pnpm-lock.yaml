@@ -115,6 +115,9 @@ importers:
       '@x/serf':
         specifier: workspace:^
         version: link:../../packages/serf
+      '@x/services':
+        specifier: workspace:^
+        version: link:../../packages/services
       '@x/vivaldi':
         specifier: workspace:^
         version: link:../../packages/vivaldi
@@ -140,6 +143,9 @@ importers:
       '@x/serf':
         specifier: workspace:^
         version: link:../../packages/serf
+      '@x/services':
+        specifier: workspace:^
+        version: link:../../packages/services
       '@x/simulate':
         specifier: workspace:^
         version: link:../../tools/simulate
@@ -295,6 +301,9 @@ importers:
       '@x/serf':
         specifier: workspace:^
         version: link:../serf
+      '@x/services':
+        specifier: workspace:^
+        version: link:../services
       '@x/swim':
         specifier: workspace:^
         version: link:../swim
@@ -403,6 +412,9 @@ importers:
       '@x/serf':
         specifier: workspace:^
         version: link:../../packages/serf
+      '@x/services':
+        specifier: workspace:^
+        version: link:../../packages/services
       '@x/simulator':
         specifier: workspace:^
         version: link:../simulator

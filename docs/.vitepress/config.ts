@@ -16,6 +16,7 @@ const packages = [
   "gossip-broadcast",
   "swim",
   "serf",
+  "services",
   "shards",
   "agent",
   "gateway",

@@ -6,18 +6,18 @@
  * Source: agent specification §2 (order), §3 (start output), §7 (signals and exit codes).
  */
 import {
+  type Agent,
   AgentError,
   AgentLog,
-  errnoText,
-  limitLines,
   type LogLevel,
   type Metrics,
-  type Agent,
   type ReloadOutcome,
 } from "@x/agent";
-import { agentFlags, flagAdvice, FlagError } from "@x/agent/flags";
+import { errnoText, limitLines } from "@x/agent/internal";
+import { FlagError } from "@x/agent/flags";
+import { agentFlags, flagAdvice } from "@x/agent/flags/internal";
 import { FullNode, SettingError } from "@x/gateway/node/internal";
-import { longDelay } from "@x/swim/node";
+import { longDelay } from "@x/swim/internal";
 import type { AgentWorld } from "./agent-world.ts";
 import { banner } from "./banner.ts";
 import { tuneEngine } from "./engine.ts";

@@ -6,7 +6,8 @@
  */
 import { accessSync, constants, existsSync } from "node:fs";
 import { dirname } from "node:path";
-import { type AgentConfig, errnoText } from "@x/agent";
+import type { AgentConfig } from "@x/agent";
+import { errnoText } from "@x/agent/internal";
 
 /** systemd names the folders that it has made for a service. Source: systemd.exec(5). */
 const FOLDER_VARIABLES = { file: "STATE_DIRECTORY", socket: "RUNTIME_DIRECTORY" } as const;

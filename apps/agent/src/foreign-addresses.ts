@@ -5,13 +5,8 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { isIPv6 } from "node:net";
-import {
-  type AgentConfig,
-  defaultAgentConfig,
-  type ExaminedConfig,
-  NetworkError,
-  resolveNetwork,
-} from "@x/agent";
+import { type AgentConfig, defaultAgentConfig, NetworkError, resolveNetwork } from "@x/agent";
+import type { ExaminedConfig } from "@x/agent/internal";
 
 /** The errors of `bind` that are about the address. Source: bind(2), ipv6(7). */
 const FOREIGN_CODES = new Set(["EADDRNOTAVAIL", "EAFNOSUPPORT", "EINVAL", "ENODEV"]);

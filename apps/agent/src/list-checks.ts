@@ -3,10 +3,9 @@
  * failure when it uses one.
  */
 import { existsSync } from "node:fs";
-import type { ExaminedConfig } from "@x/agent";
-import { parseJoinAddress } from "@x/swim";
-import { checkRetryJoin } from "@x/swim/internal";
-import { isMalformedIpv4, malformedIpv4Advice } from "@x/swim/node";
+import type { ExaminedConfig } from "@x/agent/internal";
+import { parseJoinAddress } from "@x/swim/core/internal";
+import { checkRetryJoin, isMalformedIpv4, malformedIpv4Advice } from "@x/swim/internal";
 
 /** An entry of `retry_join` that is read for addresses. `file:7946` is a host called `file`. */
 const SOURCE = /^(?:file|exec):(?!\d*$)/;

@@ -3,11 +3,11 @@ import { isIPv4 } from "node:net";
 import {
   type CompleteAgentConfig,
   defaultAgentConfig,
-  type ExaminedConfig,
   NetworkError,
   type ResolvedAddress,
   resolveNetwork,
 } from "@x/agent";
+import type { ExaminedConfig } from "@x/agent/internal";
 import { joinHostPort } from "@x/agent/formats";
 import { loadGateway } from "@x/gateway/node/internal";
 

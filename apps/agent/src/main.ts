@@ -1,5 +1,5 @@
 /** `serf-agent`: an agent as a separate program, for process managers. */
-import { agentFlags, exactWords, flagHelp, hideSecrets } from "@x/agent/flags";
+import { agentFlags, exactWords, flagHelp, hideSecrets } from "@x/agent/flags/internal";
 import { runAgentProgram } from "./agent-program.ts";
 import { processWorld } from "./process-world.ts";
 

@@ -3,7 +3,8 @@
  *
  * Source: agent specification §12.
  */
-import { errnoText, type Metrics } from "@x/agent";
+import type { Metrics } from "@x/agent";
+import { errnoText } from "@x/agent/internal";
 import { garbageCollector, SpareHeap } from "./spare-heap.ts";
 
 /** The same interval as in the reference, for daemons that draw curves. */

@@ -18,7 +18,11 @@ export interface ProcessWorld extends AgentWorld {
   written(): Promise<void>;
 }
 
-/** @param usage - returns the help text for invalid arguments. Only called to print it. */
+/**
+ * The output, signals and host name of this process, for `runAgentProgram`.
+ *
+ * @param usage - returns the help text for invalid arguments. Only called to print it.
+ */
 export function processWorld(usage: () => string): ProcessWorld {
   let reportFault: ((text: string) => void) | undefined;
   const opened: { stdout?: BoundedOutput; stderr?: BoundedOutput } = {};

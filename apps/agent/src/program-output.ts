@@ -4,7 +4,8 @@
  *
  * Source: agent specification §3.
  */
-import { formatLogJson, type LogLevel } from "@x/agent";
+import type { LogLevel } from "@x/agent";
+import { formatLogJson } from "@x/agent/internal";
 import type { AgentWorld } from "./agent-world.ts";
 
 /** Writes to the standard output and standard error of the program. */

@@ -1,7 +1,7 @@
 /** Reads the configuration of a command line, with the key that `-encrypt` points to. */
 import { hostname } from "node:os";
-import { examineConfig, type ExaminedConfig } from "@x/agent";
-import { readEncryptWord } from "@x/agent/flags";
+import { examineConfig, type ExaminedConfig } from "@x/agent/internal";
+import { readEncryptWord } from "@x/agent/flags/internal";
 
 /** A configuration that may have faults. */
 export interface ReadConfig extends ExaminedConfig {

@@ -7,14 +7,8 @@
  * Source: agent specification §7.
  */
 import { hostname } from "node:os";
-import {
-  configChanges,
-  examineConfig,
-  isLogLevel,
-  type LogLevel,
-  type ReloadOutcome,
-  reloadedConfig,
-} from "@x/agent";
+import type { LogLevel, ReloadOutcome } from "@x/agent";
+import { configChanges, examineConfig, isLogLevel, reloadedConfig } from "@x/agent/internal";
 import { changedTokenFiles, type NodeParts } from "@x/gateway/node/internal";
 import { joinFaults } from "./list-checks.ts";
 import type { ProgramOutput } from "./program-output.ts";

@@ -8,12 +8,10 @@
 import {
   type AgentConfig,
   AgentError,
-  checkServices,
-  checkSetup,
   type CompleteAgentConfig,
   defaultAgentConfig,
-  type ExaminedConfig,
 } from "@x/agent";
+import { checkServices, checkSetup, type ExaminedConfig } from "@x/agent/internal";
 import {
   type gatewayChecks,
   type GatewayField,

@@ -1,5 +1,5 @@
 /** Finds every fault that would keep an agent from starting or joining, and starts nothing. */
-import { savedFileWarnings, serviceWarnings } from "@x/agent";
+import { savedFileWarnings, serviceWarnings } from "@x/agent/internal";
 import { foreignAddressWarnings } from "./foreign-addresses.ts";
 import { handlerWarnings, joinFaults } from "./list-checks.ts";
 import { listenerClashes } from "./listener-clashes.ts";

@@ -2,7 +2,7 @@
  * `serf agent` as a separate bundle. The `serf` program loads only this to run an agent. The
  * commands load it if they have to run one.
  */
-import { exactWords } from "@x/agent/flags";
+import { exactWords } from "@x/agent/flags/internal";
 import { processWorld, runAgentProgram } from "@x/agent-app";
 import { agentCommand } from "./agent-command.ts";
 import { processTerminal } from "./process-terminal.ts";

@@ -1,8 +1,8 @@
 /** The command `serf agent`. */
 import type { Command } from "@x/cli";
 // Not from the index, which would make the bundle of the agent prepare for all other commands.
-import { usage } from "@x/cli/usage";
-import { agentFlags, hideSecrets } from "@x/agent/flags";
+import { usage } from "@x/cli/usage/internal";
+import { agentFlags, hideSecrets } from "@x/agent/flags/internal";
 import type { processWorld, runAgentProgram } from "@x/agent-app";
 
 /** The agent program, as exported by its package. */

@@ -1,5 +1,5 @@
 /** The `serf` program: the commands of `@x/cli` and `agent`. */
-import { exactWords } from "@x/agent/flags";
+import { exactWords } from "@x/agent/flags/internal";
 import { type CommandEntry, runCli } from "@x/cli";
 import { processTerminal } from "./process-terminal.ts";
 

@@ -1,7 +1,7 @@
 /** Connects the commands to this process. */
 import { fstatSync, readFileSync, statSync } from "node:fs";
-import { hideSecrets } from "@x/agent/flags";
-import { readInputFile } from "@x/agent/formats";
+import { hideSecrets } from "@x/agent/flags/internal";
+import { readInputFile } from "@x/agent/formats/internal";
 import { encodeText } from "@x/agent/rpc-client";
 import type { Terminal } from "@x/cli";
 

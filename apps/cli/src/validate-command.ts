@@ -1,7 +1,7 @@
 /** The command `serf validate`. The reference does not have it. */
 import type { Command } from "@x/cli";
-import { agentFlags, hideSecrets } from "@x/agent/flags";
-import { harmless } from "@x/agent/formats";
+import { agentFlags, hideSecrets } from "@x/agent/flags/internal";
+import { harmless } from "@x/agent/formats/internal";
 
 /** It loads the agent program, so that both judge a configuration alike. */
 export const validateCommand: Command = {

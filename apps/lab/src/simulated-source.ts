@@ -8,7 +8,8 @@ import type {
   Question,
   SourceObserver,
 } from "@x/dashboard/source";
-import { portTagCatalogue, type ServiceJson, serviceJson } from "@x/serf/services";
+import { type ServiceJson, serviceJson } from "@x/serf/services";
+import { portTagCatalogue } from "@x/services/internal";
 import type { Call, Command, LabSetup, LabState, News } from "./worker-messages.ts";
 
 interface PendingCall {

@@ -6,8 +6,9 @@
  *
  * Source: agent specification §3 (sequence).
  */
-import { type LocalSerf, searchingSerf, startSerf } from "@x/serf/node";
-import { prepareAead, resolveJoinAddress } from "@x/swim/node";
+import { type LocalSerf, startSerf } from "@x/serf/node";
+import { searchingSerf } from "@x/serf/node/internal";
+import { prepareAead, resolveJoinAddress } from "@x/swim/internal";
 import { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
 import type { AgentNetwork } from "./config/agent-network.ts";

@@ -11,33 +11,20 @@ export { Agent } from "./agent.ts";
 export type { AgentEvent, PartitionEvent, SuspicionEvent } from "./events/agent-event.ts";
 export type { AgentStartOptions } from "./start/agent-defaults.ts";
 export type { AgentParts } from "./start/agent-parts.ts";
-export { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
-export type { AgentBackendParts } from "./rpc/server/backend/agent-backend.ts";
 export { AgentError } from "./agent-error.ts";
 export type { AgentErrorCode } from "./agent-error.ts";
 export { NetworkError, resolveNetwork } from "./config/agent-network.ts";
 export type { AgentNetwork, ResolvedAddress } from "./config/agent-network.ts";
-export { checkSetup } from "./start/check-setup.ts";
-export { defaultAgentConfig, defaultRpcAddress } from "./config/config-keys.ts";
+export { defaultAgentConfig } from "./config/config-keys.ts";
 export type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
-export { agentFlags } from "./config/agent-flags.ts";
-export { errnoText, readTextFile } from "@x/serf/node";
-export { joinHostPort } from "@x/swim/address";
-export { ConfigError, examineConfig, loadConfig } from "./config/load-config.ts";
-export type { ExaminedConfig, LoadedConfig, LoadOptions } from "./config/load-config.ts";
-export { configChanges, reloadedConfig } from "./config/running-config.ts";
+export { ConfigError, loadConfig } from "./config/load-config.ts";
+export type { LoadedConfig, LoadOptions } from "./config/load-config.ts";
 export type { ConfigChanges, ReloadOutcome } from "./config/running-config.ts";
-export { EventFanout } from "./events/event-fanout.ts";
 export { AgentLog } from "./log/agent-log.ts";
 export type { AgentLogOptions, LogSink } from "./log/agent-log.ts";
-export { limitLines, type WriteLine } from "./log/line-limit.ts";
-export { isLogLevel, logLevels } from "./log/log-level.ts";
 export type { LogLevel } from "./log/log-level.ts";
-export { formatLogJson } from "./log/log-line.ts";
 export { openSyslog } from "./log/syslog.ts";
 export type { Readiness } from "./readiness.ts";
-export { retryJoin } from "./joining/retry-join.ts";
-export type { RetryJoinOptions } from "./joining/retry-join.ts";
 export { startRpcServer } from "./rpc/server/session/rpc-server.ts";
 export type {
   RpcServer,
@@ -46,11 +33,6 @@ export type {
 } from "./rpc/server/session/rpc-server.ts";
 export type { RpcBackend } from "./rpc/server/backend/rpc-backend.ts";
 export type { CheckEntry, InstanceEntry, ServiceEntry, ServiceInput } from "@x/services/internal";
-export {
-  checkServices,
-  savedFileWarnings,
-  serviceWarnings,
-} from "./services/member/check-services.ts";
 export { Metrics } from "./telemetry/metrics.ts";
 export type {
   MetricGauge,
@@ -61,3 +43,77 @@ export type {
 } from "./telemetry/metrics.ts";
 export type { MetricSummary } from "./telemetry/metric-series.ts";
 export { openStatsd, openStatsite } from "./telemetry/statsd.ts";
+
+// These were released here, so they stay. Our own packages use the internal entries.
+export {
+  /** @deprecated Use `agent.startRpc`, or write an `RpcBackend`. */
+  AgentBackend,
+  /** @deprecated Use `agent.startRpc`, or write an `RpcBackend`. */
+  type AgentBackendParts,
+} from "./rpc/server/backend/agent-backend.ts";
+export {
+  /** @deprecated Use `agent.serf.events()`. */
+  EventFanout,
+} from "./events/event-fanout.ts";
+export {
+  /** @deprecated Use `loadConfig` of `@x/agent`. */
+  agentFlags,
+} from "./config/agent-flags.ts";
+export {
+  /** @deprecated Use `DEFAULT_RPC_ADDRESS` of `@x/agent/rpc-client`. */
+  defaultRpcAddress,
+} from "./config/config-keys.ts";
+export {
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  logLevels,
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  isLogLevel,
+} from "./log/log-level.ts";
+export {
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  checkServices,
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  serviceWarnings,
+} from "./services/member/check-services.ts";
+export {
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  checkSetup,
+} from "./start/check-setup.ts";
+export {
+  /** @deprecated Use `agent.reload`. */
+  configChanges,
+  /** @deprecated Use `agent.reload`. */
+  reloadedConfig,
+} from "./config/running-config.ts";
+export {
+  /** @deprecated Use the error's `message`. */
+  errnoText,
+  /** @deprecated Use `node:fs`. */
+  readTextFile,
+} from "@x/serf/node/internal";
+export {
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  examineConfig,
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  type ExaminedConfig,
+} from "./config/load-config.ts";
+export {
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  formatLogJson,
+} from "./log/log-line.ts";
+export {
+  /** @deprecated Import it from `@x/agent/formats`. */
+  joinHostPort,
+} from "@x/swim/address/internal";
+export {
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  limitLines,
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  type WriteLine,
+} from "./log/line-limit.ts";
+export {
+  /** @deprecated Use `agent.startRetryJoin`. */
+  retryJoin,
+  /** @deprecated Use `agent.startRetryJoin`. */
+  type RetryJoinOptions,
+} from "./joining/retry-join.ts";

@@ -1,5 +1,6 @@
 /**
- * How the gateway reads the catalogue of an agent. Not for programs: it may change in any release.
+ * `@x/agent/readers/internal`: how the gateway and the commands read the services of an agent. Any version
+ * may change it.
  *
  * @packageDocumentation
  */
@@ -7,3 +8,12 @@ export { OwnCatalogue, toRpcMember } from "./services/reader/own-catalogue.ts";
 export { RemoteLink } from "./services/reader/remote-link.ts";
 export { RpcFollower } from "./services/reader/rpc-follower.ts";
 export type { WatchedConnection } from "./services/reader/watched-connection.ts";
+export type { AgentLink } from "./readiness.ts";
+export type { AskCluster } from "./rpc/client/check-query.ts";
+export { tagDrains } from "./rpc/client/tag-drains.ts";
+export {
+  fetchInstanceDetails,
+  type InstanceDetails,
+  SERVICE_QUERIES,
+} from "./services/instance-query.ts";
+export { AgentCatalogue } from "./services/reader/agent-catalogue.ts";

@@ -7,7 +7,7 @@
  * @packageDocumentation
  */
 import type { Tags } from "@x/serf";
-import { answerBytes } from "@x/serf/services";
+import { answerBytes } from "@x/serf/internal";
 import {
   allCritical,
   type Announcement,
@@ -22,7 +22,7 @@ import {
   type ServiceEntry,
   tagsWhere,
 } from "@x/services/internal";
-import { joinHostPort } from "@x/swim/address";
+import { joinHostPort } from "@x/swim/address/internal";
 import { readConfigFiles } from "./config/config-file.ts";
 import type { LogLevel } from "./log/log-level.ts";
 import { CHECK_QUERY } from "./rpc/client/check-query.ts";
@@ -34,9 +34,16 @@ import { MemberDriver, newMember, tried } from "./services/member/member-driver.
 import { ownAddress } from "./services/member/own-address.ts";
 import { type RemoteChecksOptions, RemoteInstances } from "./services/member/remote-instances.ts";
 
-export type { RemoteChecksOptions };
+export type {
+  /** @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`. */
+  RemoteChecksOptions,
+};
 
-/** What one run of a check does. */
+/**
+ * What one run of a check does.
+ *
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
+ */
 export type Probe =
   /** A `url` that starts with `/` is a path at the service's own address. */
   | { readonly kind: "http"; readonly url: string; readonly skipsVerify: boolean }
@@ -44,7 +51,11 @@ export type Probe =
   | { readonly kind: "tcp"; readonly host: string; readonly port: number }
   | { readonly kind: "script"; readonly script: string };
 
-/** A check with all its values. */
+/**
+ * A check with all its values.
+ *
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
+ */
 export interface DeclaredCheck {
   readonly probe: Probe;
   readonly intervalMs: number;
@@ -53,21 +64,32 @@ export interface DeclaredCheck {
   readonly fall: number;
 }
 
-/** A valid entry. */
+/**
+ * A valid entry.
+ *
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
+ */
 export interface DeclaredService {
   readonly name: string;
   readonly port: number;
   readonly check: DeclaredCheck | undefined;
 }
 
-/** Who hears of the checks. */
+/**
+ * Who hears of the checks.
+ *
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
+ */
 export interface ChecksListener {
   /** `tags` may have changed. It is not called for what `apply` changes. */
   readonly onChange: () => void;
   readonly log: (level: LogLevel, text: string) => void;
 }
 
-/** @throws {AggregateError} for each fault, also for an entry that `DeclaredService` cannot hold. */
+/**
+ * @throws {AggregateError} for each fault, also for an entry that `DeclaredService` cannot hold.
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
+ */
 export function readServices(entries: readonly unknown[]): readonly DeclaredService[] {
   return readDefinitions(entries).map((definition) => {
     const { service: name, port = 0 } = definition.fields;
@@ -96,6 +118,7 @@ export function readServices(entries: readonly unknown[]): readonly DeclaredServ
 /**
  * @param paths - files and directories, in the format of an agent. Other keys have no effect.
  * @throws {Error} with a line for each fault of a file.
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
  */
 export function readServiceFiles(paths: readonly string[]): readonly ServiceEntry[] {
   const { configs, faults } = readConfigFiles(paths);
@@ -105,17 +128,27 @@ export function readServiceFiles(paths: readonly string[]): readonly ServiceEntr
   return known.flatMap(({ config }) => config.services ?? []);
 }
 
-/** @throws {RangeError} if the tags leave no room for the services. */
+/**
+ * @throws {RangeError} if the tags leave no room for the services.
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
+ */
 export function checkRoom(services: readonly DeclaredService[], tags: Tags): void {
   announceCritical(services, tags);
 }
 
-/** @throws {RangeError} if the tags leave no room for the services and a drain. */
+/**
+ * @throws {RangeError} if the tags leave no room for the services and a drain.
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
+ */
 export function checkRoomWithDrain(services: readonly DeclaredService[], tags: Tags): void {
   requireDrainRoom(announceCritical(services, tags));
 }
 
-/** The services of one member with their running checks. Has none until `apply` is called. */
+/**
+ * The services of one member with their running checks. Has none until `apply` is called.
+ *
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
+ */
 export class ServiceChecks {
   readonly #driver: MemberDriver;
   #isClosed = false;
@@ -169,7 +202,11 @@ export class ServiceChecks {
   }
 }
 
-/** Checks for the agent at an RPC address, as `serf check` runs them. */
+/**
+ * Checks for the agent at an RPC address, as `serf check` runs them.
+ *
+ * @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`.
+ */
 export class RemoteChecks {
   readonly #instances: RemoteInstances;
 

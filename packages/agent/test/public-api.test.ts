@@ -35,7 +35,6 @@ describe("@x/agent", () => {
       "reloadedConfig",
       "resolveNetwork",
       "retryJoin",
-      "savedFileWarnings",
       "serviceWarnings",
       "startRpcServer",
     ]);

@@ -4,7 +4,7 @@
  * Source: CLI specification §3.
  */
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
-import { readSecret } from "@x/agent/formats";
+import { readSecret } from "@x/agent/formats/internal";
 import { connectRpc, DEFAULT_RPC_ADDRESS, RpcError, type RpcClient } from "@x/agent/rpc-client";
 import { exitFailure, type Invocation, textFlag } from "./command.ts";
 import { shownText } from "./format/shown-text.ts";

@@ -8,9 +8,22 @@
  */
 export { runCli } from "./main.ts";
 export type { CliOptions } from "./main.ts";
-export { booleanFlag, exitFailure, exitNoCommand, numberFlag, textFlag } from "./command.ts";
+export { booleanFlag, numberFlag, textFlag } from "./command.ts";
 export type { Command, CommandEntry, Invocation } from "./command.ts";
 export { commandTable } from "./command-table.ts";
 export { programVersion } from "./commands/version.ts";
 export type { Terminal } from "./terminal.ts";
-export { overview, usage } from "./usage.ts";
+
+// These were released here, so they stay. Our own packages use the internal entries.
+export {
+  /** @deprecated Use the numbers 1 and 127. */
+  exitFailure,
+  /** @deprecated Use the numbers 1 and 127. */
+  exitNoCommand,
+} from "./command.ts";
+export {
+  /** @deprecated Use `runCli` with the argument `-help`. */
+  overview,
+  /** @deprecated Use `runCli` with the argument `-help`. */
+  usage,
+} from "./usage.ts";

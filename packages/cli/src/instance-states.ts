@@ -1,6 +1,6 @@
 /** What the checks say of instances that were just registered. */
 import { setTimeout as delay } from "node:timers/promises";
-import { harmless } from "@x/agent/formats";
+import { harmless } from "@x/agent/formats/internal";
 import type { OwnInstance, ServiceCalls } from "@x/agent/services";
 import { covers, wordOf } from "@x/agent/services/internal";
 

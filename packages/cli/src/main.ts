@@ -3,8 +3,9 @@
  *
  * Source: CLI specification §1.
  */
-import { flagAdvice, FlagError, parseFlags } from "@x/agent/flags";
-import { didYouMean } from "@x/agent/formats";
+import { FlagError, parseFlags } from "@x/agent/flags";
+import { flagAdvice } from "@x/agent/flags/internal";
+import { didYouMean } from "@x/agent/formats/internal";
 import { writeHelp } from "./advice.ts";
 import {
   type Command,

@@ -5,7 +5,7 @@
  * `-strict` is given.
  */
 import type { FlagSpec } from "@x/agent/flags";
-import { harmless } from "@x/agent/formats";
+import { harmless } from "@x/agent/formats/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
 import type { Terminal } from "./terminal.ts";
 

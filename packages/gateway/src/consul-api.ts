@@ -1,6 +1,7 @@
 /** The way into `consul/`. It loads that folder only when its server is started. */
 import type { HttpServerOptions, ReloadableHttpServer } from "./http/server/http-server.ts";
 
+/** The options of `startConsulApi`. */
 export interface ConsulApiOptions extends HttpServerOptions {
   /** The name of the only datacenter, as `parseDatacenter` gives it. */
   readonly datacenter: string;

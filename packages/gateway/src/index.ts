@@ -27,7 +27,7 @@ export { parseDnsDomain } from "./dns/zone.ts";
 export { httpLimits } from "./http/http-limits.ts";
 export { checkCertificateDates, readHttpSecrets } from "./http/http-secrets.ts";
 export type { HttpSecrets, HttpSecretSources, TlsIdentity } from "./http/http-secrets.ts";
-export { checkHttpAccess, startHttpServer } from "./http/server/http-server.ts";
+export { startHttpServer } from "./http/server/http-server.ts";
 export type {
   HttpServer,
   HttpServerOptions,
@@ -41,3 +41,9 @@ export { parseTemplateSpec } from "./templates/template-spec.ts";
 export type { TemplateSpec } from "./templates/template-spec.ts";
 export { TemplateRunner } from "./templates/template-runner.ts";
 export type { ChangeWait, TemplateRunnerOptions } from "./templates/template-runner.ts";
+
+// These were released here, so they stay. Our own packages use the internal entries.
+export {
+  /** @deprecated Use `startHttpServer`, which checks this. */
+  checkHttpAccess,
+} from "./http/server/http-server.ts";

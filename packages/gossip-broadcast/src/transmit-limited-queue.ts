@@ -22,6 +22,7 @@ export const DEFAULT_QUEUE_LIMIT: number = 131_072;
 /** The default limit of a payload: the longest UDP datagram over IPv4. */
 export const DEFAULT_MAX_PAYLOAD_BYTES: number = 65_507;
 
+/** How often a queue sends each rumour, and how much it holds. */
 export interface TransmitLimitedQueueOptions {
   /**
    * λ of {@link retransmitLimit}: a whole number ≥ 0. A higher value reaches more members with more

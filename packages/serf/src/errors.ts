@@ -1,6 +1,10 @@
 /** The errors of this package. Input from the network never throws: it is counted and reported. */
 
-/** Callers branch on the code, never on the text. Later versions may add codes. */
+/**
+ * Why an operation has failed.
+ *
+ * Callers branch on the code, never on the text. Later versions may add codes.
+ */
 export type SerfErrorCode =
   /** No address of a `join` answered. `failures` has the reason for each. */
   | "join-failed"

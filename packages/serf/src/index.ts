@@ -11,8 +11,6 @@
  */
 export { payloadText } from "@x/swim";
 export type { Payload, TagsInput } from "./core/arguments.ts";
-export { decodeBase64, encodeBase64, Base64Error } from "./keys/base64.ts";
-export { eventBytes } from "./core/event-bytes.ts";
 export type { MeasureListener, SerfQuantity } from "./core/measure.ts";
 export { SerfError, type SerfErrorCode } from "./errors.ts";
 export type { KeyOutcome, KeyQueryOptions } from "./keys/key-manager.ts";
@@ -21,12 +19,6 @@ export type { Member, MemberStatus, Tags } from "./member.ts";
 export type { MissingMember } from "./members/missing-members.ts";
 export type { QueryParameters } from "./queries/query-parameters.ts";
 export type { QueryEnd, QueryHandle, QueryListener } from "./queries/query.ts";
-export {
-  compileRe2,
-  Re2Error,
-  type Re2Expression,
-  type Re2Options,
-} from "./queries/re2-expression.ts";
 export { Serf } from "./serf.ts";
 export type {
   InstanceState,
@@ -64,3 +56,27 @@ export {
   type ReceivedKind,
   type SerfReport,
 } from "./serf-report.ts";
+
+// These were released here, so they stay. Our own packages use the internal entries.
+export {
+  /** @deprecated Use `Buffer`. */
+  Base64Error,
+  /** @deprecated Use `Buffer`. */
+  decodeBase64,
+  /** @deprecated Use `Buffer`. */
+  encodeBase64,
+} from "./keys/base64.ts";
+export {
+  /** @deprecated Use `RegExp`, or the option `filterTags` of a query. */
+  Re2Error,
+  /** @deprecated Use `RegExp`, or the option `filterTags` of a query. */
+  compileRe2,
+  /** @deprecated Use `RegExp`, or the option `filterTags` of a query. */
+  type Re2Expression,
+  /** @deprecated Use `RegExp`, or the option `filterTags` of a query. */
+  type Re2Options,
+} from "./queries/re2-expression.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  eventBytes,
+} from "./core/event-bytes.ts";

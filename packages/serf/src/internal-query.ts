@@ -3,7 +3,7 @@
  *
  * Source: Serf specification §11.
  */
-import { decodeName } from "@x/swim/wire";
+import { decodeName } from "@x/swim/wire/internal";
 import { askerOf } from "./queries/answer-courier.ts";
 import { SerfError } from "./errors.ts";
 import type { EventChain } from "./events/event-chain.ts";

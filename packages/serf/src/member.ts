@@ -6,6 +6,8 @@
 import type { Endpoint, ProtocolVersions } from "@x/swim";
 
 /**
+ * Whether a member is alive, has left or has failed.
+ *
  * `leaving`: it has announced its leave. `left`: it left by itself or by a force-leave. `failed`:
  * it no longer answers. `none`: it is not in the table yet.
  */

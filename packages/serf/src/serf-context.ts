@@ -3,14 +3,8 @@
  *
  * A part knows this context and the parts passed to it, never `serf.ts`.
  */
-import {
-  ReportLimit,
-  TimerTable,
-  type Directive,
-  type Swim,
-  type SwimEnvironment,
-  type SwimReport,
-} from "@x/swim";
+import type { Directive, Swim, SwimEnvironment, SwimReport } from "@x/swim";
+import { ReportLimit, TimerTable } from "@x/swim/core/internal";
 import type { Coordinate } from "@x/vivaldi";
 import { BroadcastQueues } from "./broadcast-queues.ts";
 import { FirstMeeting } from "./core/first-meeting.ts";

@@ -24,15 +24,15 @@ import type { Member, Tags } from "./member.ts";
 import { validateMemberName } from "./members/name-rules.ts";
 import { encodeTags, TAG_BYTES_LIMIT } from "./wire/tag-codec.ts";
 
-/** Protocol versions of Serf this package speaks. Source: Serf specification §18. */
+/** The oldest protocol version of Serf that this package speaks. Source: Serf specification §18. */
 export const SERF_PROTOCOL_MIN = 2;
-/** See {@link SERF_PROTOCOL_MIN}. */
+/** The newest protocol version of Serf that this package speaks. */
 export const SERF_PROTOCOL_MAX = 5;
 
 /** The greatest value for `userEventSizeLimit`. Source: Serf specification §9. */
 export const USER_EVENT_BYTES_HARD_LIMIT = 9_216;
 
-/** If one of them is 0, coalescing is off. */
+/** How long events wait to be coalesced. If one of them is 0, coalescing is off. */
 export interface CoalescePeriods {
   /** Longest time from the first event of a batch to its delivery, in milliseconds. */
   readonly coalescePeriodMs: number;

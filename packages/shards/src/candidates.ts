@@ -1,5 +1,6 @@
 /** Which members of a cluster may own keys. */
-import { instancesOf, isDrained, isSameService, type TaggedMember } from "@x/serf/services";
+import { instancesOf, isDrained, type TaggedMember } from "@x/serf/services";
+import { isSameService } from "@x/services/internal";
 
 /** A member as `@x/swim` lists it, or, with `status` and `tags`, as `@x/serf` does. */
 export interface ListedMember extends Partial<TaggedMember> {

@@ -1,8 +1,8 @@
 /** Keeps {@link Shards} up to date with the members of a running cluster. */
 import type { LocalSerf } from "@x/serf/node";
-import { argumentKinds, checkOptions } from "@x/swim";
-import { systemClock } from "@x/swim/internal";
-import type { Clock, LongTimer } from "@x/swim/node";
+import { argumentKinds, checkOptions } from "@x/swim/core/internal";
+import { type LongTimer, systemClock } from "@x/swim/internal";
+import type { Clock } from "@x/swim/node";
 import { candidates, type ListedMember, type Selection } from "./candidates.ts";
 import { PauseGuard } from "./pause-guard.ts";
 import { Shards } from "./shards.ts";

@@ -7,7 +7,7 @@
  *
  * Source: rendezvous hashing (Thaler and Ravishankar, 1996).
  */
-import { argumentKinds, checkArgument, shownValue } from "@x/swim";
+import { argumentKinds, checkArgument, shownValue } from "@x/swim/core/internal";
 import { hashText } from "./hash.ts";
 
 /** For how many keys the owner is remembered. The README says what this gains. */

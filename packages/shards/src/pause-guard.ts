@@ -4,8 +4,8 @@
  * The member notices its pauses itself, and catches up when it is asked. The guard asks it on a timer. After
  * a pause other code may run before that timer, so each lookup checks that the last answer is recent.
  */
-import { systemClock } from "@x/swim/internal";
-import type { Clock, LongTimer } from "@x/swim/node";
+import { type LongTimer, systemClock } from "@x/swim/internal";
+import type { Clock } from "@x/swim/node";
 
 const LOOK_INTERVAL_MS = 250;
 /** An older answer is not used. A member takes twice this time for a pause. */

@@ -4,8 +4,9 @@
  * Read next: `follow-shards.ts`, which feeds it.
  */
 import type { LocalSerf } from "@x/serf/node";
-import { instanceAddress, instancesOf, isSameService } from "@x/serf/services";
-import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
+import { instanceAddress, instancesOf } from "@x/serf/services";
+import { isSameService } from "@x/services/internal";
+import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
 import { OwnerQuery, type OwnerQueryOptions } from "./owner-query.ts";
 import { Ownership } from "./ownership.ts";

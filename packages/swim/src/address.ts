@@ -39,7 +39,11 @@ export function joinHostPort(host: string, port: number | string): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
-/** @returns `address:port`, with brackets around IPv6. */
+/**
+ * Writes an endpoint for people.
+ *
+ * @returns `address:port`, with brackets around IPv6.
+ */
 export function endpointText({ address, port }: Endpoint): string {
   return joinHostPort(address, port);
 }

@@ -2,7 +2,7 @@
 
 import type { Endpoint } from "./endpoint.ts";
 
-/** Callers branch on the code, never on the text. */
+/** Why an operation has failed. Callers branch on the code, never on the text. */
 export type SwimErrorCode =
   /** `leave`, `updateMeta`, … after `shutdown`. */
   | "shut-down"

@@ -21,6 +21,7 @@ export { resolveSwimOptions, type ResolvedSwimOptions } from "./option-defaults.
 export { Keyring, KeyringError, type KeyringErrorCode } from "./keyring.ts";
 
 // Errors, and facts for a log.
+export type { SwimQuantity, TrafficQuantity } from "./core/measure.ts";
 export { SwimError, type SeedFailure, type SwimErrorCode } from "./errors.ts";
 export {
   swimReportLevel,
@@ -48,4 +49,50 @@ export type {
 export type { JoinFailure, JoinOutcome, JoinTarget } from "./exchange/join.ts";
 export type { PingOutcome, Recipient } from "./calls/direct-messages.ts";
 
-export * from "./released-internals.ts";
+// These were released here, so they stay. Our own packages use the internal entries.
+export {
+  /** @deprecated Import it from `@x/gossip-broadcast`. */
+  InvariantError,
+} from "./errors.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  MemberRecordPool,
+} from "./members/member-record.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  NetworkList,
+} from "./network-list.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  ReportLimit,
+} from "./core/report-limit.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  type Timer,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  TimerTable,
+} from "./core/timer-table.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  TokenBucket,
+} from "./core/token-bucket.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  argumentKinds,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  checkArgument,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  checkOptions,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  payloadBytes,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  shownValue,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  type ArgumentKind,
+} from "./core/arguments.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  parseJoinAddress,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  type JoinAddress,
+} from "./calls/address-syntax.ts";

@@ -9,6 +9,8 @@
  */
 
 /**
+ * Why a keyring refuses a change.
+ *
  * - `key-size`: not 16, 24 or 32 bytes (AES-128, AES-192, AES-256).
  * - `primary-missing`: keys were given, but no primary key.
  * - `key-unknown`: the key was not added before it was used.

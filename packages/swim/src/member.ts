@@ -1,6 +1,7 @@
 /** What this member knows about another one. Source: behaviour specification §1. */
 import type { Endpoint } from "./endpoint.ts";
 
+/** What a member believes of another one. */
 export type MemberState = "alive" | "suspect" | "dead" | "left";
 
 /** `[pmin, pmax, pcur]` for SWIM itself, `[dmin, dmax, dcur]` for the layer above. */

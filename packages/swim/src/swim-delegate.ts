@@ -18,6 +18,7 @@ export type NewsVerdict =
   /** It must not be forwarded: it is invalid, too old, for this member alone, or can wait for a round. */
   | { readonly kind: "refused" };
 
+/** The calls through which a layer above takes part in the protocol. */
 export interface SwimDelegate {
   /** Each user message, from a datagram or a stream. */
   handleUserMessage?(payload: Uint8Array, nowMs: number): void;

@@ -1,6 +1,7 @@
 /** All events of a SWIM core. Source: behaviour specification §3, §11. */
 import type { Member } from "./member.ts";
 
+/** What happens to members, and the messages that they send. */
 export type SwimEvent =
   | { readonly kind: "member-joined"; readonly member: Member }
   /** The `member.state` is `left` if it announced that it leaves, and `dead` if it failed. */

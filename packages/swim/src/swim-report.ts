@@ -49,6 +49,7 @@ export type ExchangeFailureCode =
   | "name-required"
   | "shut-down";
 
+/** A fact for a log, such as a probe that failed. */
 export type SwimReport = Readonly<
   /** "Suspect bar has failed, no acks received". */
   | { kind: "probe-failed"; name: string; endpoint: Endpoint }

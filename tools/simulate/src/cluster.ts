@@ -12,13 +12,13 @@ import {
 } from "@x/serf";
 import { Simulation, type Checker, type Endpoint, type NetworkOptions } from "@x/simulator";
 import {
-  MemberRecordPool,
   resolveSwimOptions,
   Swim,
   type SwimEvent,
   type SwimOptionsInput,
   type SwimReport,
 } from "@x/swim";
+import { MemberRecordPool } from "@x/swim/core/internal";
 import type { Aead } from "@x/swim/wire";
 import { MemorySnapshot, type DiskError } from "./memory-snapshot.ts";
 import { Views } from "./views.ts";

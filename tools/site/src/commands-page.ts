@@ -1,5 +1,6 @@
 /** `docs/commands.md`: every command with its flags, read from the tables that `serf` itself uses. */
-import { agentFlags, type FlagSpec } from "@x/agent/flags";
+import type { FlagSpec } from "@x/agent/flags";
+import { agentFlags } from "@x/agent/flags/internal";
 import { type Command, commandTable } from "@x/cli";
 import { markdownTable } from "./markdown-table.ts";
 

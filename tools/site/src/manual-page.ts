@@ -1,5 +1,6 @@
 /** The manual page `serf(1)`, in the language of man(7), read from the tables that `serf` itself uses. */
-import { agentFlags, type FlagSpec, programVersion } from "@x/agent/flags";
+import type { FlagSpec } from "@x/agent/flags";
+import { agentFlags, programVersion } from "@x/agent/flags/internal";
 import { commandTable } from "@x/cli";
 import { sharedFlags } from "./commands-page.ts";
 

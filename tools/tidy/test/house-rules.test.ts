@@ -144,7 +144,7 @@ describe("sources", () => {
       swim: ["gossip-broadcast"],
       services: ["swim"],
       serf: ["services", "swim", "gossip-broadcast", "vivaldi"],
-      shards: ["serf", "swim"],
+      shards: ["serf", "services", "swim"],
       agent: ["serf", "services", "swim", "vivaldi"],
       gateway: ["agent", "serf", "services", "swim", "vivaldi"],
       cli: ["agent", "gateway", "services", "vivaldi"],

@@ -2,15 +2,8 @@
  * The services of the cluster, as the gateway's catalogue lists them. The page only sorts them: which
  * instances exist, and which get traffic, is decided there.
  */
-import {
-  type InstanceJson,
-  isDrainTag,
-  isStateTag,
-  type LastResort,
-  readServiceTag,
-  type ServiceJson,
-  shownState,
-} from "@x/serf/services";
+import { type InstanceJson, type LastResort, type ServiceJson, shownState } from "@x/serf/services";
+import { isDrainTag, isStateTag, readServiceTag } from "@x/services/internal";
 import { byName, type MemberView } from "./member-view.ts";
 
 /** An instance, with the name of its service. */

@@ -4,7 +4,8 @@
  * While the page is open, `instance-changes.ts` tells of services. For the time before, their tags are
  * all that is left.
  */
-import { instancesOf, isDrainTag, readDocumentTag, shownState } from "@x/serf/services";
+import { instancesOf, shownState } from "@x/serf/services";
+import { isDrainTag, readDocumentTag } from "@x/services/internal";
 import type { MemberHappening, SourceMember } from "../source/cluster-source.ts";
 import { isServiceTag } from "./services.ts";
 

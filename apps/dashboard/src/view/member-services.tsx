@@ -1,5 +1,6 @@
 /** The services of one member. The agent's own member can be drained here. */
-import { drainReason, drainTagName } from "@x/serf/services";
+import { drainReason } from "@x/serf/services";
+import { drainTagName } from "@x/services/internal";
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";

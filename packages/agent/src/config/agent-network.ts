@@ -6,10 +6,9 @@
 import { existsSync } from "node:fs";
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
-import { argumentKinds, checkArgument } from "@x/swim";
-import { configuredAddresses } from "@x/swim/internal";
-import { lookupHost } from "@x/swim/node";
-import { isLinkLocal, withoutZone } from "@x/swim/address";
+import { argumentKinds, checkArgument } from "@x/swim/core/internal";
+import { configuredAddresses, lookupHost } from "@x/swim/internal";
+import { isLinkLocal, withoutZone } from "@x/swim/address/internal";
 import type { AgentConfig } from "./agent-config.ts";
 import { parsePort, splitHostOptionalPort } from "../formats/host-port.ts";
 
@@ -29,7 +28,11 @@ export interface AgentNetwork {
   readonly notice?: string;
 }
 
-/** `message` is the line for the operator. */
+/**
+ * An address of the configuration cannot be resolved.
+ *
+ * `message` is the line for the operator.
+ */
 export class NetworkError extends Error {
   override readonly name = "NetworkError";
   /** The configuration value that caused the error. */
@@ -43,7 +46,11 @@ export class NetworkError extends Error {
 
 const NO_INTERFACE = "route ip+net: no such network interface";
 
-/** @throws {NetworkError} in the reference's words. */
+/**
+ * Finds the addresses at which an agent with this configuration listens and is reached.
+ *
+ * @throws {NetworkError} in the reference's words.
+ */
 export async function resolveNetwork(config: AgentConfig): Promise<AgentNetwork> {
   checkArgument("config", config, argumentKinds.record);
   for (const field of ["bind", "advertise", "interfaceName", "mdnsInterface"] as const) {

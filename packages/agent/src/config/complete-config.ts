@@ -1,5 +1,5 @@
 /** Checks and completes a configuration that a program has created, perhaps in plain JavaScript. */
-import { argumentKinds, checkOptions, shownValue } from "@x/swim";
+import { argumentKinds, checkOptions, shownValue } from "@x/swim/core/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys } from "./config-keys.ts";
 

@@ -10,7 +10,7 @@ import { didYouMean, DurationError, parseDuration } from "@x/swim/words/internal
 import type { PartialAgentConfig } from "./config-merge.ts";
 import { isSet } from "./settings/setting.ts";
 import { HIDDEN, withoutUrlSecrets } from "./shown-config.ts";
-import type { JsonValue } from "@x/serf/node";
+import type { JsonValue } from "@x/serf/node/internal";
 
 /** The value is valid JSON but not a valid configuration. `faults` has every error. */
 export class ConfigDecodeError extends Error {

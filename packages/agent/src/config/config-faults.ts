@@ -3,7 +3,7 @@
  *
  * Source: agent specification §2 (order and texts).
  */
-import { Base64Error, decodeBase64 } from "@x/serf";
+import { Base64Error, decodeBase64 } from "@x/serf/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { settings } from "./config-keys.ts";
 import { PACKET_BYTES } from "./settings/network.ts";

@@ -5,8 +5,8 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { errnoText, type JsonValue, readFirstJson, readTextFile } from "@x/serf/node";
-import type { DecodedText } from "@x/swim/node";
+import { errnoText, type JsonValue, readFirstJson, readTextFile } from "@x/serf/node/internal";
+import type { DecodedText } from "@x/swim/internal";
 import { shownName } from "../log/log-line.ts";
 import { ConfigDecodeError, decodeConfig } from "./config-decode.ts";
 import { defaultAgentConfig } from "./config-keys.ts";

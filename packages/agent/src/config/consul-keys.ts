@@ -1,5 +1,5 @@
 /** What the keys of Consul's files mean here. */
-import type { JsonValue } from "@x/serf/node";
+import type { JsonValue } from "@x/serf/node/internal";
 
 /** The most common keys of a Consul agent's own file, each with what takes its place. */
 const AGENT_KEYS: Readonly<Record<string, string>> = {

@@ -4,7 +4,7 @@
  * Node replaces every invalid byte by U+FFFD. On Linux the original words can still be read.
  */
 import { readFileSync } from "node:fs";
-import { decodeName } from "@x/swim/wire";
+import { decodeName } from "@x/swim/wire/internal";
 
 /**
  * @param words - the end of the command line, as Node gives it.

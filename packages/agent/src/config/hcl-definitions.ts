@@ -4,7 +4,7 @@
  * Earlier releases did not read such files in a folder, so nothing in them may stop a start. What the
  * agent would refuse there is left out with a warning.
  */
-import { type JsonValue, readFirstJson } from "@x/serf/node";
+import { type JsonValue, readFirstJson } from "@x/serf/node/internal";
 import {
   applyChange,
   checksOf,

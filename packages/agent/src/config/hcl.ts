@@ -6,7 +6,7 @@
  *
  * Source: https://github.com/hashicorp/hcl/tree/v1.0.0#syntax
  */
-import type { JsonValue } from "@x/serf/node";
+import type { JsonValue } from "@x/serf/node/internal";
 
 /** The longest text, in characters. */
 export const HCL_LENGTH_LIMIT = 1_048_576;

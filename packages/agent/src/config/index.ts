@@ -1,31 +1,93 @@
 /**
  * `@x/agent/flags`: the command line of the `serf` program.
  *
- * What it exports from `formats/` and `@x/swim/address` was released here, and so stays. New code takes
- * it from `@x/agent/formats`.
- *
  * @packageDocumentation
  */
-export { agentFlags } from "./agent-flags.ts";
-export { didYouMean } from "@x/swim/words/internal";
-export { exactWords } from "./exact-words.ts";
-export { flagAdvice, flagHelp, wrapText } from "./flag-help.ts";
-export { DurationError, parseDuration } from "@x/swim/words/internal";
-export type { Duration } from "@x/swim/words/internal";
-export { joinHostPort } from "@x/swim/address";
-export { jsonText, sortedKeys, unicodeJson } from "../formats/json.ts";
-export { goQuote, parseBooleanText, parseIntegerText } from "../formats/literals.ts";
 export { FlagError, parseFlags, valueFlag } from "./flag-syntax.ts";
 export type { FlagKind, FlagSpec, ParsedFlags } from "./flag-syntax.ts";
+
+// These were released here, so they stay. Our own packages use the internal entries.
 export {
+  /** @deprecated Import it from `@x/agent/formats`. */
+  DurationError,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  didYouMean,
+  /** @deprecated Import it from `@x/agent/formats`. */
+  parseDuration,
+  /** @deprecated Import it from `@x/agent/formats`. */
+  type Duration,
+} from "@x/swim/words/internal";
+export {
+  /** @deprecated Import it from `@x/agent/formats`. */
+  TagError,
+  /** @deprecated Import it from `@x/agent/formats`. */
+  parseTag,
+} from "../formats/tag-text.ts";
+export {
+  /** @deprecated Use `loadConfig` of `@x/agent`. */
+  agentFlags,
+} from "./agent-flags.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
   eventKinds,
-  isValidFilter,
-  matchesFilter,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
   namedKinds,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  isValidFilter,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  matchesFilter,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
   parseEventFilters,
 } from "../formats/event-filter.ts";
-export { harmless } from "../formats/harmless.ts";
-export { readInputFile, readSecret } from "../formats/input-file.ts";
-export { programVersion } from "./program-version.ts";
-export { hideSecrets, readEncryptWord } from "./secret-words.ts";
-export { parseTag, TagError } from "../formats/tag-text.ts";
+export {
+  /** @deprecated Import it from `@x/cli`. */
+  programVersion,
+} from "./program-version.ts";
+export {
+  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  exactWords,
+} from "./exact-words.ts";
+export {
+  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  flagAdvice,
+  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  flagHelp,
+  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  wrapText,
+} from "./flag-help.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  goQuote,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  parseBooleanText,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  parseIntegerText,
+} from "../formats/literals.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  harmless,
+} from "../formats/harmless.ts";
+export {
+  /** @deprecated Use `runCli` of `@x/cli` for commands of your own. */
+  hideSecrets,
+  /** @deprecated Use `loadConfig` of `@x/agent`. */
+  readEncryptWord,
+} from "./secret-words.ts";
+export {
+  /** @deprecated Import it from `@x/agent/formats`. */
+  joinHostPort,
+} from "@x/swim/address/internal";
+export {
+  /** @deprecated Import it from `@x/agent/formats`. */
+  jsonText,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  sortedKeys,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  unicodeJson,
+} from "../formats/json.ts";
+export {
+  /** @deprecated Use `node:fs`. */
+  readInputFile,
+  /** @deprecated Use `node:fs`. */
+  readSecret,
+} from "../formats/input-file.ts";

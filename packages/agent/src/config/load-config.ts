@@ -4,7 +4,7 @@
  * Host names are resolved and files opened later, since that may take time. This file checks only
  * what the configuration itself shows. Source: agent specification §2 (order of checks, texts).
  */
-import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
+import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { defaultAgentConfig } from "./config-keys.ts";
 import { readAgentFlags } from "./agent-flags.ts";
@@ -52,6 +52,8 @@ const SHORTEST_RETRY_MS = 1_000;
 const SHORTEST_BROADCAST_TIMEOUT_MS = 1_000;
 
 /**
+ * Reads a command line, and the configuration files that it names.
+ *
  * @param hostName - returns the name of this machine. Only called if no node name is given.
  * @throws {FlagError} if the words are not valid flags. The caller shows the usage text.
  * @throws {ConfigError} with every fault found.

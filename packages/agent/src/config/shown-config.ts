@@ -1,5 +1,5 @@
 /** Writes a configuration in the form of a configuration file, without its secrets. */
-import type { JsonValue } from "@x/serf/node";
+import type { JsonValue } from "@x/serf/node/internal";
 import { exactDuration } from "@x/swim/words/internal";
 import type { CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys } from "./config-keys.ts";

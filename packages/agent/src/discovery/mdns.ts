@@ -10,7 +10,7 @@
  * Source: agent specification §10.
  */
 import type { MulticastDNS, QueryPacket, RemoteInfoOutgoing, ResponsePacket } from "multicast-dns";
-import { isLinkLocal, joinHostPort } from "@x/swim/address";
+import { isLinkLocal, joinHostPort } from "@x/swim/address/internal";
 import { AttachedNetworks } from "@x/swim/internal";
 import { limitLines } from "../log/line-limit.ts";
 import type { LogLevel } from "../log/log-level.ts";

@@ -3,7 +3,8 @@
  * wherever the operator is, and can send from the member's socket.
  */
 import type { RunningSerf } from "@x/serf/node";
-import { followedServices, followServices } from "@x/serf/services/node";
+import { followedServices } from "@x/serf/services/internal";
+import { followServices } from "@x/serf/services/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { Readiness } from "../readiness.ts";
 import type { OwnCatalogue } from "../services/reader/own-catalogue.ts";

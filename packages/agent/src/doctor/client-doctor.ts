@@ -1,5 +1,5 @@
 /** The doctor beside an agent that cannot examine itself: HashiCorp's, or an older one of ours. */
-import { isLoopback } from "@x/swim/address";
+import { isLoopback } from "@x/swim/address/internal";
 import { followServices } from "../services/reader/follow-services.ts";
 import type { RpcClient } from "../rpc/client/rpc-client.ts";
 import { findAgentProcess } from "./collect/agent-process.ts";

@@ -4,7 +4,7 @@
  * Source: agent specification §1 (address forms) and §2 (error texts).
  */
 import { isIPv6 } from "node:net";
-import { isMalformedIpv4, splitAddress } from "@x/swim/address";
+import { isMalformedIpv4, splitAddress } from "@x/swim/address/internal";
 import { servicePort } from "./service-port.ts";
 
 /** The text is not an address. `message` is the reference's. */

@@ -8,27 +8,57 @@
  * @packageDocumentation
  */
 
-// Values in the syntax of the reference, which is Go's.
-export { joinHostPort } from "@x/swim/address";
+export { joinHostPort } from "@x/swim/address/internal";
 export { type Duration, DurationError, parseDuration } from "@x/swim/words/internal";
-export { jsonText, sortedKeys, unicodeJson } from "./json.ts";
-export { goQuote, parseBooleanText, parseIntegerText } from "./literals.ts";
-
-// Tags and filters for events.
+export { jsonText } from "./json.ts";
 export { parseTag, TagError } from "./tag-text.ts";
+
+// These were released here, so they stay. Our own packages use the internal entries.
 export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
   eventKinds,
-  isValidFilter,
-  matchesFilter,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
   namedKinds,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  isValidFilter,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  matchesFilter,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
   parseEventFilters,
 } from "./event-filter.ts";
-
-// Words for people.
-export { didYouMean } from "@x/swim/words/internal";
-export { harmless } from "./harmless.ts";
-export { hasJoinCommand, withoutHandlers, withoutJoinCommand } from "./hidden-commands.ts";
-
-// Files that a user names.
-export { type CertificateDates, certificateDates, certificateFault } from "./certificate-dates.ts";
-export { readInputFile, readSecret } from "./input-file.ts";
+export {
+  /** @deprecated Use `X509Certificate` of `node:crypto`. */
+  certificateDates,
+  /** @deprecated Use `X509Certificate` of `node:crypto`. */
+  certificateFault,
+  /** @deprecated Use `X509Certificate` of `node:crypto`. */
+  type CertificateDates,
+} from "./certificate-dates.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  didYouMean,
+} from "@x/swim/words/internal";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  goQuote,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  parseBooleanText,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  parseIntegerText,
+} from "./literals.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  harmless,
+} from "./harmless.ts";
+export {
+  /** @deprecated Use `node:fs`. */
+  readInputFile,
+  /** @deprecated Use `node:fs`. */
+  readSecret,
+} from "./input-file.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  sortedKeys,
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  unicodeJson,
+} from "./json.ts";

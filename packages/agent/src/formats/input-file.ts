@@ -46,7 +46,7 @@ export async function readSecret(
   const source = path === "-" ? "standard input" : path;
   const bytes = await readFile(path, SECRET_LIMIT_BYTES);
   // Loaded only when needed, since it would slow down the start of every command.
-  const { decodeText } = await import("@x/swim/text");
+  const { decodeText } = await import("@x/swim/text/internal");
   const { text, invalidLine } = decodeText(bytes);
   if (invalidLine !== undefined) {
     throw new Error(`${source}, line ${invalidLine}, is not UTF-8 text`);

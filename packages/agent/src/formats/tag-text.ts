@@ -10,6 +10,8 @@ export class TagError extends Error {
 }
 
 /**
+ * Reads `NAME=VALUE`.
+ *
  * @returns name and value. The value may be empty and may contain further `=`.
  * @throws {TagError} `Invalid tag: 'foo'` without `=` or with an empty name.
  *

@@ -7,7 +7,8 @@
  * Deviation: the reference runs all scripts one after the other, so a script that hangs blocks all
  * events (agent specification §14).
  */
-import { eventBytes, type Member } from "@x/serf";
+import type { Member } from "@x/serf";
+import { eventBytes } from "@x/serf/internal";
 import { BoundedQueue } from "@x/swim/queue/internal";
 import type { EventOrLoss } from "../events/agent-event.ts";
 import { matchesFilter } from "../formats/event-filter.ts";

@@ -4,7 +4,7 @@
  * Source: agent specification §6.
  */
 import type { EventOrLoss } from "../events/agent-event.ts";
-import { encodeName } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 
 /**
  * Tabs and newlines separate fields and lines. Inside a field they are written as `\t` and `\n`.

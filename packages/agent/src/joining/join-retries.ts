@@ -3,8 +3,8 @@
  * (`join-sources.ts`), its log lines, and reloads.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type FirstAttempts, JoinSearch, type SearchingMember } from "@x/swim/internal";
-import { type AddressOutcome, longDelay } from "@x/swim/node";
+import { type FirstAttempts, JoinSearch, longDelay, type SearchingMember } from "@x/swim/internal";
+import type { AddressOutcome } from "@x/swim/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { withoutUrlSecrets } from "../config/shown-config.ts";
 import { readJoinList } from "./join-sources.ts";

@@ -10,10 +10,9 @@
  *     exec:/usr/bin/find-seeds    a command that prints addresses in the same way
  */
 import { resolve } from "node:path";
-import { errnoText, refuseSpecialFile } from "@x/serf/node";
-import { type JoinList, lookupSrv, unresolvedOutcome } from "@x/swim/internal";
-import { decodeText } from "@x/swim/node";
-import { joinHostPort } from "@x/swim/address";
+import { errnoText, refuseSpecialFile } from "@x/serf/node/internal";
+import { decodeText, type JoinList, lookupSrv, unresolvedOutcome } from "@x/swim/internal";
+import { joinHostPort } from "@x/swim/address/internal";
 import { readInputFile } from "../formats/input-file.ts";
 import { commandOutput } from "./join-command.ts";
 

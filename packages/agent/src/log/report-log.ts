@@ -7,7 +7,7 @@
 import { type SerfReport, serfReportLevel } from "@x/serf";
 import { type ReportLevel, type SwimReport, swimReportLevel } from "@x/swim";
 import type { TransportReport } from "@x/swim/node";
-import { joinHostPort } from "@x/swim/address";
+import { joinHostPort } from "@x/swim/address/internal";
 import type { LogLevel } from "./log-level.ts";
 import { LINE_LIMIT, LineLimit } from "./line-limit.ts";
 import { type LogComponent, oneLine, shortened } from "./log-line.ts";

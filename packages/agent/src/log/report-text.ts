@@ -5,7 +5,7 @@
  */
 import type { SerfReport } from "@x/serf";
 import type { SwimReport } from "@x/swim";
-import { endpointText as at } from "@x/swim/address";
+import { endpointText as at } from "@x/swim/address/internal";
 
 type Texts<Report extends { readonly kind: string }> = {
   readonly [Kind in Report["kind"]]: (report: Extract<Report, { readonly kind: Kind }>) => string;

@@ -1,13 +1,15 @@
 /** The log lines about a change of another member's services, from its tags or from its document. */
 import type { Member, Tags } from "@x/serf";
+import { type Instance, instancesOf } from "@x/serf/services";
 import {
+  drainsInTags,
   drainTagName,
-  type Instance,
-  instancesOf,
   readDocumentTag,
   reasonTagName,
-} from "@x/serf/services";
-import { drainsInTags, targetKey, targetText, wordOf } from "@x/services/internal";
+  targetKey,
+  targetText,
+  wordOf,
+} from "@x/services/internal";
 import { shownName } from "./log-line.ts";
 
 /** A line names at most so many services of a member. */

@@ -5,7 +5,8 @@
  * An agent fetches no document for its log. So it names the ids only once its catalogue has a reader.
  */
 import type { SerfReport, Tags } from "@x/serf";
-import { type CatalogueView, type Instance, readDocumentTag } from "@x/serf/services";
+import type { CatalogueView, Instance } from "@x/serf/services";
+import { readDocumentTag } from "@x/services/internal";
 import type { SwimReport } from "@x/swim";
 import { limitLines, type WriteLine } from "./line-limit.ts";
 import {

@@ -130,6 +130,8 @@ async function openLogger(path: string, facilityName: string, facility: number):
 }
 
 /**
+ * Opens the machine's syslog as a sink for an `AgentLog`.
+ *
  * @param facilityName - upper or lower case, for example `LOCAL0`.
  * @param paths - sockets to try, in order. Default: the usual paths.
  * @throws {Error} `Unix syslog delivery error` if no daemon listens.

@@ -4,8 +4,8 @@
  * Its payload is the id, or empty for the member itself. An answer is a line of JSON, and then the
  * output of the checks. Times come with the member's own clock, so they can be shifted to the reader's.
  */
-import { DOCUMENT_QUERY, DOCUMENT_TAG, type ServiceInstance } from "@x/serf/services";
-import type { Drain } from "@x/services/internal";
+import type { ServiceInstance } from "@x/serf/services";
+import { DOCUMENT_QUERY, DOCUMENT_TAG, type Drain } from "@x/services/internal";
 import {
   type AskCluster,
   askMember,

@@ -8,7 +8,7 @@
  */
 import { type ChildProcess, execFile, spawn, type SpawnOptions } from "node:child_process";
 import type { Socket } from "node:net";
-import { startLongTimer } from "@x/swim/node";
+import { startLongTimer } from "@x/swim/internal";
 import { findDescendants } from "./descendants.ts";
 
 const TASKKILL_LIMIT_MS = 10_000;

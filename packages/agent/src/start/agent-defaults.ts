@@ -1,6 +1,6 @@
 /** Makes the parts of an agent that its program has not given. */
 import { hostname } from "node:os";
-import { argumentKinds, checkOptions, shownValue } from "@x/swim";
+import { argumentKinds, checkOptions, shownValue } from "@x/swim/core/internal";
 import { resolveNetwork } from "../config/agent-network.ts";
 import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";

@@ -3,8 +3,10 @@
  *
  * Source: agent specification §2 (texts), §8.
  */
-import { Base64Error, decodeBase64, encodeBase64, type Tags } from "@x/serf";
-import { errnoText, KeyringFileError, readKeyringFile } from "@x/serf/node";
+import type { Tags } from "@x/serf";
+import { Base64Error, decodeBase64, encodeBase64 } from "@x/serf/internal";
+import { KeyringFileError, readKeyringFile } from "@x/serf/node";
+import { errnoText } from "@x/serf/node/internal";
 import { Keyring, KeyringError } from "@x/swim";
 import { AgentError } from "../agent-error.ts";
 import type { AgentConfig } from "../config/agent-config.ts";

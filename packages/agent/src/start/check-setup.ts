@@ -4,7 +4,8 @@
  * A start stops at its first fault. Here each setting is tried by itself, with the code of a start,
  * so that all faults are found at once.
  */
-import { Base64Error, decodeBase64, resolveSerfOptions, type SerfOptionsInput } from "@x/serf";
+import { resolveSerfOptions, type SerfOptionsInput } from "@x/serf";
+import { Base64Error, decodeBase64 } from "@x/serf/internal";
 import { Keyring } from "@x/swim";
 import { AgentError } from "../agent-error.ts";
 import { readKeyring, readTags } from "./agent-setup.ts";

@@ -5,7 +5,7 @@
 import type { SerfReport } from "@x/serf";
 import type { SnapshotRecoveryReport, SnapshotReport, StartSerfOptions } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
-import { joinHostPort } from "@x/swim/address";
+import { joinHostPort } from "@x/swim/address/internal";
 import type { CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentSetup } from "./agent-setup.ts";
 import type { LogLevel } from "../log/log-level.ts";

@@ -5,8 +5,8 @@
  */
 import type { RunningSerf } from "@x/serf/node";
 import type { AgentLog } from "../log/agent-log.ts";
-import { NetworkList } from "@x/swim";
-import { addressBytes } from "@x/swim/wire";
+import { NetworkList } from "@x/swim/core/internal";
+import { addressBytes } from "@x/swim/wire/internal";
 
 /** The addresses where an agent can be reached. */
 export interface Exposure {

@@ -3,9 +3,9 @@
  *
  * Source: agent specification §2 (after `Starting Serf agent...`).
  */
-import { errnoText } from "@x/serf/node";
+import { errnoText } from "@x/serf/node/internal";
 import { SwimError } from "@x/swim";
-import { joinHostPort } from "@x/swim/address";
+import { joinHostPort } from "@x/swim/address/internal";
 import type { ResolvedAddress } from "../config/agent-network.ts";
 import type { AgentConfig } from "../config/agent-config.ts";
 

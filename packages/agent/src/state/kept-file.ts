@@ -1,6 +1,6 @@
 /** A small file that should always hold the newest version of something. */
 import { rm } from "node:fs/promises";
-import { errnoText, replaceFile } from "@x/serf/node";
+import { errnoText, replaceFile } from "@x/serf/node/internal";
 
 /** Only the agent's account may read it, since it may hold secrets. */
 const NEW_FILE_MODE = 0o600;

@@ -3,8 +3,8 @@
  *
  * Source: agent specification §8.
  */
-import { errnoText, readJson, readTextFile, refuseSpecialFile } from "@x/serf/node";
-import type { DecodedText } from "@x/swim/node";
+import { errnoText, readJson, readTextFile, refuseSpecialFile } from "@x/serf/node/internal";
+import type { DecodedText } from "@x/swim/internal";
 import { jsonText, sortedKeys } from "../formats/json.ts";
 
 /** The file is valid JSON, but does not contain tags. */

@@ -172,6 +172,8 @@ function lookUpAll(host: string): Promise<readonly LookupAddress[]> {
 }
 
 /**
+ * Opens a sink that sends metrics to a statsd server over UDP.
+ *
  * @param address - `host:port`.
  * @throws {AddressError} if it is invalid. Deviation: the reference reports that only when it
  *   sends.
@@ -189,7 +191,7 @@ export function openStatsd(address: string, options: SinkOptions = {}): MetricSi
 }
 
 /**
- * Sends the same lines over TCP. A lost connection is opened again.
+ * Opens a sink that sends the lines of statsd to a statsite server over TCP. A lost connection is opened again.
  *
  * @param address - `host:port`.
  * @throws {AddressError} if it is invalid.

@@ -1,6 +1,6 @@
 /** Runs the checks of services beside an agent that cannot run them itself. */
 import { valueFlag } from "@x/agent/flags";
-import { harmless } from "@x/agent/formats";
+import { harmless } from "@x/agent/formats/internal";
 import { agentAddress, connectionFlags, errorText, fail } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { serviceFlag } from "../service-flag.ts";

@@ -1,5 +1,5 @@
 /** Prints the configuration of a running agent. The reference does not have this command. */
-import { unicodeJson } from "@x/agent/formats";
+import { unicodeJson } from "@x/agent/formats/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag } from "../command.ts";
 import { withFormat } from "../output-format.ts";

@@ -1,5 +1,5 @@
 /** Removes a registered instance from a running agent. */
-import { harmless } from "@x/agent/formats";
+import { harmless } from "@x/agent/formats/internal";
 import { wordOf } from "@x/agent/services/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command } from "../command.ts";

@@ -2,9 +2,10 @@
 import { userInfo } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { valueFlag } from "@x/agent/flags";
-import { harmless } from "@x/agent/formats";
+import { harmless } from "@x/agent/formats/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
-import { DEFAULT_DRAIN_REASON, type DrainTarget, followServices } from "@x/agent/services";
+import { type DrainTarget, followServices } from "@x/agent/services";
+import { DEFAULT_DRAIN_REASON } from "@x/services/internal";
 import { covers, targetText, wordOf } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, numberFlag, textFlag } from "../command.ts";

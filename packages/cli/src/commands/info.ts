@@ -1,5 +1,6 @@
 /** Shows statistics about an agent. Source: CLI specification §5.10. */
-import { jsonText, sortedKeys } from "@x/agent/formats";
+import { jsonText } from "@x/agent/formats";
+import { sortedKeys } from "@x/agent/formats/internal";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag, textFlag } from "../command.ts";
 import { shownJson, shownText, withoutLineBreaks } from "../format/shown-text.ts";

@@ -4,7 +4,8 @@
  * Source: CLI specification §5.11.
  */
 import { valueFlag } from "@x/agent/flags";
-import { harmless, jsonText, readSecret, sortedKeys } from "@x/agent/formats";
+import { jsonText } from "@x/agent/formats";
+import { harmless, readSecret, sortedKeys } from "@x/agent/formats/internal";
 import type { RpcClient, RpcKeyOutcome } from "@x/agent/rpc-client";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, exitFailure, formatFlag, textFlag } from "../command.ts";

@@ -2,7 +2,8 @@
  * Lists members. Source: CLI specification §5.1.
  */
 import { type ParsedFlags, valueFlag } from "@x/agent/flags";
-import { didYouMean, jsonText } from "@x/agent/formats";
+import { jsonText } from "@x/agent/formats";
+import { didYouMean } from "@x/agent/formats/internal";
 import { memberJson, type MembersFilter, type RpcClient } from "@x/agent/rpc-client";
 import { readTags } from "../advice.ts";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";

@@ -1,6 +1,7 @@
 /** Sends a query to the cluster, and collects the answers. Source: CLI specification §5.6. */
 import { valueFlag } from "@x/agent/flags";
-import { jsonText, sortedKeys } from "@x/agent/formats";
+import { jsonText } from "@x/agent/formats";
+import { sortedKeys } from "@x/agent/formats/internal";
 import { decodeText, type RpcAnswer, type RpcClient, type RpcQuery } from "@x/agent/rpc-client";
 import { readTags } from "../advice.ts";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";

@@ -1,6 +1,6 @@
 /** Adds instances to a running agent. */
 import { valueFlag } from "@x/agent/flags";
-import { harmless } from "@x/agent/formats";
+import { harmless } from "@x/agent/formats/internal";
 import { objectOfText, readDefinitionFiles, wordOf } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { type Command, numberFlag } from "../command.ts";

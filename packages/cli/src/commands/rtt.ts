@@ -1,7 +1,7 @@
 /**
  * Estimates the round-trip time between two members. Source: CLI specification §5.8.
  */
-import { goQuote } from "@x/agent/formats";
+import { goQuote } from "@x/agent/formats/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";

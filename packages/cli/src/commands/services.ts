@@ -1,13 +1,10 @@
 /** Lists the services of a cluster, or the instances of one. */
-import { didYouMean, jsonText } from "@x/agent/formats";
+import { jsonText } from "@x/agent/formats";
+import { didYouMean } from "@x/agent/formats/internal";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
-import {
-  type CatalogueView,
-  fetchInstanceDetails,
-  followServices,
-  isSameService,
-  serviceJson,
-} from "@x/agent/services";
+import { fetchInstanceDetails } from "@x/agent/readers/internal";
+import { isSameService, serviceJson } from "@x/services/internal";
+import { type CatalogueView, followServices } from "@x/agent/services";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";

@@ -2,7 +2,8 @@
 import { setTimeout as delay } from "node:timers/promises";
 import { joinHostPort } from "@x/agent/formats";
 import type { Readiness, RpcClient, RpcEvent, RpcMember } from "@x/agent/rpc-client";
-import { followServices, SERVICE_QUERIES } from "@x/agent/services";
+import { SERVICE_QUERIES } from "@x/agent/readers/internal";
+import { followServices } from "@x/agent/services";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";

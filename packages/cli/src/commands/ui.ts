@@ -1,6 +1,6 @@
 /** Runs the HTTP API and the dashboard for an agent. */
 import { valueFlag } from "@x/agent/flags";
-import { readSecret } from "@x/agent/formats";
+import { readSecret } from "@x/agent/formats/internal";
 import type { HttpSecretSources, ReloadableHttpServer } from "@x/gateway";
 import { connectionFlags, errorText } from "../agent-connection.ts";
 import { type Command, type Invocation, textFlag } from "../command.ts";

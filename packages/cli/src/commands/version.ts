@@ -1,7 +1,7 @@
 /**
  * Prints the program's version. Source: CLI specification §5.14.
  */
-import { programVersion } from "@x/agent/flags";
+import { programVersion } from "@x/agent/flags/internal";
 import type { Command } from "../command.ts";
 
 export { programVersion };

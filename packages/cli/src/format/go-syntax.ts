@@ -3,7 +3,7 @@
  *
  * Source: CLI specification §5.13.
  */
-import { goQuote } from "@x/agent/formats";
+import { goQuote } from "@x/agent/formats/internal";
 
 /** A value of an event record. */
 export type GoValue =

@@ -3,7 +3,8 @@
  *
  * Source: CLI specification §5.1.
  */
-import { joinHostPort, sortedKeys } from "@x/agent/formats";
+import { joinHostPort } from "@x/agent/formats";
+import { sortedKeys } from "@x/agent/formats/internal";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { formatColumns } from "./columns.ts";
 

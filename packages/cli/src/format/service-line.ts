@@ -1,13 +1,7 @@
 /** How `serf services` and `serf top` show services and their instances. */
-import { harmless } from "@x/agent/formats";
-import {
-  type CatalogueService,
-  type InstanceJson,
-  lastResortText,
-  type Service,
-  shownState,
-} from "@x/agent/services";
-import { doubtText } from "@x/services/internal";
+import { harmless } from "@x/agent/formats/internal";
+import { doubtText, type InstanceJson, lastResortText, shownState } from "@x/services/internal";
+import type { CatalogueService, Service } from "@x/agent/services";
 
 /** Usable and all instances: `2/3`. */
 export function usableText({ usableCount, instances }: Service): string {

@@ -1,13 +1,7 @@
 /** The services at the top of `serf top`, with the instances that do not pass. */
-import {
-  type AskCluster,
-  type CatalogueService,
-  fetchInstanceDetails,
-  type Instance,
-  instanceJson,
-  type ShownDetails,
-  shownState,
-} from "@x/agent/services";
+import { type AskCluster, fetchInstanceDetails } from "@x/agent/readers/internal";
+import { instanceJson, type ShownDetails, shownState } from "@x/services/internal";
+import type { CatalogueService, Instance } from "@x/agent/services";
 import type { Terminal } from "../terminal.ts";
 import { formatColumns } from "./columns.ts";
 import { paint } from "./live-lines.ts";

@@ -5,7 +5,7 @@
  * terminal, and a line break would add a false line to a list. Programs get the exact text from
  * `-format=json`.
  */
-import { harmless } from "@x/agent/formats";
+import { harmless } from "@x/agent/formats/internal";
 import type { Terminal } from "../terminal.ts";
 
 type Output = Pick<Terminal, "isInteractive">;

@@ -6,16 +6,12 @@
  */
 import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
-import {
-  NO_ROOM,
-  type RpcAnswer,
-  RpcError,
-  type RpcKeyOutcome,
-  type RpcMember,
-} from "@x/agent/rpc-client";
+import { type RpcAnswer, RpcError, type RpcKeyOutcome, type RpcMember } from "@x/agent/rpc-client";
+import { NO_ROOM } from "@x/agent/rpc-client/internal";
 import type { MissingMember } from "@x/serf";
 import type { CatalogueView } from "@x/serf/services";
-import type { AgentLink, ServiceCalls } from "@x/agent/services";
+import type { AgentLink } from "@x/agent/readers/internal";
+import type { ServiceCalls } from "@x/agent/services";
 import type { Coordinate } from "@x/vivaldi";
 import type { RecordFeed } from "../records/record-feed.ts";
 
@@ -83,6 +79,8 @@ export interface TrustedList {
 }
 
 /**
+ * What the gateway needs of an agent.
+ *
  * Every method rejects with `RpcError` if the agent cannot carry it out: code `remote` if it refuses, another one
  * if it cannot be reached or does not answer. Meanwhile
  * members, statistics and coordinates have their last known values.

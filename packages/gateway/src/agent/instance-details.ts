@@ -5,7 +5,7 @@
  * to flood the cluster with those, so all who ask at about the same time share them.
  */
 import { RpcError } from "@x/agent/rpc-client";
-import { fetchInstanceDetails, type InstanceDetails } from "@x/agent/services";
+import { fetchInstanceDetails, type InstanceDetails } from "@x/agent/readers/internal";
 import type { GatewayAgent } from "./gateway-agent.ts";
 import type { ClusterInstance } from "./served-instances.ts";
 

@@ -9,9 +9,8 @@ import type {
   RpcBackend,
 } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
-import { OwnCatalogue, toRpcMember } from "@x/agent/readers/internal";
+import { type AgentCatalogue, OwnCatalogue, toRpcMember } from "@x/agent/readers/internal";
 import { RpcError, type RpcEvent, type RpcKeyOutcome } from "@x/agent/rpc-client";
-import type { AgentCatalogue } from "@x/agent/services";
 import type { RunningSerf } from "@x/serf/node";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord, lossRecord } from "./event-record.ts";
@@ -31,6 +30,7 @@ import { logRecord } from "./log-record.ts";
 import { askedMembers } from "./member-filter.ts";
 import { keptList, listedMembers } from "./trusted-list.ts";
 
+/** What a `LocalAgent` needs of its agent. */
 export interface LocalAgentParts {
   readonly agent: Pick<Agent, "backend" | "rpcAddress"> & { readonly serf: RunningSerf };
   readonly log: Pick<AgentLog, "ring"> & Partial<Pick<AgentLog, "log">>;
@@ -41,6 +41,7 @@ export interface LocalAgentParts {
 
 const LEVELS: readonly LogLevel[] = ["TRACE", "DEBUG", "INFO", "WARN", "ERR"];
 
+/** The `GatewayAgent` for an agent in the same process. */
 export class LocalAgent implements GatewayAgent {
   readonly events: RecordFeed = new RecordFeed(Date.now() * 1_000);
   readonly #parts: LocalAgentParts;

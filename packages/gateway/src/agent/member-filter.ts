@@ -5,8 +5,8 @@
  * invalid expression.
  */
 import { RpcError } from "@x/agent/rpc-client";
-import { Re2Error } from "@x/serf";
-import { RequestFilters } from "@x/serf/node";
+import { Re2Error } from "@x/serf/internal";
+import { RequestFilters } from "@x/serf/node/internal";
 import type { ClusterMember, ClusterQuery } from "./gateway-agent.ts";
 
 /** Longest expression, in bytes. An expression must be compiled before it can be refused. */

@@ -6,10 +6,11 @@
  */
 import type { MetricsSnapshot } from "@x/agent";
 import { diagnose, type Diagnosis } from "@x/agent/doctor";
-import { namedKinds } from "@x/agent/formats";
+import { namedKinds } from "@x/agent/formats/internal";
 import { RpcFollower, type WatchedConnection } from "@x/agent/readers/internal";
 import { type RpcClient, RpcError, type RpcEvent, type Subscription } from "@x/agent/rpc-client";
-import { forwardedCalls, type ServiceCalls } from "@x/agent/services";
+import type { ServiceCalls } from "@x/agent/services";
+import { forwardedCalls } from "@x/services/internal";
 import type { Coordinate } from "@x/vivaldi";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord } from "./event-record.ts";
@@ -34,6 +35,7 @@ import { dialAgent, type RemoteAddress } from "./remote-address.ts";
 import { followRemoteLog } from "./remote-log.ts";
 import { fileBasis, keptList, listedMembers } from "./trusted-list.ts";
 
+/** The address and the token of an agent, and who hears of the connection. */
 export interface RemoteAgentOptions extends RemoteAddress {
   /** Called when the agent goes, comes back or cannot be trusted, with a text for the operator. */
   readonly onChange?: (text: string) => void;
@@ -45,7 +47,11 @@ export interface RemoteAgentOptions extends RemoteAddress {
  */
 const DEFAULT_AGE_MS = 5;
 
-/** While no agent answers it keeps its last data, and `link` has the reason. */
+/**
+ * The `GatewayAgent` for an agent at an RPC address.
+ *
+ * While no agent answers it keeps its last data, and `link` has the reason.
+ */
 export class RemoteAgent implements GatewayAgent {
   readonly events: RecordFeed;
   readonly #remote: RemoteAgentOptions;

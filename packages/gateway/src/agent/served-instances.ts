@@ -1,5 +1,6 @@
 /** Turns what the catalogue has decided into what lists for traffic show. */
-import { type Instance, isDrained, wouldBeUsable } from "@x/serf/services";
+import { type Instance, isDrained } from "@x/serf/services";
+import { wouldBeUsable } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "./gateway-agent.ts";
 
 export type ClusterInstance = Instance<ClusterMember>;

@@ -1,7 +1,7 @@
 /** The catalogue and the list of members on which traffic may depend, for any `GatewayAgent`. */
 import { setTimeout as delay } from "node:timers/promises";
 import { RpcError } from "@x/agent/rpc-client";
-import { Catalogue } from "@x/serf/services";
+import { Catalogue } from "@x/services/internal";
 import type {
   ClusterCatalogue,
   ClusterMember,

@@ -1,7 +1,6 @@
 /** The reads about the answering agent. They need no list of members that can be trusted. */
 import { joinHostPort } from "@x/agent/formats";
-import { isSameService } from "@x/serf/services";
-import { worstState } from "@x/services/internal";
+import { isSameService, worstState } from "@x/services/internal";
 import { type Answer, textAnswer } from "../http/exchange.ts";
 import { HttpProblem } from "../http/problem.ts";
 import { memberJson, nodeId, nodeMeta, serviceJson, servicesJson } from "./consul-json.ts";

@@ -3,15 +3,9 @@
  *
  * Source: the answers of Consul 1.7.3. tools/interop/test/consul-answers.long.test.ts compares them.
  */
-import { sortedKeys } from "@x/agent/formats";
-import {
-  type Instance,
-  type InstanceFields,
-  isDrainTag,
-  isStateTag,
-  readServiceTag,
-} from "@x/serf/services";
-import { shownFields } from "@x/services/internal";
+import { sortedKeys } from "@x/agent/formats/internal";
+import type { Instance, InstanceFields } from "@x/serf/services";
+import { isDrainTag, isStateTag, readServiceTag, shownFields } from "@x/services/internal";
 import { createHash } from "node:crypto";
 import type { ClusterMember } from "../agent/gateway-agent.ts";
 

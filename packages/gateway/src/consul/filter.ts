@@ -4,8 +4,8 @@
  * Every field is checked against the shape of the items, also when there is none. So a mistyped filter
  * is refused at once, and not when the first instance comes.
  */
-import { Re2Error } from "@x/serf";
-import { RequestFilters } from "@x/serf/node";
+import { Re2Error } from "@x/serf/internal";
+import { RequestFilters } from "@x/serf/node/internal";
 import { type Expression, type FieldTest, parseFilter, refuseFilter } from "./filter-syntax.ts";
 
 /** A plain value, a list of items of one shape, or fields by name. The name `*` stands for any. */

@@ -4,8 +4,8 @@
  */
 import { RpcError } from "@x/agent/rpc-client";
 import { type ServiceCalls, ServiceError } from "@x/agent/services";
-import { type CatalogueChange, drainTagName, instancesOf, isSameService } from "@x/serf/services";
-import { deregisterCheck } from "@x/services/internal";
+import { type CatalogueChange, instancesOf } from "@x/serf/services";
+import { deregisterCheck, drainTagName, isSameService } from "@x/services/internal";
 import type { ClusterMember, GatewayAgent } from "../agent/gateway-agent.ts";
 import { LastAnswers } from "../agent/last-answers.ts";
 import { currentCatalogue } from "../agent/trusted-list.ts";

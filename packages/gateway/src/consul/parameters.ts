@@ -1,5 +1,6 @@
 /** Reads the parameters of Consul's requests. Like Consul, it ignores those that it does not know. */
-import { DurationError, parseBooleanText, parseDuration } from "@x/agent/formats";
+import { DurationError, parseDuration } from "@x/agent/formats";
+import { parseBooleanText } from "@x/agent/formats/internal";
 import { HttpProblem } from "../http/problem.ts";
 
 /** How long a request waits without `wait`, and at most, in milliseconds. These are Consul's. */

@@ -6,7 +6,7 @@
  *
  * Source: RFC 1035 §4 (messages), RFC 2782 (SRV), RFC 6891 (EDNS).
  */
-import { decodeName } from "@x/swim/wire";
+import { decodeName } from "@x/swim/wire/internal";
 
 /** Record types by number. */
 export const recordType = {

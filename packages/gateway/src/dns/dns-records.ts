@@ -4,7 +4,7 @@
  *
  * Source: RFC 1035 §3.3, RFC 2782 (SRV), RFC 3596 (AAAA).
  */
-import { canonicalAddress, encodeName, nameByteLength } from "@x/swim/wire";
+import { canonicalAddress, encodeName, nameByteLength } from "@x/swim/wire/internal";
 import { LABEL_BYTE_LIMIT, NAME_BYTE_LIMIT, recordType } from "./dns-message.ts";
 
 export type Labels = readonly string[];

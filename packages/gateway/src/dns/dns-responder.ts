@@ -1,5 +1,5 @@
 /** Turns the bytes of a question into the bytes of its answer. It has no socket. */
-import { unmappedAddress } from "@x/swim/address";
+import { unmappedAddress } from "@x/swim/address/internal";
 import type { ClusterCatalogue, KeptCatalogue } from "../agent/gateway-agent.ts";
 import { followAliases } from "./alias-chain.ts";
 import { dnsLimits } from "./dns-limits.ts";

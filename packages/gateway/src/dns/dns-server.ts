@@ -2,9 +2,9 @@
 import { isIP } from "node:net";
 import { joinHostPort } from "@x/agent/formats";
 import { RpcError } from "@x/agent/rpc-client";
-import { TokenBucket } from "@x/swim";
-import { addressBytes } from "@x/swim/wire";
-import { isLoopback } from "@x/swim/address";
+import { TokenBucket } from "@x/swim/core/internal";
+import { addressBytes } from "@x/swim/wire/internal";
+import { isLoopback } from "@x/swim/address/internal";
 import { AttachedNetworks } from "@x/swim/internal";
 import type { GatewayAgent, KeptCatalogue } from "../agent/gateway-agent.ts";
 import { readyCatalogue } from "../agent/trusted-list.ts";
@@ -25,6 +25,7 @@ const LINE_PAUSE_MS = 60_000;
 /** With port 0 the system chooses a free TCP port, which may be taken for UDP. */
 const PORT_ATTEMPTS = 5;
 
+/** The options of `startDnsServer`. */
 export interface DnsServerOptions {
   readonly agent: GatewayAgent;
   readonly listen: ListenAddress;
@@ -54,7 +55,7 @@ export interface DnsServer {
 }
 
 /**
- * Starts to listen.
+ * Starts a DNS server for members and services.
  *
  * @throws {RangeError} if the domain or the time to live is invalid.
  * @throws the system's error if it cannot listen at the address.

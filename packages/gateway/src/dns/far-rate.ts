@@ -5,7 +5,7 @@
  * It counts per second instead of using a `TokenBucket` for each network. So it can forget all
  * networks each second: forged senders can neither fill its memory, nor push out a victim's count.
  */
-import { addressBytes, canonicalAddress } from "@x/swim/wire";
+import { addressBytes, canonicalAddress } from "@x/swim/wire/internal";
 import { dnsLimits } from "./dns-limits.ts";
 
 const PERIOD_MS = 1_000;

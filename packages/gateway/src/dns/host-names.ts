@@ -1,6 +1,6 @@
 /** The names under which members and the addresses of instances are hosts in the zone. */
 import { createHash } from "node:crypto";
-import { encodeName } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 import { addressRecords, type DnsRecord, fitsName, type Labels } from "./dns-records.ts";
 
 const HEX_ADDRESS = /^(?:[\da-f]{8}|[\da-f]{32})$/;

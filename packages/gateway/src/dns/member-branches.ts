@@ -2,8 +2,9 @@
  * The records of members. The names are like those of Consul, so that existing resolver configurations
  * work.
  */
-import { sortedKeys } from "@x/agent/formats";
-import { isDrained, readPort } from "@x/serf/services";
+import { sortedKeys } from "@x/agent/formats/internal";
+import { isDrained } from "@x/serf/services";
+import { readPort } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import { lastResortMembers } from "../agent/served-instances.ts";
 import {

@@ -2,7 +2,7 @@
  * Finds the addresses of host names that are not in our zone. Any member can choose such names, and
  * their name servers may be silent, so every lookup has a deadline and delays no other one.
  */
-import { addressBytes } from "@x/swim/wire";
+import { addressBytes } from "@x/swim/wire/internal";
 import { dnsLimits } from "./dns-limits.ts";
 import { recordType } from "./dns-message.ts";
 import { addressRecords, distinct, type DnsRecord } from "./dns-records.ts";

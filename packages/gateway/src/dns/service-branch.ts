@@ -3,9 +3,9 @@
  *
  *     NAME     TAG.NAME     _NAME._tcp     _NAME._udp     _NAME._TAG
  */
-import { type CatalogueService, isIpAddress } from "@x/serf/services";
-import { mostTrusted } from "@x/services/internal";
-import { addressBytes } from "@x/swim/wire";
+import type { CatalogueService } from "@x/serf/services";
+import { isIpAddress, mostTrusted } from "@x/services/internal";
+import { addressBytes } from "@x/swim/wire/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import type { ClusterInstance } from "../agent/served-instances.ts";
 import { recordType } from "./dns-message.ts";

@@ -9,7 +9,7 @@ import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
 import { readFile } from "node:fs/promises";
 import { endianness } from "node:os";
-import { isLoopback, unmappedAddress } from "@x/swim/address";
+import { isLoopback, unmappedAddress } from "@x/swim/address/internal";
 import type { AttachedNetworks } from "@x/swim/internal";
 
 /** How often the addresses of this machine are read, in milliseconds. */

@@ -1,6 +1,6 @@
 /** Reads the read token and the certificate of a server from their files. */
-import { certificateFault, readInputFile, readSecret } from "@x/agent/formats";
-import { decodeText } from "@x/swim/text";
+import { certificateFault, readInputFile, readSecret } from "@x/agent/formats/internal";
+import { decodeText } from "@x/swim/text/internal";
 import { createPrivateKey, X509Certificate } from "node:crypto";
 import { stat } from "node:fs/promises";
 import { resolve } from "node:path";
@@ -52,7 +52,11 @@ export async function readHttpSecrets(sources: HttpSecretSources): Promise<HttpS
   throw new AggregateError(errors, errors.map(({ message }) => message).join("; "));
 }
 
-/** @throws {RangeError} if the certificate has expired, or is not valid yet. */
+/**
+ * Refuses a certificate that is not valid now.
+ *
+ * @throws {RangeError} if the certificate has expired, or is not valid yet.
+ */
 export function checkCertificateDates({ cert, files }: TlsIdentity): void {
   const fault = certificateFault(cert, Date.now());
   if (fault === undefined) return;

@@ -6,7 +6,7 @@
  */
 import type { MetricsSnapshot } from "@x/agent";
 import type { Finding } from "@x/agent/doctor";
-import { hasJoinCommand, withoutHandlers, withoutJoinCommand } from "@x/agent/formats";
+import { hasJoinCommand, withoutHandlers, withoutJoinCommand } from "@x/agent/formats/internal";
 import { RpcError } from "@x/agent/rpc-client";
 import type { AgentLink, GatewayAgent } from "../agent/gateway-agent.ts";
 

@@ -1,5 +1,5 @@
 /** What the server tells its operator. Clients cause these lines, so their number is limited. */
-import { LineLimit } from "@x/agent/line-limit";
+import { LineLimit } from "@x/agent/line-limit/internal";
 
 /** Where the lines go. */
 export interface ServerLogOptions {

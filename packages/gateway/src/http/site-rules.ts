@@ -8,7 +8,7 @@
  * Source: https://www.w3.org/TR/fetch-metadata/; RFC 6454 for `Origin`.
  */
 import { isIP } from "node:net";
-import { splitAddress } from "@x/swim/address";
+import { splitAddress } from "@x/swim/address/internal";
 import { headerText, type RequestHeaders } from "./exchange.ts";
 import { HttpProblem } from "./problem.ts";
 

@@ -3,9 +3,9 @@
  *
  * Source: https://prometheus.io/docs/prometheus/latest/http_sd/
  */
-import { joinHostPort, sortedKeys } from "@x/agent/formats";
-import { readPort } from "@x/serf/services";
-import { shownFields } from "@x/services/internal";
+import { joinHostPort } from "@x/agent/formats";
+import { sortedKeys } from "@x/agent/formats/internal";
+import { readPort, shownFields } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import { filterMembers } from "../agent/member-filter.ts";
 import { asServed, type ClusterInstance, lastResortMembers } from "../agent/served-instances.ts";

@@ -9,10 +9,10 @@ import {
   Agent,
   type AgentLog,
   type CompleteAgentConfig,
-  errnoText,
   type Metrics,
   type ReloadOutcome,
 } from "@x/agent";
+import { errnoText } from "@x/serf/node/internal";
 import type { LocalSerf } from "@x/serf/node";
 import type { RunningGateway } from "./gateway.ts";
 import type { NodeEnd, RunningNode } from "./running-node.ts";

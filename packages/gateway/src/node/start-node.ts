@@ -1,7 +1,7 @@
 /** Starts a full node with one call. */
 import type { AgentConfig, AgentLog } from "@x/agent";
 import { standardErrorLog, startConfig } from "@x/agent/start/internal";
-import { argumentKinds, checkOptions } from "@x/swim";
+import { argumentKinds, checkOptions } from "@x/swim/core/internal";
 import { FullNode } from "./full-node.ts";
 import type { RunningNode } from "./running-node.ts";
 

@@ -1,6 +1,7 @@
 /** The tokens that an agent reads once, at its start. */
-import { type CompleteAgentConfig, errnoText, readTextFile } from "@x/agent";
-import type { DecodedText } from "@x/swim/node";
+import type { CompleteAgentConfig } from "@x/agent";
+import { errnoText, readTextFile } from "@x/serf/node/internal";
+import type { DecodedText } from "@x/swim/internal";
 import { SettingError } from "./start-parts.ts";
 
 /** @throws {SettingError} if the file is empty or cannot be read. */

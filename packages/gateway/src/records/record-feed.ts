@@ -4,7 +4,7 @@
  * A reader has only a position in the feed, so a reader that never reads needs no memory. If
  * records are dropped before it has read them, it gets a `gap` record with their number instead.
  */
-import { unicodeJson } from "@x/agent/formats";
+import { unicodeJson } from "@x/agent/formats/internal";
 import { BoundedQueue } from "@x/swim/queue/internal";
 
 /** How many records a feed keeps. */

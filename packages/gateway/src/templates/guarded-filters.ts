@@ -3,7 +3,7 @@
  * quote (`member-text.ts`).
  */
 import { joinHostPort } from "@x/agent/formats";
-import { decodeName, encodeName } from "@x/swim/wire";
+import { decodeName, encodeName } from "@x/swim/wire/internal";
 import type { FilterImplOptions, Liquid } from "liquidjs";
 import { guarded, MemberText, type Origins, originsIn, plain } from "./member-text.ts";
 import { MemberServices } from "./template-scope.ts";

@@ -1,6 +1,6 @@
 /** Runs the commands and checks of templates. */
 import { Socket } from "node:net";
-import { runShell, startShell } from "@x/agent/shell";
+import { runShell, startShell } from "@x/agent/shell/internal";
 
 /** The longest time of a command, in milliseconds. */
 export const COMMAND_LIMIT_MS = 30_000;

@@ -4,9 +4,9 @@ import type { Stats } from "node:fs";
 import { rm, stat, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { basename, dirname, join, resolve } from "node:path";
-import { readInputFile } from "@x/agent/formats";
-import { errnoText } from "@x/serf/node";
-import { decodeText } from "@x/swim/node";
+import { readInputFile } from "@x/agent/formats/internal";
+import { errnoText } from "@x/serf/node/internal";
+import { decodeText } from "@x/swim/internal";
 import { templateLimits } from "./render-limits.ts";
 import type { TemplateSpec } from "./template-spec.ts";
 

@@ -1,8 +1,8 @@
 /** One template with its output file, and the command that runs after a change. */
 import { readFile, rm, writeFile } from "node:fs/promises";
-import { goQuote, harmless } from "@x/agent/formats";
-import { shellWord } from "@x/agent/shell";
-import { replaceFile } from "@x/serf/node";
+import { goQuote, harmless } from "@x/agent/formats/internal";
+import { shellWord } from "@x/agent/shell/internal";
+import { replaceFile } from "@x/serf/node/internal";
 import { isDrained } from "@x/serf/services";
 import type { ClusterCatalogue, ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
 import { catalogueOf } from "../agent/trusted-list.ts";
@@ -19,6 +19,7 @@ const MARKUP_NAME = /\.(?:x?html?|xml|svg)(?:\.liquid)?$/i;
 /** Each takes two more renderings. */
 const EXAMINED_DRAIN_LIMIT = 2;
 
+/** The options of a `TemplateJob`. */
 export interface TemplateJobOptions {
   /**
    * A command that checks a new file before it is used; `{}` stands for its path. Empty = no check.
@@ -39,6 +40,7 @@ export interface WriteOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
+/** One template with its file, and the commands that check and load that file. */
 export class TemplateJob {
   readonly spec: TemplateSpec;
   readonly #check: string;

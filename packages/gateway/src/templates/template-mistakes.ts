@@ -2,7 +2,8 @@
  * Finds mistakes in a template that are no errors for Liquid. It writes nothing for an unknown name
  * and skips a loop over it, so such a template would replace a good file by a useless one.
  */
-import { didYouMean, goQuote } from "@x/agent/formats";
+import { goQuote } from "@x/agent/formats/internal";
+import { didYouMean } from "@x/swim/words/internal";
 import type { MissingField } from "./missing-fields.ts";
 import { FIELDS } from "./template-scope.ts";
 

@@ -36,6 +36,7 @@ const SILENCE_MS = 60_000;
 /** How long an agent that has restarted gets to find the others, before files follow its memory. */
 const MEMORY_MS = 12_000;
 
+/** The options of a `TemplateRunner`. */
 export interface TemplateRunnerOptions {
   readonly agent: GatewayAgent;
   readonly jobs: readonly TemplateJob[];

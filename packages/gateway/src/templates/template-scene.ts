@@ -1,5 +1,6 @@
 /** The members and instances that one rendering shows: those of a catalogue, or a variation of them. */
-import { isDrainTag, type LastResort } from "@x/serf/services";
+import type { LastResort } from "@x/serf/services";
+import { isDrainTag } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import { asServed, type ClusterInstance, lastResortMembers } from "../agent/served-instances.ts";
 

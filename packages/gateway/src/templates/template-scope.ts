@@ -1,9 +1,9 @@
 /** What a template can read: `members`, `services` and `self`. Texts that members have chosen are marked. */
-import { sortedKeys } from "@x/agent/formats";
+import { sortedKeys } from "@x/agent/formats/internal";
 import { memberJson, type MemberJson } from "@x/agent/rpc-client";
-import { instanceAddress, isIpAddress, type LastResort } from "@x/serf/services";
-import { shownFields } from "@x/services/internal";
-import { addressBytes, addressText } from "@x/swim/wire";
+import { instanceAddress, type LastResort } from "@x/serf/services";
+import { isIpAddress, shownFields } from "@x/services/internal";
+import { addressBytes, addressText } from "@x/swim/wire/internal";
 import type { ClusterMember } from "../agent/gateway-agent.ts";
 import type { ClusterInstance } from "../agent/served-instances.ts";
 import { guarded, type MemberText, type TextOrigin } from "./member-text.ts";

@@ -1,15 +1,15 @@
 /** Checks the arguments of callers, as `@x/swim` does, and also tags. */
-import { argumentKinds, checkArgument, shownValue } from "@x/swim";
+import { argumentKinds, checkArgument, shownValue } from "@x/swim/core/internal";
 import type { Tags } from "../member.ts";
 
+export type { Payload } from "@x/swim";
 export {
+  type ArgumentKind,
   argumentKinds,
   checkArgument,
   checkOptions,
   payloadBytes,
-  type ArgumentKind,
-  type Payload,
-} from "@x/swim";
+} from "@x/swim/core/internal";
 
 /** Tags as callers may give them. */
 export type TagsInput = Tags | ReadonlyMap<string, string>;

@@ -1,5 +1,5 @@
 /** Limits the bytes that other members can make this one send, with a question that is much shorter than its answer. */
-import { TokenBucket } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import { setBounded } from "./bounded-map.ts";
 
 /** For one member, and for all together. */

@@ -6,7 +6,7 @@
  *
  * Deviation: the reference sends at once.
  */
-import type { TimerTable } from "@x/swim";
+import type { TimerTable } from "@x/swim/core/internal";
 
 /** Events wait for the first meeting for this long at most. */
 export const HOLD_MS = 5_000;

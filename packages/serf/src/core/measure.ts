@@ -33,5 +33,5 @@ export type SerfQuantity =
   | "snapshot-append-ms"
   | "snapshot-compaction-ms";
 
-/** Receives the numbers. It must not throw or call the core. */
+/** Receives the numbers that a member measures. It must not throw or call the core. */
 export type MeasureListener = (quantity: SerfQuantity, value: number, subject?: string) => void;

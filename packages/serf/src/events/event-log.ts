@@ -9,7 +9,7 @@
  *
  * Source: Serf specification §9.
  */
-import { decodeName, encodeName } from "@x/swim/wire";
+import { decodeName, encodeName } from "@x/swim/wire/internal";
 import { eventBytes } from "../core/event-bytes.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";

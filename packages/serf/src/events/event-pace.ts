@@ -11,7 +11,7 @@
  *
  * Deviation: the reference accepts events at any rate, and drops what it cannot send.
  */
-import { TokenBucket } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import { eventBytes } from "../core/event-bytes.ts";
 import { SerfError } from "../errors.ts";
 import type { SerfContext } from "../serf-context.ts";

@@ -10,7 +10,8 @@
  *
  * Source: anti-entropy with checksums, Demers et al. (1987) §1.3; Scuttlebutt, van Renesse et al. (2008).
  */
-import { TokenBucket, type Member as SwimMember } from "@x/swim";
+import type { Member as SwimMember } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import { ByteBudget } from "../core/byte-budget.ts";
 import { setBounded } from "../core/bounded-map.ts";
 import { MEETING_MS } from "../core/first-meeting.ts";

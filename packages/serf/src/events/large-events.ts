@@ -16,7 +16,7 @@
  *
  * Source: Serf specification §3.3, §8.5, §9.
  */
-import { TokenBucket } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfContext } from "../serf-context.ts";
 import type { RecentUserEvents, UserEventMessage } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";

@@ -10,7 +10,7 @@
  * Source: Serf specification §9.
  */
 import type { NewsVerdict } from "@x/swim";
-import { nameByteLength } from "@x/swim/wire";
+import { nameByteLength } from "@x/swim/wire/internal";
 import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import { argumentKinds, checkArgument, payloadBytes, type Payload } from "../core/arguments.ts";
 import { SerfError } from "../errors.ts";

@@ -7,7 +7,7 @@
  * The sources of addresses are `failed-members.ts`, `silent-seeds.ts` and `snapshot-members.ts`. Names that
  * need a lookup are left to the driver (`join-search.ts` of `@x/swim`).
  */
-import { endpointText } from "@x/swim/address";
+import { endpointText } from "@x/swim/address/internal";
 import type { SerfContext } from "../serf-context.ts";
 
 /** Some addresses at which members may be found, and how eagerly they are tried. */

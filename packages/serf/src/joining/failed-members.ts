@@ -1,5 +1,5 @@
 /** Failed members as a source of addresses, since they may have been cut off and not dead. */
-import { endpointText } from "@x/swim/address";
+import { endpointText } from "@x/swim/address/internal";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { Membership } from "../members/membership.ts";
 import type { SerfContext } from "../serf-context.ts";

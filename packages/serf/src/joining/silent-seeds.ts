@@ -7,7 +7,7 @@
  * Deviation: once one address has answered, the reference forgets the others.
  */
 import type { JoinOutcome, JoinTarget } from "@x/swim";
-import { endpointText } from "@x/swim/address";
+import { endpointText } from "@x/swim/address/internal";
 import { setBounded } from "../core/bounded-map.ts";
 import type { Membership } from "../members/membership.ts";
 import type { SerfContext } from "../serf-context.ts";

@@ -12,8 +12,9 @@
  *
  * Source: Serf specification §6.4; its weaknesses 1 and 6.
  */
-import { parseJoinAddress, SwimError, type JoinTarget } from "@x/swim";
-import { endpointText } from "@x/swim/address";
+import { type JoinTarget, SwimError } from "@x/swim";
+import { parseJoinAddress } from "@x/swim/core/internal";
+import { endpointText } from "@x/swim/address/internal";
 import type { Membership } from "../members/membership.ts";
 import type { RecoveredState, SerfContext } from "../serf-context.ts";
 import { type AddressSource, keepSearching, knownAddresses } from "./address-search.ts";

@@ -5,7 +5,7 @@
  * This decides only who gets its latest events (`events/own-run.ts`).
  */
 import type { Endpoint, JoinOutcome, JoinTarget } from "@x/swim";
-import { endpointText } from "@x/swim/address";
+import { endpointText } from "@x/swim/address/internal";
 import { setBounded } from "../core/bounded-map.ts";
 import type { OwnRun } from "../events/own-run.ts";
 import type { SerfContext } from "../serf-context.ts";

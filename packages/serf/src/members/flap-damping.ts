@@ -26,7 +26,7 @@ import type { RegistryEntry } from "./member-registry.ts";
 import { OutageWatch } from "./outage-watch.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import type { Timer } from "@x/swim";
+import type { Timer } from "@x/swim/core/internal";
 
 /** The greatest share of the other members that may be held. */
 const HELD_SHARE = 1 / 3;

@@ -1,5 +1,5 @@
 /** Which names a member may have. Source: Serf specification §16 rule 1. */
-import { encodeName } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 
 /** Longest name if names are validated. */
 export const NAME_BYTES_LIMIT = 128;

@@ -5,7 +5,7 @@
  * reported once, when no more failures follow, and again when it has healed. It has healed when no
  * large share is missing any more, since some of the members may really be dead.
  */
-import type { Timer } from "@x/swim";
+import type { Timer } from "@x/swim/core/internal";
 import type { Member } from "../member.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { MemberEventKind } from "../serf-event.ts";

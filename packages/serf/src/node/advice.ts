@@ -2,7 +2,7 @@
  * Adds to an error what a program can do about it. The core uses the reference's words, which clients of
  * an agent depend on. They stay at the start of the message, and the `cause` has them alone.
  */
-import { shownValue } from "@x/swim";
+import { shownValue } from "@x/swim/core/internal";
 import { type Payload, payloadBytes } from "../core/arguments.ts";
 import { SerfError, type SerfErrorCode } from "../errors.ts";
 

@@ -4,7 +4,8 @@
  * During the start there can be no reader. But a restart may bring the user events of its downtime then, and nothing
  * brings them again. So these wait for the first reader. The list of members tells of the other kinds.
  */
-import { EventBuffer, type Overflow } from "@x/swim/node";
+import { EventBuffer } from "@x/swim/internal";
+import type { Overflow } from "@x/swim/node";
 import { eventBytes } from "../core/event-bytes.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import type { StartSerfOptions } from "./start-options.ts";

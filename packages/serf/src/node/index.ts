@@ -27,20 +27,65 @@ export type {
 } from "./running-serf.ts";
 export {
   KeyringFileError,
-  keyringFileText,
-  parseKeyringFile,
   readKeyringFile,
   writeKeyringFile,
   type KeyringFileErrorCode,
 } from "./keyring-file.ts";
 export type { SerfOverflow } from "./lost-events.ts";
-export { errnoText } from "./errno-text.ts";
-export { searchingSerf } from "./searching-serf.ts";
-export { JsonError, type JsonValue, readFirstJson, readJson } from "./json-reader.ts";
-export { readTextFile } from "./read-text-file.ts";
-export { replaceFile } from "./replace-file.ts";
-export { RequestFilters } from "./request-filters.ts";
-export { refuseSpecialFile } from "./special-file.ts";
-export { openSnapshot } from "./open-snapshot.ts";
-export { SnapshotFile, type SnapshotFileOptions, type SnapshotReport } from "./snapshot-file.ts";
-export type { SnapshotClock } from "./snapshot-clock.ts";
+export type { SnapshotReport } from "./snapshot-file.ts";
+
+// These were released here, so they stay. Our own packages use the internal entries.
+export {
+  /** @deprecated Use `JSON.parse`. */
+  JsonError,
+  /** @deprecated Use `JSON.parse`. */
+  readFirstJson,
+  /** @deprecated Use `JSON.parse`. */
+  readJson,
+  /** @deprecated Use `JSON.parse`. */
+  type JsonValue,
+} from "./json-reader.ts";
+export {
+  /** @deprecated Use the filters of `serf.query`. */
+  RequestFilters,
+} from "./request-filters.ts";
+export {
+  /** @deprecated Use the option `snapshotPath` of `startSerf`. */
+  SnapshotFile,
+  /** @deprecated Use the option `snapshotPath` of `startSerf`. */
+  type SnapshotFileOptions,
+} from "./snapshot-file.ts";
+export {
+  /** @deprecated Use the error's `message`. */
+  errnoText,
+} from "./errno-text.ts";
+export {
+  /** @deprecated Use `readKeyringFile` and `writeKeyringFile`. */
+  keyringFileText,
+  /** @deprecated Use `readKeyringFile` and `writeKeyringFile`. */
+  parseKeyringFile,
+} from "./keyring-file.ts";
+export {
+  /** @deprecated Use the option `snapshotPath` of `startSerf`. */
+  openSnapshot,
+} from "./open-snapshot.ts";
+export {
+  /** @deprecated Use `node:fs`. */
+  readTextFile,
+} from "./read-text-file.ts";
+export {
+  /** @deprecated Use `node:fs`. */
+  refuseSpecialFile,
+} from "./special-file.ts";
+export {
+  /** @deprecated Use `node:fs`. */
+  replaceFile,
+} from "./replace-file.ts";
+export {
+  /** @deprecated Use the option `retryJoin` of `startSerf`. */
+  searchingSerf,
+} from "./searching-serf.ts";
+export type {
+  /** @deprecated Use the option `snapshotPath` of `startSerf`. */
+  SnapshotClock,
+} from "./snapshot-clock.ts";

@@ -7,16 +7,15 @@
  * Read next: `running-serf.ts` (the interface), `start-serf.ts` (creates one).
  */
 import type { JoinOutcome, SwimReport } from "@x/swim";
-import { addressOutcomes, type ClusterWait, PauseRecovery } from "@x/swim/internal";
 import {
-  type AddressOutcome,
-  type Clock,
-  endpointText,
+  addressOutcomes,
+  type ClusterWait,
   type EventBuffer,
   type NodeDriver,
-  type Overflow,
+  PauseRecovery,
   PendingCalls,
-} from "@x/swim/node";
+} from "@x/swim/internal";
+import { type AddressOutcome, type Clock, endpointText, type Overflow } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import {
   argumentKinds,

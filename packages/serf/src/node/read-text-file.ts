@@ -1,6 +1,6 @@
 /** Reads small text files of operators: configuration, tags, keys, tokens. */
 import { closeSync, openSync, readSync } from "node:fs";
-import { type DecodedText, decodeText } from "@x/swim/node";
+import { type DecodedText, decodeText } from "@x/swim/internal";
 
 /** Much more than such a file needs, but still read quickly. */
 const LIMIT_MEBIBYTES = 16;

@@ -6,7 +6,7 @@
  * ordinary requests in a large cluster. Expensive requests also share one allowance, so that many of
  * them in a row do not keep the process from answering pings.
  */
-import { TokenBucket } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import {
   compileRe2,
   DEFAULT_EXPRESSION_COST_LIMIT,

@@ -6,7 +6,7 @@
 import type { Keyring, SwimOptionsInput, SwimProfile, SwimReport } from "@x/swim";
 import { checkRetryJoin, retryJoinKinds, swimOptionNames } from "@x/swim/internal";
 import type { RetryJoinOptions, Transport, TransportReport } from "@x/swim/node";
-import { warnOfExposure, warnOfMisplacing } from "@x/swim/options";
+import { warnOfExposure, warnOfMisplacing } from "@x/swim/options/internal";
 import {
   argumentKinds,
   checkArgument,

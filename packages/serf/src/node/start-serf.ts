@@ -6,16 +6,18 @@
 import { hostname } from "node:os";
 import zlib from "node:zlib";
 import { Keyring, type SwimReport } from "@x/swim";
-import { ClusterWait, hasRetryJoin, joinResolver, messageOf } from "@x/swim/internal";
 import {
+  ClusterWait,
   fillRandom,
+  hasRetryJoin,
+  joinResolver,
+  messageOf,
   nodeAead,
   NodeDriver,
   parseBindAddress,
-  SocketTransport,
-  type Transport,
   whereFound,
-} from "@x/swim/node";
+} from "@x/swim/internal";
+import { SocketTransport, type Transport } from "@x/swim/node";
 import { Base64Error, decodeBase64 } from "../keys/base64.ts";
 import { eventBytes } from "../core/event-bytes.ts";
 import { SerfError } from "../errors.ts";

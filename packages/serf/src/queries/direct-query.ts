@@ -9,7 +9,7 @@
  *
  * Deviation: the reference gossips every query to all members.
  */
-import type { Timer } from "@x/swim";
+import type { Timer } from "@x/swim/core/internal";
 import { randomId } from "../core/random-id.ts";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";

@@ -1,5 +1,5 @@
 /** Finds the members that should answer a query. */
-import { TokenBucket } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfContext } from "../serf-context.ts";
 import { encodeFilters } from "../wire/filter-codec.ts";
 import { isPresent } from "./direct-query.ts";

@@ -2,7 +2,7 @@
  * Limits the work for the filters of all queries together, so that a stream of expensive ones does
  * not keep a member from answering pings. Work is counted as in `query-filter.ts`.
  */
-import type { TokenBucket } from "@x/swim";
+import type { TokenBucket } from "@x/swim/core/internal";
 
 /** The work of one second: about 80 ms at worst. Unused work is not saved up beyond this. */
 export const FILTER_WORK_PER_SECOND = 1_000_000;

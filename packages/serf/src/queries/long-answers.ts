@@ -4,7 +4,7 @@
  * A short query brings such an answer, whatever the operator has configured. Honest readers may ask all at once, so an
  * answer beyond the budget waits for its turn, until the deadline of its query.
  */
-import type { Timer } from "@x/swim";
+import type { Timer } from "@x/swim/core/internal";
 import { ByteBudget } from "../core/byte-budget.ts";
 import type { SerfContext } from "../serf-context.ts";
 

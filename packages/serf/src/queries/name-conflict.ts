@@ -12,8 +12,9 @@
  * Source: Serf specification §11.1; its weakness 8.
  */
 import type { Member as SwimMember } from "@x/swim";
-import { canonicalAddress, encodeName, WireError } from "@x/swim/wire";
-import { endpointText } from "@x/swim/address";
+import { WireError } from "@x/swim/wire";
+import { canonicalAddress, encodeName } from "@x/swim/wire/internal";
+import { endpointText } from "@x/swim/address/internal";
 import { SerfError } from "../errors.ts";
 import type { Queries } from "./query.ts";
 import type { SerfContext } from "../serf-context.ts";

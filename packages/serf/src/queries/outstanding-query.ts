@@ -1,5 +1,5 @@
 /** A query of this member that waits for answers, and who has sent what. */
-import type { Timer } from "@x/swim";
+import type { Timer } from "@x/swim/core/internal";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 
 /** This query has no answers, only acks. */
@@ -8,7 +8,7 @@ const PING_QUERY = "_serf_ping";
 /** Why a query has ended. `all-answered` also ends a direct query whose silent members are all gone. */
 export type QueryEnd = "deadline" | "all-answered" | "closed" | "shut-down";
 
-/** Receives the answers. It is called inside the core and must not throw. */
+/** Receives the answers to a query. It is called inside the core and must not throw. */
 export interface QueryListener {
   handleAck?(from: string): void;
   handleResponse?(from: string, payload: Uint8Array): void;

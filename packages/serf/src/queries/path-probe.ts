@@ -8,7 +8,7 @@
  * Source: Serf specification §3.5 (no broadcast), §10.4 (relays).
  */
 import type { Recipient } from "@x/swim";
-import { encodeName } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 import type { SerfContext } from "../serf-context.ts";
 import {
   type QueryMessage,

@@ -7,7 +7,8 @@
  *
  * Source: Serf specification §10.2, §10.3; its weakness 16.
  */
-import { TokenBucket, type NewsVerdict } from "@x/swim";
+import type { NewsVerdict } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import { type AnswerCourier, askerOf, type Asker } from "./answer-courier.ts";
 import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import { setBounded } from "../core/bounded-map.ts";

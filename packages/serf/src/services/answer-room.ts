@@ -1,5 +1,5 @@
 /** How long the answer to a query about services may be. A document comes in pages of that length. */
-import { encodeName } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 import { SerfError } from "../errors.ts";
 import type { QueryEvent } from "../serf-event.ts";
 

@@ -5,76 +5,123 @@
  * @packageDocumentation
  */
 export {
-  announcement,
-  Catalogue,
-  checkInstances,
-  decodeDocument,
-  DEFAULT_DRAIN_REASON,
-  DOCUMENT_QUERY,
-  DOCUMENT_TAG,
-  documentAnswer,
   drainReason,
-  drainTagName,
-  encodeDocument,
   endDrain,
-  FIELD_BYTES_LIMIT,
-  INSTANCE_LIMIT,
   INSTANCE_STATES,
   instanceAddress,
-  instanceFields,
-  instanceJson,
-  instanceOn,
   instancesOf,
   isDrained,
-  isDrainTag,
-  isInstanceName,
-  isIpAddress,
-  isSameService,
-  isServiceName,
-  isStateTag,
   LAST_RESORTS,
   lastResortText,
-  portTagCatalogue,
-  readDocumentTag,
-  readPort,
-  readServiceTag,
-  reasonTagName,
   serviceJson,
   servicesOf,
-  serviceTagName,
   serviceTags,
   shownState,
   startDrain,
-  WITHHELD_TAG,
-  wouldBeUsable,
 } from "@x/services/internal";
 export type {
-  AddressedMember,
-  AnnouncedInstance,
   AnnouncedService,
   AnnouncedState,
-  Announcement,
-  AnnouncementInput,
   CatalogueChange,
   CatalogueService,
   CatalogueView,
   CheckState,
-  DocumentTag,
-  HashedDocument,
   Instance,
   InstanceFields,
-  InstanceFieldsInput,
   InstanceJson,
   InstanceState,
   LastResort,
-  MemberNews,
   MissingDocument,
   Service,
-  ServiceDocument,
   ServiceInstance,
   ServiceJson,
   ShownDetails,
   TagChange,
   TaggedMember,
 } from "@x/services/internal";
-export { answerBytes, respondWithin } from "./answer-room.ts";
+
+// These were released here, so they stay. Our own packages use the internal entries.
+export {
+  /** @deprecated Import it from `@x/services`. */
+  Catalogue,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  DEFAULT_DRAIN_REASON,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  DOCUMENT_QUERY,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  DOCUMENT_TAG,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  FIELD_BYTES_LIMIT,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  INSTANCE_LIMIT,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  WITHHELD_TAG,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  announcement,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  checkInstances,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  decodeDocument,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  documentAnswer,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  drainTagName,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  encodeDocument,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  instanceFields,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  instanceJson,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  instanceOn,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  isDrainTag,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  isInstanceName,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  isIpAddress,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  isSameService,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  isServiceName,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  isStateTag,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  portTagCatalogue,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  readDocumentTag,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  readPort,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  readServiceTag,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  reasonTagName,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  serviceTagName,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  wouldBeUsable,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  type AnnouncedInstance,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  type Announcement,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  type AnnouncementInput,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  type DocumentTag,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  type HashedDocument,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  type MemberNews,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  type AddressedMember,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  type InstanceFieldsInput,
+  /** @deprecated Use `applyChange` and `Catalogue` of `@x/services`. */
+  type ServiceDocument,
+} from "@x/services/internal";
+export {
+  /** @deprecated Use `respond` of a query. */
+  answerBytes,
+  /** @deprecated Use `respond` of a query. */
+  respondWithin,
+} from "./answer-room.ts";

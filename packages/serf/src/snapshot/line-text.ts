@@ -5,7 +5,7 @@
  * The encoding is detected for each line, since a member appends its own lines to the existing
  * ones.
  */
-import { decodeName } from "@x/swim/wire";
+import { decodeName } from "@x/swim/wire/internal";
 
 const BYTE_ORDER_MARK = "\u{FEFF}";
 

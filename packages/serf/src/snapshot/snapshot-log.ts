@@ -10,9 +10,9 @@
  *
  * Source: Serf specification §14.
  */
-import { encodeName } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 import type { Coordinate } from "@x/vivaldi";
-import { endpointText } from "@x/swim/address";
+import { endpointText } from "@x/swim/address/internal";
 import { IMPOSSIBLE_TIME } from "../core/lamport-clock.ts";
 import type { Member } from "../member.ts";
 import type { CallPosition, RunPosition } from "../serf-context.ts";

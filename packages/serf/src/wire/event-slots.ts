@@ -6,13 +6,13 @@
 import {
   bytes,
   checkedCount,
+  type Format,
   list,
   optional,
   record,
   text,
   unsigned64,
-  type Format,
-} from "@x/swim/wire";
+} from "@x/swim/wire/internal";
 import type { RecentUserEvent, RecentUserEvents } from "./message.ts";
 import { serial } from "./run-codec.ts";
 

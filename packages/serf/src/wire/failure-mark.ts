@@ -5,7 +5,7 @@
  * A handler sends it for every direct query, because `askMember` of earlier releases needs it and looks
  * like any other query. So it is the asker that drops it, unless its caller has asked for failures.
  */
-import { encodeName } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 
 /** The number of the extension. */
 export const FAILURE_TYPE = 0x45;

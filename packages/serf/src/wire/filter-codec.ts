@@ -6,7 +6,8 @@
  *
  * Source: Serf specification §3.6.
  */
-import { list, MsgpackReader, MsgpackWriter, record, text, WireError } from "@x/swim/wire";
+import { WireError } from "@x/swim/wire";
+import { list, MsgpackReader, MsgpackWriter, record, text } from "@x/swim/wire/internal";
 import type { Tags } from "../member.ts";
 
 /** Which members should answer a query. */

@@ -11,9 +11,11 @@
  *
  * Source: Serf specification §2, §3.
  */
+import { WireError } from "@x/swim/wire";
 import {
   bytes,
   flag,
+  type Format,
   list,
   mapOf,
   MsgpackReader,
@@ -25,9 +27,7 @@ import {
   text,
   unsigned,
   unsigned64,
-  WireError,
-  type Format,
-} from "@x/swim/wire";
+} from "@x/swim/wire/internal";
 import type {
   ConflictResponseMessage,
   JoinIntentMessage,

@@ -5,7 +5,8 @@
  *
  * Source: Serf specification §16 rule 4.
  */
-import { float, list, MsgpackReader, MsgpackWriter, record, WireError } from "@x/swim/wire";
+import { WireError } from "@x/swim/wire";
+import { float, list, MsgpackReader, MsgpackWriter, record } from "@x/swim/wire/internal";
 import type { Coordinate } from "@x/vivaldi";
 
 /** The only version so far. Source: Serf specification §16 rule 4. */

@@ -7,6 +7,8 @@
  */
 import {
   checkedCount,
+  type Entries,
+  type Format,
   list,
   mapOf,
   MsgpackReader,
@@ -14,9 +16,7 @@ import {
   record,
   text,
   unsigned64,
-  type Entries,
-  type Format,
-} from "@x/swim/wire";
+} from "@x/swim/wire/internal";
 import type { LamportTime } from "../serf-event.ts";
 import { EVENT_LIMIT, eventSlots, SLOT_LIMIT } from "./event-slots.ts";
 import type { PushPullStateMessage } from "./message.ts";

@@ -6,16 +6,16 @@
  *
  * Deviation: the reference does not know these messages, and never gets one.
  */
+import { WireError } from "@x/swim/wire";
 import {
+  type Format,
   list,
   MsgpackReader,
   MsgpackWriter,
   record,
   text,
   unsigned,
-  WireError,
-  type Format,
-} from "@x/swim/wire";
+} from "@x/swim/wire/internal";
 import type { UserEventMessage } from "./message.ts";
 import { userEventFormat } from "./message-codec.ts";
 import {

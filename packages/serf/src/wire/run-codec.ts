@@ -8,14 +8,14 @@
 import {
   bytes,
   flag,
+  type Format,
   list,
   optional,
   record,
   text,
   unsigned,
   unsigned64,
-  type Format,
-} from "@x/swim/wire";
+} from "@x/swim/wire/internal";
 import type { LamportTime } from "../serf-event.ts";
 
 /** The most runs in one list, and the most clusters in a lineage. */

@@ -3,7 +3,8 @@
  *
  * Source: Serf specification §8.1.
  */
-import { decodeName, encodeName, MsgpackReader, MsgpackWriter, WireError } from "@x/swim/wire";
+import { WireError } from "@x/swim/wire";
+import { decodeName, encodeName, MsgpackReader, MsgpackWriter } from "@x/swim/wire/internal";
 import type { Tags } from "../member.ts";
 
 /** Longest metadata in bytes, including the marker. Source: Serf specification §8.1. */

@@ -4,7 +4,7 @@
  * If port tags can say everything, they are all that is sent. Otherwise the member names its
  * document, and the room that is left goes to port tags for readers who have no document.
  */
-import { nameByteLength } from "@x/swim/wire";
+import { nameByteLength } from "@x/swim/wire/internal";
 import {
   type AnnouncedService,
   drainTagName,

@@ -6,7 +6,7 @@
  *
  * Its name does not start with `_serf_`, since HashiCorp's agent would hide it from `serf check`.
  */
-import { decodeName, encodeName } from "@x/swim/wire";
+import { decodeName, encodeName } from "@x/swim/wire/internal";
 
 /** The name of the query. */
 export const DOCUMENT_QUERY = "serf.document";

@@ -10,7 +10,7 @@
  * such as a name with a dot. Such entries stand in `more_instances`, whose positions follow those of
  * `instances`. There a reader skips only the entry.
  */
-import { decodeName, encodeName } from "@x/swim/wire";
+import { decodeName, encodeName } from "@x/swim/wire/internal";
 import { checkInstances, instanceFields } from "../instance/instance-fields.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 

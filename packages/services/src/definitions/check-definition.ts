@@ -3,7 +3,7 @@
  *
  * To add a kind, add it to `CheckKind`. The compiler then names every place that must know it.
  */
-import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/address";
+import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/address/internal";
 import { type CheckState, isCheckState, readPort } from "../instance/service-tags.ts";
 import { EntryFields, isObject, isTexts, isUnset, type KnownKeys } from "./entry-fields.ts";
 import { type EntryForm, FORM_DEFAULTS } from "./entry-form.ts";

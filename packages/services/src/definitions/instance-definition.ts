@@ -1,5 +1,5 @@
 /** Reads the entries of `services`, `-service` and `register`, and reports all their faults at once. */
-import { withoutBrackets } from "@x/swim/address";
+import { withoutBrackets } from "@x/swim/address/internal";
 import {
   INSTANCE_LIMIT,
   type InstanceFieldsInput,

@@ -1,5 +1,5 @@
 /** The defaults and limits of an instance's fields: the same where it is declared and where it is read. */
-import { addressBytes, nameByteLength } from "@x/swim/wire";
+import { addressBytes, nameByteLength } from "@x/swim/wire/internal";
 import type { InstanceFields } from "./instance.ts";
 
 /** How many instances a member may have. */

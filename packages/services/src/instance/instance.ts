@@ -1,5 +1,5 @@
 /** What an instance of a service is: the fields that its member declares, and what readers add. */
-import { joinHostPort } from "@x/swim/address";
+import { joinHostPort } from "@x/swim/address/internal";
 import { type CheckState, drainReason, drainTagOf, type Tags } from "./service-tags.ts";
 
 /** Any record of a member: that of the library, of the RPC client or of the HTTP API. */
@@ -35,7 +35,7 @@ export const ANNOUNCED_STATES = [
   "drained",
 ] as const;
 
-/** See {@link ANNOUNCED_STATES}. */
+/** The state that a member announces for an instance. */
 export type AnnouncedState = (typeof ANNOUNCED_STATES)[number];
 
 /** What a member declares of an instance, apart from its checks. `instanceFields` makes one. */

@@ -1,5 +1,5 @@
 /** Texts that a member stores or sends to others. */
-import { decodeName, encodeName } from "@x/swim/wire";
+import { decodeName, encodeName } from "@x/swim/wire/internal";
 
 /** The longest output of a check, in bytes of UTF-8. */
 export const OUTPUT_BYTES = 512;

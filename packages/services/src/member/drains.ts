@@ -4,7 +4,7 @@
  * A drain of the member or of a service is a tag, which any client can set or delete, so its record
  * only follows the tags. The drain of one instance is only a record.
  */
-import { nameByteLength } from "@x/swim/wire";
+import { nameByteLength } from "@x/swim/wire/internal";
 import { instancesOf } from "../announcement/service-instances.ts";
 import { findById, type NamedInstance } from "../instance/instance-names.ts";
 import {

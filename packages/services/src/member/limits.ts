@@ -1,5 +1,5 @@
 /** What a member's state must keep to. Every change is refused that would break one of these rules. */
-import { nameByteLength } from "@x/swim/wire";
+import { nameByteLength } from "@x/swim/wire/internal";
 import {
   type Announcement,
   announcement,

@@ -97,7 +97,11 @@ export function savedText(saved: SavedServices): string | undefined {
   return `${JSON.stringify(content, undefined, 2)}\n`;
 }
 
-/** @throws {RangeError} that says what is wrong, for any text that is no such file. */
+/**
+ * Reads the file that `savedText` has made, for the change `start`.
+ *
+ * @throws {RangeError} that says what is wrong, for any text that is no such file.
+ */
 export function readSaved(text: string): SavedServices {
   const { version, registered, drains, reports, ...added } = parsed(text);
   const { more_registered: more = [], checks = [], heirs = [] } = added;

@@ -1,5 +1,5 @@
 /** The start of a member, from its configuration and from what it has saved. */
-import { nameByteLength } from "@x/swim/wire";
+import { nameByteLength } from "@x/swim/wire/internal";
 import type { Declarations, InstanceDefinition } from "../definitions/instance-definition.ts";
 import { type LoneCheck, readLoneCheck } from "../definitions/lone-check.ts";
 import {

@@ -11,7 +11,11 @@ export function documentHash(bytes: Uint8Array): string {
   return createHash("sha256").update(bytes).digest("base64url").slice(0, HASH_LENGTH);
 }
 
-/** @throws {RangeError} if one member cannot have all these instances. */
+/**
+ * Encodes a document, and computes its hash.
+ *
+ * @throws {RangeError} if one member cannot have all these instances.
+ */
 export function hashedDocument(document: ServiceDocument): HashedDocument {
   const bytes = encodeDocument(document);
   return { hash: documentHash(bytes), bytes };

@@ -10,7 +10,7 @@
  *
  * Read `heard-member.ts` and `traffic-rule.ts` next.
  */
-import { decodeName, encodeName } from "@x/swim/wire";
+import { decodeName, encodeName } from "@x/swim/wire/internal";
 import { decodeDocument } from "../announcement/service-document.ts";
 import { compare } from "../announcement/service-instances.ts";
 import type { Instance, TaggedMember } from "../instance/instance.ts";

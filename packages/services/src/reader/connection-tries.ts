@@ -5,7 +5,7 @@
  * keeps its traffic, and a dead machine loses it. A reader that sees no other member may be cut off
  * itself, and a try would prove nothing: it lists them all.
  */
-import { addressBytes } from "@x/swim/wire";
+import { addressBytes } from "@x/swim/wire/internal";
 import { isIpAddress } from "../instance/instance-fields.ts";
 import { type Instance, memberHost, type TaggedMember } from "../instance/instance.ts";
 import type { ServiceTraffic } from "./traffic-rule.ts";

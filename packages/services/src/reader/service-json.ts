@@ -74,7 +74,11 @@ export interface ServiceJson {
   readonly instances: readonly InstanceJson[];
 }
 
-/** @param details - what was fetched from the members; a text is the output of a check. */
+/**
+ * A service as `/v1/services` and `serf services -format=json` show it.
+ *
+ * @param details - what was fetched from the members; a text is the output of a check.
+ */
 export function serviceJson(
   service: Service & Partial<Pick<CatalogueService, "serving" | "lastResort">>,
   details?: ReadonlyMap<ServiceInstance, ShownDetails | string>,

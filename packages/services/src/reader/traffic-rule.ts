@@ -19,7 +19,7 @@ export const REPLACED_MS = 30_000;
 /** Why instances that are not usable get traffic. */
 export const LAST_RESORTS = ["held", "failed-member", "fail-open"] as const;
 
-/** See {@link LAST_RESORTS}. */
+/** One of `LAST_RESORTS`: why instances that are not usable get traffic. */
 export type LastResort = (typeof LAST_RESORTS)[number];
 
 /** A service as the catalogue has it. The object never changes: a change makes a new one. */

@@ -5,6 +5,7 @@
  */
 import type { Endpoint, StreamId } from "../endpoint.ts";
 
+/** What a core asks its driver to do. */
 export type Directive<Event, Report> =
   /** Send one UDP packet. The bytes are never changed afterwards. */
   | {

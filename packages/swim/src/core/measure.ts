@@ -5,7 +5,7 @@
  * protocol does not depend on them.
  */
 
-/** What the membership layer measures. For an event the value is 1. @internal */
+/** What the membership layer measures. For an event the value is 1. */
 export type SwimQuantity =
   /** A new claim about a member was accepted. */
   | "alive-accepted"
@@ -31,7 +31,7 @@ export type SwimQuantity =
   | "dead-members"
   | "left-members";
 
-/** What the sockets measure. @internal */
+/** What the sockets measure. */
 export type TrafficQuantity =
   | "datagram-sent-bytes"
   | "datagram-received-bytes"

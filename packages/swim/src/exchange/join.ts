@@ -21,6 +21,7 @@ export interface JoinTarget {
   readonly text: string;
 }
 
+/** One address that could not be joined, with the reason. */
 export interface JoinFailure {
   readonly target: JoinTarget;
   readonly code?: ExchangeFailureCode;

@@ -37,10 +37,12 @@ import type { NodeDriver } from "./driver/node-driver.ts";
 import { PauseRecovery } from "./driver/pause-recovery.ts";
 import { PendingCalls } from "./driver/pending-calls.ts";
 
+/** The options of a call that can be aborted. */
 export interface Cancellable {
   readonly signal?: AbortSignal;
 }
 
+/** The options of a call that tells the cluster something. */
 export interface Timed extends Cancellable {
   /** How long to wait until the news was sent often enough. 0 = no limit. Default 5 s. */
   readonly timeoutMs?: number;
@@ -68,6 +70,7 @@ const DEFAULT_BROADCAST_TIMEOUT_MS = 5_000;
 /** How many host names are looked up at the same time. */
 const RESOLVE_PARALLELISM = 16;
 
+/** A member of a cluster, as `startSwim` gives it. */
 export class RunningSwim implements AsyncDisposable {
   readonly #core: Swim;
   readonly #driver: NodeDriver<SwimEvent, SwimReport>;

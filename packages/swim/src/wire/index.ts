@@ -52,31 +52,88 @@ export {
 } from "./stream-frame.ts";
 export { defaultWireLimits, type WireLimits } from "./wire-limits.ts";
 
-// For our own packages; marked `@internal`.
-export { addressBytes, addressText, canonicalAddress, isMemberAddress, sameAddress } from "./ip.ts";
-export { encodeKey, MsgpackFields } from "./msgpack-dialect.ts";
-export { MsgpackReader } from "./msgpack-reader.ts";
-export { MsgpackScanner } from "./msgpack-scanner.ts";
-export { MsgpackWriter } from "./msgpack-writer.ts";
-export { compoundPartOverheadBytes, maxCompoundParts } from "./compound.ts";
+// These were released here, so they stay. Our own packages use the internal entries.
 export {
-  bytes,
-  checkedCount,
-  flag,
-  float,
-  list,
-  mapOf,
-  optional,
-  record,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  MsgpackFields,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  encodeKey,
+} from "./msgpack-dialect.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  MsgpackReader,
+} from "./msgpack-reader.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  MsgpackScanner,
+} from "./msgpack-scanner.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  MsgpackWriter,
+} from "./msgpack-writer.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   RecordFormat,
-  signed,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  bytes,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  flag,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  float,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   signed64,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   text,
-  unsigned,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   unsigned64,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  checkedCount,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  list,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  mapOf,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  optional,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  record,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  signed,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  unsigned,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   zeroValue,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   type Entries,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
   type Format,
 } from "./record-format.ts";
-export { StreamBuffer } from "./stream-buffer.ts";
-export { decodeName, encodeName, nameByteLength } from "./utf8.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  StreamBuffer,
+} from "./stream-buffer.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  compoundPartOverheadBytes,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  maxCompoundParts,
+} from "./compound.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  addressBytes,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  addressText,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  canonicalAddress,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  isMemberAddress,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  sameAddress,
+} from "./ip.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  decodeName,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  encodeName,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  nameByteLength,
+} from "./utf8.ts";

@@ -34,6 +34,7 @@ export interface SourceFields {
   readonly sourceNode?: string;
 }
 
+/** Asks a member for an ack. */
 export interface PingMessage extends SourceFields {
   readonly kind: "ping";
   readonly sequenceNumber: number;
@@ -41,6 +42,7 @@ export interface PingMessage extends SourceFields {
   readonly node: string;
 }
 
+/** Asks a member to ping another one. */
 export interface IndirectPingMessage extends SourceFields {
   readonly kind: "indirect-ping";
   /** The number that the ack or nack must have. */
@@ -53,6 +55,7 @@ export interface IndirectPingMessage extends SourceFields {
   readonly wantsNack: boolean;
 }
 
+/** The answer to a ping. */
 export interface AckMessage {
   readonly kind: "ack";
   readonly sequenceNumber: number;
@@ -60,11 +63,13 @@ export interface AckMessage {
   readonly payload: Uint8Array;
 }
 
+/** Says that the target of an indirect ping has not answered in time. */
 export interface NackMessage {
   readonly kind: "nack";
   readonly sequenceNumber: number;
 }
 
+/** The claim that a member has not answered a probe. */
 export interface SuspectMessage {
   readonly kind: "suspect";
   readonly incarnation: number;
@@ -73,6 +78,7 @@ export interface SuspectMessage {
   readonly from: string;
 }
 
+/** The claim that a member has failed or left. */
 export interface DeadMessage {
   readonly kind: "dead";
   readonly incarnation: number;
@@ -81,6 +87,7 @@ export interface DeadMessage {
   readonly from: string;
 }
 
+/** The claim that a member is alive, with its address and metadata. */
 export interface AliveMessage {
   readonly kind: "alive";
   readonly incarnation: number;
@@ -114,6 +121,7 @@ export type DatagramMessage =
 /** Wire values of a member's state. Source: wire specification §11.2. */
 export const WireState = { alive: 0, suspect: 1, dead: 2, left: 3 } as const;
 
+/** One member in a push/pull. */
 export interface PushPullNode {
   readonly name: string;
   readonly address: Uint8Array;
@@ -131,6 +139,7 @@ export interface EncodedNodes {
   readonly bytes: Uint8Array;
 }
 
+/** A member's whole state, as it is exchanged over a stream. */
 export interface PushPullMessage {
   readonly kind: "push-pull";
   readonly isJoin: boolean;

@@ -19,7 +19,11 @@ import type { StreamBuffer } from "./stream-buffer.ts";
 import { decodeName } from "./utf8.ts";
 import type { WireLimits } from "./wire-limits.ts";
 
-/** `dialler` opened the connection and sent the request; `acceptor` answers it. */
+/**
+ * Which end of a connection a member is.
+ *
+ * `dialler` opened the connection and sent the request; `acceptor` answers it.
+ */
 export type StreamRole = "dialler" | "acceptor";
 
 /** A user message on a stream: the size of the payload, which follows. */

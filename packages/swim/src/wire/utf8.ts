@@ -30,7 +30,6 @@ export function nameByteLength(text: string): number {
 /**
  * Encodes a name.
  *
- * @internal
  * @param text - lone surrogates U+DC80…U+DCFF become the bytes 80…ff. Any other lone surrogate becomes
  *   U+FFFD; no decoded name has one.
  *
@@ -75,7 +74,6 @@ export function writeName(text: string, target: Uint8Array, offset: number): num
 /**
  * Decodes any bytes; each byte that is not part of valid UTF-8 becomes U+DC00 + byte.
  *
- * @internal
  * @param start - first byte, 0 by default.
  * @param end - behind the last byte, all by default.
  *

@@ -2,8 +2,9 @@
 import { resolveSerfOptions, Serf } from "@x/serf";
 import { SeededRandom } from "@x/simulator";
 import { Keyring, type SwimOptionsInput } from "@x/swim";
-import { nodeAead } from "@x/swim/node";
-import { encodeName, sealPacket } from "@x/swim/wire";
+import { nodeAead } from "@x/swim/internal";
+import { sealPacket } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 import { sealFrame } from "../../../../packages/swim/src/wire/stream-frame.ts";
 import { packetSettings } from "../../../../packages/swim/test/support/packet-settings.ts";
 import { pieces, type Door } from "./door.ts";

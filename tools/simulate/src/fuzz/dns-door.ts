@@ -1,5 +1,5 @@
 /** The door of the gateway's DNS server. */
-import { portTagCatalogue } from "@x/serf/services";
+import { portTagCatalogue } from "@x/services/internal";
 import { type Answer, encode, type RecordType } from "dns-packet";
 import { dnsLimits } from "../../../../packages/gateway/src/dns/dns-limits.ts";
 import { DnsResponder } from "../../../../packages/gateway/src/dns/dns-responder.ts";

@@ -1,5 +1,6 @@
 /** Doors for files, which may be incomplete or written by another program, and for mDNS. */
-import { JsonError, KeyringFileError, parseKeyringFile, readFirstJson } from "@x/serf/node";
+import { KeyringFileError } from "@x/serf/node";
+import { JsonError, parseKeyringFile, readFirstJson } from "@x/serf/node/internal";
 import { decode, encode, type Packet } from "dns-packet";
 import {
   ConfigDecodeError,

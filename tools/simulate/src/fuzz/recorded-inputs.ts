@@ -1,7 +1,7 @@
 /** Inputs that were recorded from the reference, or have the same format. Most of them are valid. */
 import { readdirSync, readFileSync } from "node:fs";
 import { encode } from "dns-packet";
-import { encodeName } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 import { answersTo } from "../../../../packages/agent/src/discovery/service-records.ts";
 
 const PACKAGES = new URL("../../../../packages/", import.meta.url);

@@ -17,7 +17,8 @@ import {
   member,
   ScriptedBackend,
 } from "../../../../packages/agent/test/support/scripted-backend.ts";
-import { WireError, type Format } from "@x/swim/wire";
+import { WireError } from "@x/swim/wire";
+import type { Format } from "@x/swim/wire/internal";
 import { allowing, pieces, type Door } from "./door.ts";
 
 /** The most commands in one input. The limits of the agent stop clients that send more. */

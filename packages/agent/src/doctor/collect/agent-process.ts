@@ -5,9 +5,9 @@
  * Source: proc(5).
  */
 import { readdirSync, readFileSync, readlinkSync, type Stats } from "node:fs";
-import { lookupHost } from "@x/swim/node";
-import { addressBytes } from "@x/swim/wire";
-import { isLoopback } from "@x/swim/address";
+import { lookupHost } from "@x/swim/internal";
+import { addressBytes } from "@x/swim/wire/internal";
+import { isLoopback } from "@x/swim/address/internal";
 import { readAgentFlags } from "../../config/agent-flags.ts";
 import { readConfigFiles } from "../../config/config-file.ts";
 import { defaultAgentConfig } from "../../config/config-keys.ts";

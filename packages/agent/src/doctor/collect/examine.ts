@@ -2,7 +2,7 @@
 import { isIP } from "node:net";
 import { networkInterfaces } from "node:os";
 import { serviceJson } from "@x/serf/services";
-import { isLoopback, portNumber, splitAddress } from "@x/swim/address";
+import { isLoopback, portNumber, splitAddress } from "@x/swim/address/internal";
 import { readFileFaults } from "../../services/file-faults.ts";
 import { fetchInstanceDetails } from "../../services/instance-query.ts";
 import {

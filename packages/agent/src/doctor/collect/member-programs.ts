@@ -37,6 +37,8 @@ export function queryTimeoutMs(memberCount: number): number {
 }
 
 /**
+ * Asks all members which program they run.
+ *
  * It ends when all have answered. Members that only acknowledge the query make it last some seconds.
  *
  * @param ask - sends a query, for example `(query) => client.query(query)`.

@@ -4,7 +4,7 @@
  * Any member can choose its name and the output of its checks, and operators paste the commands of
  * findings into a shell. So such text is quoted unless it is harmless, and never has a line break.
  */
-import { joinHostPort } from "@x/swim/address";
+import { joinHostPort } from "@x/swim/address/internal";
 import { shortened } from "../../log/log-line.ts";
 
 const PLAIN_WORD = /^[\w@%+=:,./-]+$/;

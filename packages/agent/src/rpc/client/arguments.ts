@@ -5,8 +5,8 @@
  * This does not use the checks of `@x/swim`, since the client does not load the protocol.
  */
 import { types } from "node:util";
-import { warnOfMisspelling } from "@x/swim/options";
-import { encodeName } from "@x/swim/wire";
+import { warnOfMisspelling } from "@x/swim/options/internal";
+import { encodeName } from "@x/swim/wire/internal";
 
 /** The payload of a caller. Text is sent as UTF-8. */
 export type RpcPayload = string | Uint8Array;

@@ -2,6 +2,7 @@
 import type { RpcPayload, RpcTags } from "./arguments.ts";
 import type { Cancellable } from "./rpc-session.ts";
 
+/** The options of a client's stream, such as `events`. */
 export interface SubscribeOptions extends Cancellable {
   /**
    * How many items may wait for a slow reader. Further ones are dropped and counted. Default 1024.
@@ -9,6 +10,7 @@ export interface SubscribeOptions extends Cancellable {
   readonly bufferLimit?: number;
 }
 
+/** Which members `membersFiltered` lists. */
 export interface MembersFilter {
   /** Tag → RE2 expression for its value. A missing tag counts as empty. */
   readonly tags?: RpcTags;
@@ -16,6 +18,7 @@ export interface MembersFilter {
   readonly name?: string;
 }
 
+/** A query that a client sends through its agent. */
 export interface RpcQuery {
   readonly name: string;
   readonly payload?: RpcPayload;

@@ -6,7 +6,8 @@
  * with `_serf_`, since HashiCorp's agent would then hide it from `serf check`. It selects members by
  * their tag and not by their names, which together may not fit into a query.
  */
-import { type CheckState, type ServiceInstance, serviceTagName } from "@x/serf/services";
+import type { CheckState, ServiceInstance } from "@x/serf/services";
+import { serviceTagName } from "@x/services/internal";
 import type { RpcAnswer } from "./client-records.ts";
 
 /** The name of the query. */

@@ -1,7 +1,7 @@
 /** The data that the client returns, and how it is decoded from the records of the protocol. */
-import { addressText as addressOf } from "@x/swim/wire";
+import { addressText as addressOf } from "@x/swim/wire/internal";
 import type { Coordinate } from "@x/vivaldi";
-import { joinHostPort } from "@x/swim/address";
+import { joinHostPort } from "@x/swim/address/internal";
 import { eventKinds } from "../../formats/event-filter.ts";
 import { sortedKeys } from "../../formats/json.ts";
 import { recordCodecs } from "../codec/command.ts";
@@ -36,6 +36,7 @@ export interface RpcMember {
   };
 }
 
+/** The kinds of events about members. */
 export type RpcMemberEventKind =
   | "member-join"
   | "member-leave"
@@ -131,6 +132,7 @@ export interface MemberJson {
   readonly protocol: { readonly max: number; readonly min: number; readonly version: number };
 }
 
+/** A member as `serf members -format=json` prints it. */
 export function memberJson({ name, address, port, tags, status, versions }: RpcMember): MemberJson {
   const { delegateMax: max, delegateMin: min, delegateCurrent: version } = versions;
   const addr = joinHostPort(address, port);

@@ -8,6 +8,7 @@ import { type Cancellable, RpcSession } from "./rpc-session.ts";
 /** The default address of an agent's RPC port. */
 export const DEFAULT_RPC_ADDRESS = "127.0.0.1:7373";
 
+/** The address and the token of an agent, and how long to wait for it. */
 export interface ConnectRpcOptions {
   /** `host:port`, IPv6 in brackets; or a socket file, `unix:/run/serf/serf.sock`. Default `127.0.0.1:7373`. */
   readonly address?: string;

@@ -13,7 +13,7 @@ export { RpcClient } from "./rpc-client.ts";
 export type { MembersFilter, RpcQuery, SubscribeOptions } from "./call-options.ts";
 export type { ReloadOutcome } from "../../config/running-config.ts";
 export type { ShownConfig } from "../../config/shown-config.ts";
-export type { Cancellable, RpcSession } from "./rpc-session.ts";
+export type { Cancellable } from "./rpc-session.ts";
 export { Subscription } from "./subscription.ts";
 export type { SubscriptionOptions } from "./subscription.ts";
 export type {
@@ -28,7 +28,20 @@ export { ServiceError } from "@x/services/internal";
 export type { ServiceCalls } from "@x/services/internal";
 export { RpcError } from "./rpc-error.ts";
 export type { RpcErrorCode, RpcRefusal } from "./rpc-error.ts";
-export { NO_ROOM } from "../codec/command.ts";
-export { addressText, memberJson } from "./client-records.ts";
+export { memberJson } from "./client-records.ts";
 export type { MemberJson } from "./client-records.ts";
-export { decodeName as decodeText, encodeName as encodeText } from "@x/swim/wire";
+export { decodeName as decodeText, encodeName as encodeText } from "@x/swim/wire/internal";
+
+// These were released here, so they stay. Our own packages use the internal entries.
+export type {
+  /** @deprecated Use `connectRpc`. */
+  RpcSession,
+} from "./rpc-session.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  NO_ROOM,
+} from "../codec/command.ts";
+export {
+  /** @deprecated Use the `address` of a member. */
+  addressText,
+} from "./client-records.ts";

@@ -4,7 +4,7 @@
  * Programs that ask for the members regularly get the same bytes again and again. Comparing them
  * takes a hundredth of the time for decoding them.
  */
-import type { Format } from "@x/swim/wire";
+import type { Format } from "@x/swim/wire/internal";
 import { decodeValue } from "../codec/rpc-values.ts";
 
 /** Longer bodies are not stored, and are decoded each time. */

@@ -4,7 +4,8 @@
  * Source: RPC specification §12.
  */
 import type { Socket } from "node:net";
-import { WireError, type Format } from "@x/swim/wire";
+import { WireError } from "@x/swim/wire";
+import type { Format } from "@x/swim/wire/internal";
 import { IPC_VERSION, commandCodecs, recordCodecs } from "../codec/command.ts";
 import type { CommandName, RequestBody, ResponseBody } from "../codec/command.ts";
 import { decodeValue, encodeValue } from "../codec/rpc-values.ts";
@@ -13,6 +14,7 @@ import type { PendingCall } from "./call-table.ts";
 import { RpcError } from "./rpc-error.ts";
 import { Subscription } from "./subscription.ts";
 
+/** The options of a call that can be aborted. */
 export interface Cancellable {
   /** Aborting rejects with `signal.reason`. It does not take back what was sent. */
   readonly signal?: AbortSignal | undefined;

@@ -6,6 +6,7 @@
  */
 import { AwaitedQueue } from "@x/swim/queue/internal";
 
+/** How much a `Subscription` keeps for its reader. */
 export interface SubscriptionOptions {
   /** How many items may wait for the reader. Further ones are dropped. */
   readonly bufferLimit: number;
@@ -19,6 +20,8 @@ export interface SubscriptionOptions {
 }
 
 /**
+ * A stream of a client.
+ *
  * Iterate it to get the items; leaving the loop closes it. The iteration ends when the query is
  * over or either side closes the subscription. It throws if the agent refuses or the connection is
  * lost.

@@ -1,12 +1,14 @@
 /** Drains through an agent that knows only tags: HashiCorp's, or an earlier release of ours. */
 import type { Tags } from "@x/serf";
-import { DOCUMENT_TAG, drainTagName, instancesOf, startDrain } from "@x/serf/services";
+import { instancesOf, startDrain } from "@x/serf/services";
 import {
   covers,
-  type NamedInstance,
+  DOCUMENT_TAG,
   drainsInTags,
+  drainTagName,
   type DrainTarget,
   findTarget,
+  type NamedInstance,
   planEnd,
   type ServiceCalls,
   ServiceError,

@@ -9,6 +9,7 @@
 import {
   flag,
   float,
+  type Format,
   list,
   MsgpackFields,
   MsgpackReader,
@@ -16,8 +17,7 @@ import {
   signed,
   signed64,
   unsigned64,
-  type Format,
-} from "@x/swim/wire";
+} from "@x/swim/wire/internal";
 import { bin, decodeValue, nullable, str, textMap } from "./rpc-values.ts";
 
 /** The only version of the protocol. Source: RPC specification §1. */

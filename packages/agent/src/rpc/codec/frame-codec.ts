@@ -7,7 +7,8 @@
  *
  * Source: RPC specification §1 (framing) and §15 (limits).
  */
-import { MsgpackScanner, StreamBuffer, WireError } from "@x/swim/wire";
+import { WireError } from "@x/swim/wire";
+import { MsgpackScanner, StreamBuffer } from "@x/swim/wire/internal";
 
 /** Limits for one value. */
 export interface FrameLimits {

@@ -9,11 +9,11 @@
  */
 import {
   encodeName,
+  type Format,
   MsgpackReader,
   MsgpackWriter,
   nameByteLength,
-  type Format,
-} from "@x/swim/wire";
+} from "@x/swim/wire/internal";
 import { joinFrames } from "./frame-codec.ts";
 
 /** Up to this size the writer needs no new memory. It would copy longer values twice. */

@@ -8,7 +8,7 @@ import { addAbortListener } from "node:events";
 import type { ClientHttp2Session, IncomingHttpHeaders } from "node:http2";
 import { unescape } from "node:querystring";
 import type { CheckState, GrpcProbe } from "@x/services/internal";
-import { joinHostPort } from "@x/swim/address";
+import { joinHostPort } from "@x/swim/address/internal";
 import { connectCheck } from "./secure-connection.ts";
 
 /** By their numbers. */

@@ -1,7 +1,7 @@
 /** One run of an HTTP check. The status decides: 2xx passes, 429 warns, and the rest is critical. */
 import { unescape } from "node:querystring";
 import type { CheckState } from "@x/serf/services";
-import { withoutBrackets } from "@x/swim/address";
+import { withoutBrackets } from "@x/swim/address/internal";
 import type { HttpProbe } from "@x/services/internal";
 import { type HttpResponse, readResponse } from "./http-response.ts";
 import { connectCheck } from "./secure-connection.ts";

@@ -4,7 +4,7 @@
  */
 import type { QueryEvent, Tags } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
-import { respondWithin } from "@x/serf/services";
+import { respondWithin } from "@x/serf/internal";
 import { TagAnnouncer } from "@x/serf/services/internal";
 import {
   type AcceptedChange,

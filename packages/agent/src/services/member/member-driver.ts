@@ -21,7 +21,7 @@ import {
   waitMsOf,
 } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
-import { startLongTimer } from "@x/swim/node";
+import { startLongTimer } from "@x/swim/internal";
 import { limitLines, type WriteLine } from "../../log/line-limit.ts";
 import type { definitionWarnings } from "../checks/definition-warnings.ts";
 import type { CheckPorts, RunningCheck } from "../checks/running-check.ts";

@@ -6,7 +6,7 @@
  * delays them by up to three seconds.
  */
 import type { Tags } from "@x/serf";
-import { answerBytes } from "@x/serf/services";
+import { answerBytes } from "@x/serf/internal";
 import {
   allCritical,
   announcementOf,

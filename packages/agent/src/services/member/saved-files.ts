@@ -8,7 +8,7 @@
  */
 import { readFileSync } from "node:fs";
 import type { Tags } from "@x/serf";
-import { errnoText, JsonError, refuseSpecialFile } from "@x/serf/node";
+import { errnoText, JsonError, refuseSpecialFile } from "@x/serf/node/internal";
 import {
   isDrainTag,
   type MemberSettings,
@@ -18,7 +18,7 @@ import {
   type SavedServices,
   tagsWhere,
 } from "@x/services/internal";
-import { decodeText } from "@x/swim/node";
+import { decodeText } from "@x/swim/internal";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
 import { parseTags, TagsFileError } from "../../state/tags-file.ts";
 

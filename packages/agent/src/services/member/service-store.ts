@@ -2,7 +2,7 @@
 import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import type { Tags } from "@x/serf";
-import { errnoText } from "@x/serf/node";
+import { errnoText } from "@x/serf/node/internal";
 import { keptTags, type MemberState, savedText } from "@x/services/internal";
 import type { WriteLine } from "../../log/line-limit.ts";
 import { KeptFile } from "../../state/kept-file.ts";

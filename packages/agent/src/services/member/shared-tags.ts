@@ -3,18 +3,20 @@
  * operator and other checks set tags too, and an earlier run may have left some behind.
  */
 import type { Tags } from "@x/serf";
+import { type AskCluster, askMember, isChecked } from "../../rpc/client/check-query.ts";
 import {
   type Announcement,
   DOCUMENT_QUERY,
   DOCUMENT_TAG,
   isStateTag,
+  LIST_TAG,
+  listedIn,
+  listTag,
   readDocumentTag,
   readServiceTag,
   serviceTagName,
   WITHHELD_TAG,
-} from "@x/serf/services";
-import { type AskCluster, askMember, isChecked } from "../../rpc/client/check-query.ts";
-import { LIST_TAG, listedIn, listTag } from "@x/services/internal";
+} from "@x/services/internal";
 
 /** Beside a document, the list of names may take this much of the room for port tags. */
 const LIST_LENGTH = 64;

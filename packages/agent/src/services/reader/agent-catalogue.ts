@@ -8,9 +8,12 @@
  *    were alive then have arrived or been given up. Until then it is trusted only if it is remembered.
  */
 import type { QueryEvent } from "@x/serf";
-import { respondWithin } from "@x/serf/services";
-import type { DriverDuties } from "@x/serf/services/internal";
-import { CatalogueDriver, type CatalogueDriverOptions } from "@x/serf/services/node";
+import { respondWithin } from "@x/serf/internal";
+import {
+  CatalogueDriver,
+  type CatalogueDriverOptions,
+  type DriverDuties,
+} from "@x/serf/services/internal";
 import {
   type Catalogue,
   type CatalogueView,

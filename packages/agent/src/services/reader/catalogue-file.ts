@@ -7,9 +7,9 @@
  */
 import { createHash } from "node:crypto";
 import { readFile } from "node:fs/promises";
-import { errnoText, refuseSpecialFile, replaceFile } from "@x/serf/node";
+import { errnoText, refuseSpecialFile, replaceFile } from "@x/serf/node/internal";
 import { afterRestart, type Memories } from "@x/services/internal";
-import { longDelay } from "@x/swim/node";
+import { longDelay } from "@x/swim/internal";
 import type { WriteLine } from "../../log/line-limit.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import { membersJson, withAddressBytes } from "./catalogue-page.ts";

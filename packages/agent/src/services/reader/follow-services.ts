@@ -1,13 +1,11 @@
 /** Follows the services of a cluster through any agent's RPC port, or through a member in this process. */
 import type { Member } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
+import { checkFollowOptions, followedServices, START_WAIT_MS } from "@x/serf/services/internal";
 import {
-  checkFollowOptions,
   type FollowedServices,
-  followedServices,
   followServices as followMember,
   type FollowServicesOptions,
-  START_WAIT_MS,
 } from "@x/serf/services/node";
 import { areCompatible, estimatedRttSeconds } from "@x/vivaldi";
 import type { RpcMember } from "../../rpc/client/client-records.ts";

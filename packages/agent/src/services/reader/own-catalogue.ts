@@ -6,7 +6,7 @@
  */
 import type { Member, QueryEvent } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
-import { type CatalogueDriverOptions, MemberNewsFeed, tryTcp } from "@x/serf/services/node";
+import { type CatalogueDriverOptions, MemberNewsFeed, tryTcp } from "@x/serf/services/internal";
 import type { MemberNews, Memories } from "@x/services/internal";
 import { systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";

@@ -7,9 +7,8 @@
  * Of any other agent it reads the whole list again and again, and fetches the documents itself. Events
  * would not do: such an agent holds them back for up to three seconds.
  */
-import { tryTcp } from "@x/serf/services/node";
-import { systemClock } from "@x/swim/internal";
-import { longDelay } from "@x/swim/node";
+import { tryTcp } from "@x/serf/services/internal";
+import { longDelay, systemClock } from "@x/swim/internal";
 import type { AgentLink } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";

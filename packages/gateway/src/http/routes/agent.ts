@@ -1,6 +1,6 @@
 /** Routes that control the agent itself. */
 import { RpcError } from "@x/agent/rpc-client";
-import { sortedKeys } from "@x/agent/formats";
+import { sortedKeys } from "@x/agent/formats/internal";
 import * as z from "zod";
 import { jsonAnswer } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";

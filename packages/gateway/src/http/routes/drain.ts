@@ -1,6 +1,8 @@
 /** Routes for draining the agent's own member. */
 import { DurationError, parseDuration } from "@x/agent/formats";
-import { isInstanceName, type ServiceCalls, ServiceError, tagDrains } from "@x/agent/services";
+import { tagDrains } from "@x/agent/readers/internal";
+import { type ServiceCalls, ServiceError } from "@x/agent/services";
+import { isInstanceName } from "@x/services/internal";
 import * as z from "zod";
 import type { GatewayAgent } from "../../agent/gateway-agent.ts";
 import { HttpProblem } from "../problem.ts";

@@ -1,5 +1,10 @@
 /** Routes for events and log lines. */
-import { eventKinds, isValidFilter, matchesFilter, parseEventFilters } from "@x/agent/formats";
+import {
+  eventKinds,
+  isValidFilter,
+  matchesFilter,
+  parseEventFilters,
+} from "@x/agent/formats/internal";
 import { RpcError } from "@x/agent/rpc-client";
 import * as z from "zod";
 import type { RecordFilter } from "../../records/record-feed.ts";

@@ -1,5 +1,5 @@
 /** Routes for the encryption keys of the cluster. */
-import { sortedKeys } from "@x/agent/formats";
+import { sortedKeys } from "@x/agent/formats/internal";
 import type { RpcKeyOutcome } from "@x/agent/rpc-client";
 import * as z from "zod";
 import type { GatewayAgent, KeyAction } from "../../agent/gateway-agent.ts";

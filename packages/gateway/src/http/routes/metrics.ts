@@ -1,5 +1,5 @@
 /** Routes for Prometheus. */
-import { readPort } from "@x/serf/services";
+import { readPort } from "@x/services/internal";
 import * as z from "zod";
 import { currentCatalogue, readyCatalogue, requireTrust } from "../../agent/trusted-list.ts";
 import { metricsText, METRICS_TYPE } from "../../metrics/metrics-text.ts";

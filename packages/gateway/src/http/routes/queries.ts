@@ -1,5 +1,5 @@
 /** The route for queries. */
-import { sortedKeys } from "@x/agent/formats";
+import { sortedKeys } from "@x/agent/formats/internal";
 import * as z from "zod";
 import type { ClusterQuery } from "../../agent/gateway-agent.ts";
 import { QueryRecords, type QueryTally } from "../../agent/query-records.ts";

@@ -5,7 +5,8 @@
  * the process answers DNS questions and pings.
  */
 import { jsonText } from "@x/agent/formats";
-import { type CatalogueService, instanceJson, serviceJson } from "@x/serf/services";
+import { type CatalogueService, serviceJson } from "@x/serf/services";
+import { instanceJson } from "@x/services/internal";
 import { Turns } from "../turns.ts";
 
 /** So many instances take about a millisecond. */

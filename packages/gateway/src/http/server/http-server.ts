@@ -16,6 +16,7 @@ import { LINGER_MS, rawProblem, sendAnswer } from "./send-answer.ts";
 import { ServedCertificate } from "./served-certificate.ts";
 import { SET_TOKEN, type Tokens } from "../token-rules.ts";
 
+/** The options of `startHttpServer`. */
 export interface HttpServerOptions extends HttpGateOptions, HttpSecrets {
   readonly listen: ListenAddress;
 }
@@ -70,7 +71,7 @@ export function checkHttpAccess(
 }
 
 /**
- * Starts to listen.
+ * Starts the HTTP API, with the metrics and the dashboard.
  *
  * @throws {RangeError} as `checkHttpAccess`.
  * @throws the system's error if it cannot listen at the address.

@@ -2,7 +2,8 @@
  * The page at `/ui/` if the dashboard is not installed. It lists the members, and says how to get
  * the dashboard.
  */
-import { joinHostPort, sortedKeys } from "@x/agent/formats";
+import { joinHostPort } from "@x/agent/formats";
+import { sortedKeys } from "@x/agent/formats/internal";
 import { createHash } from "node:crypto";
 import type { ClusterMember } from "../../agent/gateway-agent.ts";
 import type { Answer } from "../exchange.ts";

@@ -4,7 +4,7 @@
  * The files are read again and again, and not watched: certbot and Kubernetes renew them by changing
  * a link on their path, which a watch of the file does not notice.
  */
-import { certificateDates, certificateFault } from "@x/agent/formats";
+import { certificateDates, certificateFault } from "@x/agent/formats/internal";
 import { readRenewal, type TlsIdentity } from "../http-secrets.ts";
 
 export interface ServedCertificateOptions {

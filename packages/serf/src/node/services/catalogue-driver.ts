@@ -2,7 +2,7 @@
  * Does for a catalogue what needs a network or a clock: it fetches documents, makes tries, ends last
  * resorts after their time, and tells the operator. Its owner brings the news of members.
  */
-import { TokenBucket } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
 import {
   askedHash,

@@ -1,6 +1,6 @@
 /** Makes the TCP connections that show whether the instances of failed members still work. */
 import { connect } from "node:net";
-import { withoutZone } from "@x/swim/address";
+import { withoutZone } from "@x/swim/address/internal";
 import type { Clock } from "@x/swim/node";
 import {
   type Catalogue,

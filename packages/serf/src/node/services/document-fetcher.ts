@@ -4,9 +4,9 @@
  * A member is asked for one document at a time, so a slow one delays nobody else. The fetcher never gives up on a document that nobody sends, but asks less and less often. If all its members
  * have failed, it asks the own agent once, whose gateway may have kept the document.
  */
-import { TokenBucket } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
-import { encodeName } from "@x/swim/wire";
+import { encodeName } from "@x/swim/wire/internal";
 import type { Catalogue, MissingDocument, TaggedMember } from "@x/services/internal";
 import { Alarm } from "./alarm.ts";
 import { type AskMember, type DocumentFetch, fetchDocument } from "./fetch-document.ts";

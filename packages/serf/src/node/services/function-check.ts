@@ -1,6 +1,6 @@
 /** Runs the function with which a program checks its own service. */
 import { type CheckState, isCheckState } from "@x/services/internal";
-import { shownValue } from "@x/swim";
+import { shownValue } from "@x/swim/core/internal";
 import { messageOf } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 

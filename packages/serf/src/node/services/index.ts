@@ -1,17 +1,39 @@
 /**
- * The part of `@x/serf/services` that needs Node.js: the hash of a document, and a catalogue that is
- * kept current.
+ * The part of `@x/serf/services` that needs Node.js: a catalogue that is kept current.
  *
  * @packageDocumentation
  */
 export { followServices } from "./follow-member.ts";
 export type { FollowedServices, FollowServicesOptions } from "./followed-services.ts";
-export { documentHash, hashedDocument } from "@x/services/node";
 
-// For the agent and the gateway, which follow an agent's list.
-export { CatalogueDriver, START_WAIT_MS } from "./catalogue-driver.ts";
-export type { CatalogueDriverOptions } from "./catalogue-driver.ts";
-export { tryTcp } from "./connection-trier.ts";
-export { checkFollowOptions } from "./follow-member.ts";
-export { followedServices } from "./followed-services.ts";
-export { MemberNewsFeed } from "./member-news.ts";
+// These were released here, so they stay. Our own packages use the internal entries.
+export {
+  /** @deprecated Use `followServices`. */
+  CatalogueDriver,
+  /** @deprecated Use `followServices`. */
+  START_WAIT_MS,
+  /** @deprecated Use `followServices`. */
+  type CatalogueDriverOptions,
+} from "./catalogue-driver.ts";
+export {
+  /** @deprecated Use `followServices`. */
+  MemberNewsFeed,
+} from "./member-news.ts";
+export {
+  /** @deprecated Use `followServices`. */
+  checkFollowOptions,
+} from "./follow-member.ts";
+export {
+  /** @deprecated Import it from `@x/services/node`. */
+  documentHash,
+  /** @deprecated Import it from `@x/services/node`. */
+  hashedDocument,
+} from "@x/services/node";
+export {
+  /** @deprecated Use `followServices`. */
+  followedServices,
+} from "./followed-services.ts";
+export {
+  /** @deprecated Use `followServices`. */
+  tryTcp,
+} from "./connection-trier.ts";

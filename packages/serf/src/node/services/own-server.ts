@@ -1,7 +1,7 @@
 /** The server of an announced service: where it listens, and how it ends. */
 import { once } from "node:events";
 import type { Server, Socket } from "node:net";
-import { isLoopback, unmappedAddress } from "@x/swim/address";
+import { isLoopback, unmappedAddress } from "@x/swim/address/internal";
 import type { Clock } from "@x/swim/node";
 
 /** How often idle connections are closed while a server finishes its requests. */

@@ -23,7 +23,7 @@ import {
   WITHHELD_TAG,
 } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
-import { shownValue } from "@x/swim";
+import { shownValue } from "@x/swim/core/internal";
 import { SerfError } from "../../errors.ts";
 import type { Tags } from "../../member.ts";
 import { respondWithin } from "../../services/answer-room.ts";

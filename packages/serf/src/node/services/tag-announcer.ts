@@ -1,7 +1,7 @@
 /** Gives a running member the tags of its newest state, at a limited pace. */
 import { isDeepStrictEqual } from "node:util";
 import { type MemberState, RecentDocuments, tagsWhere } from "@x/services/internal";
-import { TokenBucket } from "@x/swim";
+import { TokenBucket } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
 import type { Tags } from "../../member.ts";
 import type { RunningSerf } from "../running-serf.ts";

@@ -15,6 +15,8 @@ export type { TestNetworkOptions } from "@x/swim/testing";
 export type SerfTestNetwork = TestNetwork<LocalSerf, StartSerfOptions>;
 
 /**
+ * A network with virtual time, in which a test starts members and cuts them off.
+ *
  * @example
  * const network = createTestNetwork();
  * const [blue] = await network.startCluster(["blue", "green"], { tags: { role: "web" } });

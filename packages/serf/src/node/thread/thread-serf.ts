@@ -1,6 +1,11 @@
 /** A member whose calls go to its thread. `running-serf.ts` documents them. */
-import { systemClock, warnOfFailedThread, type MemberThread } from "@x/swim/internal";
-import type { Clock, EventBuffer, Overflow } from "@x/swim/node";
+import {
+  type EventBuffer,
+  type MemberThread,
+  systemClock,
+  warnOfFailedThread,
+} from "@x/swim/internal";
+import type { Clock, Overflow } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
 import {
   argumentKinds,

@@ -6,7 +6,7 @@
  */
 import { decode, encode, ExtData } from "@msgpack/msgpack";
 import { errorCode, isError, messageOf } from "@x/swim/internal";
-import { decodeName, encodeName } from "@x/swim/wire";
+import { decodeName, encodeName } from "@x/swim/wire/internal";
 import { FAILURE_TYPE, isFailure } from "../../wire/failure-mark.ts";
 
 /** A longer text is cut. */

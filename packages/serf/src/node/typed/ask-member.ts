@@ -1,5 +1,5 @@
 /** Asks one member, and turns every way in which that can fail into an error of its own. */
-import { shownValue } from "@x/swim";
+import { shownValue } from "@x/swim/core/internal";
 import { messageOf } from "@x/swim/internal";
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";

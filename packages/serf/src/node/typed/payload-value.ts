@@ -12,7 +12,7 @@ import {
   EXT_TIMESTAMP,
   ExtensionCodec,
 } from "@msgpack/msgpack";
-import { MsgpackScanner } from "@x/swim/wire";
+import { MsgpackScanner } from "@x/swim/wire/internal";
 
 /** Checks a received value, as `schema.parse` of zod does. @throws if it has another type. */
 export type Parse<Value> = (value: unknown) => Value;

@@ -30,7 +30,7 @@ export {
   startRetryJoin,
 } from "../joining/retry-join.ts";
 export { swimOptionNames } from "../../option-defaults.ts";
-export { ipv4First, lookupHost } from "../lookup/host-lookup.ts";
+export { ipv4First, lookupHost, malformedIpv4Advice } from "../lookup/host-lookup.ts";
 export { readResolverFile, searchedNames } from "../lookup/resolver-file.ts";
 export { lookupSrv } from "../lookup/srv-lookup.ts";
 
@@ -41,3 +41,16 @@ export { AttachedNetworks } from "../addresses/attached-networks.ts";
 export { MemberThread, type ThreadOptions } from "../thread/member-thread.ts";
 export { serveProgram } from "../thread/serve-program.ts";
 export { refuseInThread, runInThread, warnOfFailedThread } from "../thread/thread-run.ts";
+
+// Addresses, timers and ciphers of a driver.
+export { isMalformedIpv4 } from "../../address.ts";
+export { advertisedAddress, whereFound } from "../addresses/advertised-address.ts";
+export { parseBindAddress } from "../addresses/bind-address.ts";
+export { EventBuffer } from "../driver/event-buffer.ts";
+export { NodeDriver } from "../driver/node-driver.ts";
+export { PendingCalls } from "../driver/pending-calls.ts";
+export { resolveJoinAddress } from "../lookup/resolve-join-address.ts";
+export { nodeAead, prepareAead } from "../runtime/aes-gcm.ts";
+export { type DecodedText, decodeText } from "../runtime/decode-text.ts";
+export { longDelay, type LongTimer, startLongTimer } from "../runtime/long-timer.ts";
+export { fillRandom } from "../runtime/random-pool.ts";

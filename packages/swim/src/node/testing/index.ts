@@ -14,6 +14,8 @@ export { TestNetwork, type TestNetworkOptions } from "./test-network.ts";
 export type SwimTestNetwork = TestNetwork<RunningSwim, StartSwimOptions>;
 
 /**
+ * A network with virtual time, in which a test starts members and cuts them off.
+ *
  * @example
  * const network = createTestNetwork();
  * const [blue] = await network.startCluster(["blue", "green"]);

@@ -18,7 +18,7 @@ export interface StartSwimThreadOptions
     Omit<StartSwimOptions, "transport" | "delegate" | "disableStreamPingsFor">,
     ThreadOptions {}
 
-/** All that a `RunningSwim` has. */
+/** What `startSwimThread` gives: all that a `RunningSwim` has. */
 export interface ThreadSwim extends Omit<RunningSwim, "keyring"> {
   /** The member's own copy of the option `keyring`. Change the keys here. */
   readonly keyring: Pick<Keyring, keyof Keyring> | undefined;

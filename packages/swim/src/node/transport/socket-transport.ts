@@ -16,6 +16,7 @@ import type { Transport, TransportHandler } from "./transport.ts";
 import { UdpSocket } from "./udp-socket.ts";
 import { errorCode } from "../runtime/thrown.ts";
 
+/** Where a `SocketTransport` listens, and its limits. */
 export interface SocketTransportOptions {
   /** IP address; `0.0.0.0` and `::` are every address of the machine, of both families. */
   readonly bindAddress: string;
@@ -49,6 +50,7 @@ interface SocketPair {
   readonly udp: UdpSocket;
 }
 
+/** The default transport: UDP and TCP on one port. */
 export class SocketTransport implements Transport {
   readonly localEndpoint: Endpoint;
   readonly #udp: UdpSocket;

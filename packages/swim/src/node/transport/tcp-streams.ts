@@ -32,6 +32,7 @@ export interface TcpStreamLimits {
   readonly lingerMs: number;
 }
 
+/** The limits of TCP streams, where none are given. */
 export const defaultTcpStreamLimits: TcpStreamLimits = {
   inboundStreamLimit: 1_024,
   inboundStreamPerSourceLimit: 256,

@@ -52,6 +52,7 @@ export interface TransportSimulation {
   resolve(text: string): readonly JoinTarget[];
 }
 
+/** What carries a member's datagrams and streams. */
 export interface Transport {
   /** Absent on a real network. */
   readonly simulation?: TransportSimulation;

@@ -45,6 +45,7 @@ export type BackendStats = Readonly<Record<string, Readonly<Record<string, strin
 /** Ends a subscription. It may be called again. */
 export type Unsubscribe = () => void;
 
+/** What carries out the commands of an RPC server. */
 export interface RpcBackend {
   readonly keys: BackendKeys;
   /** Absent: clients are told that these commands are not supported. */

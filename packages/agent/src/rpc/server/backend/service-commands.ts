@@ -1,5 +1,5 @@
 /** The RPC commands for the agent's own instances. The reference does not have them. */
-import { JsonError, readJson } from "@x/serf/node";
+import { JsonError, readJson } from "@x/serf/node/internal";
 import type { CheckState } from "@x/serf/services";
 import {
   deregisterCheck,

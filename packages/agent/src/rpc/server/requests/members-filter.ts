@@ -3,8 +3,9 @@
  *
  * Source: RPC specification §5.1, members-filtered.
  */
-import { Re2Error, type Member } from "@x/serf";
-import { RequestFilters } from "@x/serf/node";
+import type { Member } from "@x/serf";
+import { Re2Error } from "@x/serf/internal";
+import { RequestFilters } from "@x/serf/node/internal";
 import type { RequestBody } from "../../codec/command.ts";
 
 /**

@@ -3,7 +3,7 @@
  *
  * Source: RPC specification §5.
  */
-import { zeroValue, type Format } from "@x/swim/wire";
+import { type Format, zeroValue } from "@x/swim/wire/internal";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
 import { withoutHandlers, withoutJoinCommand } from "../../../formats/hidden-commands.ts";
 import { membersJson } from "../../../services/reader/catalogue-page.ts";

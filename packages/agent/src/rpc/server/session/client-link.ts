@@ -6,8 +6,9 @@
  */
 import type { Socket } from "node:net";
 import { setTimeout as delay } from "node:timers/promises";
-import { errnoText, type RunningQuery } from "@x/serf/node";
-import { joinHostPort } from "@x/swim/address";
+import type { RunningQuery } from "@x/serf/node";
+import { errnoText } from "@x/serf/node/internal";
+import { joinHostPort } from "@x/swim/address/internal";
 import type { ConnectionLimits } from "../streams/connection-limits.ts";
 import type { AuthGate } from "./auth-gate.ts";
 import type { PublishedEvent } from "../streams/event-stream.ts";

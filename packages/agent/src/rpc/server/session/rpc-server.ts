@@ -6,8 +6,8 @@
  */
 import { createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
-import { argumentKinds, checkArgument, checkOptions } from "@x/swim";
-import { joinHostPort, unmappedAddress } from "@x/swim/address";
+import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/internal";
+import { joinHostPort, unmappedAddress } from "@x/swim/address/internal";
 import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { AuthGate } from "./auth-gate.ts";
 import { ClientLink } from "./client-link.ts";
@@ -21,6 +21,7 @@ import type { UnixAddress } from "../../unix-address.ts";
 import { listenOnFile, listenOnPort } from "./rpc-listener.ts";
 import type { RpcBackend, Unsubscribe } from "../backend/rpc-backend.ts";
 
+/** Where an RPC server listens, its token, and who carries out its commands. */
 export interface RpcServerOptions {
   /** IP address or host name; empty = all interfaces. */
   readonly host: string;
@@ -67,7 +68,7 @@ const CLOSE_TIMEOUT_MS = 500;
 const KEEP_ALIVE_MS = 30_000;
 
 /**
- * Starts the server.
+ * Starts an RPC server that carries out its commands through a backend.
  *
  * @throws the system's error, such as `EADDRINUSE`.
  */
@@ -95,7 +96,7 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
   return new RpcServer(listener, options);
 }
 
-/** A running server. `startRpcServer` creates it. */
+/** A running RPC server. `startRpcServer` creates it. */
 export class RpcServer implements AsyncDisposable {
   /** The real address and port. For a socket file, its path and port 0. */
   readonly address: { readonly host: string; readonly port: number };

@@ -6,7 +6,7 @@
  *
  * Source: RPC specification §6 and §10.
  */
-import { eventBytes } from "@x/serf";
+import { eventBytes } from "@x/serf/internal";
 import { BoundedQueue, type OfferOutcome } from "@x/swim/queue/internal";
 import { recordCodecs } from "../../codec/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";

@@ -3,7 +3,8 @@
  *
  * Source: RPC specification §5.1 (respond) and §6 (ID).
  */
-import { eventBytes, type QueryEvent } from "@x/serf";
+import type { QueryEvent } from "@x/serf";
+import { eventBytes } from "@x/serf/internal";
 
 /** A longer query is kept without its names and payload. An answer needs none of them. */
 const KEPT_BYTES_LIMIT = 512;

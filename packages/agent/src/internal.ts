@@ -1,0 +1,17 @@
+/**
+ * `@x/agent/internal`: what the program checks and reloads, for our own packages. Any version may change it.
+ *
+ * @packageDocumentation
+ */
+export { examineConfig, type ExaminedConfig } from "./config/load-config.ts";
+export { configChanges, reloadedConfig } from "./config/running-config.ts";
+export { limitLines } from "./log/line-limit.ts";
+export { isLogLevel } from "./log/log-level.ts";
+export { formatLogJson } from "./log/log-line.ts";
+export {
+  checkServices,
+  savedFileWarnings,
+  serviceWarnings,
+} from "./services/member/check-services.ts";
+export { checkSetup } from "./start/check-setup.ts";
+export { errnoText } from "@x/serf/node/internal";

@@ -1,0 +1,17 @@
+/**
+ * `@x/agent/line-limit`, as it was released. Our own packages use `@x/agent/line-limit/internal`.
+ *
+ * @packageDocumentation
+ */
+export {
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  LineLimit,
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  LINE_LIMIT,
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  LINE_WINDOW_MS,
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  limitLines,
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  type WriteLine,
+} from "./log/line-limit.ts";

@@ -1,0 +1,9 @@
+/**
+ * `@x/serf/internal`: parts of the core, for our own packages. Any version may change it.
+ *
+ * @packageDocumentation
+ */
+export { eventBytes } from "./core/event-bytes.ts";
+export { Base64Error, decodeBase64, encodeBase64 } from "./keys/base64.ts";
+export { Re2Error } from "./queries/re2-expression.ts";
+export { answerBytes, respondWithin } from "./services/answer-room.ts";

@@ -1,0 +1,13 @@
+/**
+ * `@x/serf/node/internal`: files and their errors, for our own packages. Any version may change it.
+ *
+ * @packageDocumentation
+ */
+export { errnoText } from "./errno-text.ts";
+export { JsonError, type JsonValue, readFirstJson, readJson } from "./json-reader.ts";
+export { parseKeyringFile } from "./keyring-file.ts";
+export { readTextFile } from "./read-text-file.ts";
+export { replaceFile } from "./replace-file.ts";
+export { RequestFilters } from "./request-filters.ts";
+export { searchingSerf } from "./searching-serf.ts";
+export { refuseSpecialFile } from "./special-file.ts";

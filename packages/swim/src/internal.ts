@@ -1,0 +1,19 @@
+/**
+ * `@x/swim/core/internal`: parts of the core, for our own packages. Any version may change it.
+ *
+ * @packageDocumentation
+ */
+export { parseJoinAddress } from "./calls/address-syntax.ts";
+export {
+  type ArgumentKind,
+  argumentKinds,
+  checkArgument,
+  checkOptions,
+  payloadBytes,
+  shownValue,
+} from "./core/arguments.ts";
+export { ReportLimit } from "./core/report-limit.ts";
+export { type Timer, TimerTable } from "./core/timer-table.ts";
+export { TokenBucket } from "./core/token-bucket.ts";
+export { MemberRecordPool } from "./members/member-record.ts";
+export { NetworkList } from "./network-list.ts";

@@ -1,0 +1,40 @@
+/** A user finds each public name in a page, or learns from the editor what to use instead. */
+import { readFileSync } from "node:fs";
+import { join } from "node:path";
+import { format } from "oxfmt";
+import { describe, expect, it } from "vitest";
+import { exportedNames, libraries } from "../src/exported-names.ts";
+import { namesPage, summaryOf } from "../src/names-page.ts";
+
+it("knows the packages", () => {
+  expect(libraries.map(({ name }) => name)).toEqual(expect.arrayContaining(["@x/serf", "@x/cli"]));
+});
+
+describe.each(libraries)("$name", (library) => {
+  it("has every public name in its API.md, which the README names", async () => {
+    const { code } = await format("page.md", namesPage(library));
+
+    await expect(code).toMatchFileSnapshot(join(library.folder, "API.md"));
+    expect(readFileSync(join(library.folder, "README.md"), "utf8")).toContain("](API.md)");
+  });
+
+  describe.each(library.entries)("$specifier", ({ specifier, file }) => {
+    it("names each of its exports, without `export *`", () => {
+      const heads = readFileSync(file, "utf8").match(/^export .*/gm) ?? [];
+      const isRead = /^export (type )?\{|^export (async )?(function|class|const|interface|type) \w/;
+
+      expect(heads.filter((head) => !isRead.test(head))).toEqual([]);
+      expect(exportedNames(file).length).toBeGreaterThanOrEqual(heads.length);
+    });
+
+    it("says what each name means, or what to use instead", () => {
+      const unexplained = exportedNames(file).filter((each) =>
+        each.advice === undefined
+          ? summaryOf(each) === "" || each.docstring.includes("@internal")
+          : each.advice === "",
+      );
+
+      expect(unexplained.map(({ name }) => `${name} of ${specifier}`)).toEqual([]);
+    });
+  });
+});
