@@ -94,7 +94,8 @@ export class TokenRules {
   checkRight(role: Role, right: keyof Rights): void {
     if (rightsOf[role][right]) return;
     const advice = this.#hasFullToken ? SEND_TOKEN : `${SET_TOKEN}, and send that token.`;
-    throw new HttpProblem(403, `${LIMIT_TEXTS[role]}. ${advice}`);
+    const smaller = rightsOf.service[right] ? " A services_token is enough for this." : "";
+    throw new HttpProblem(403, `${LIMIT_TEXTS[role]}. ${advice}${smaller}`);
   }
 }
 
