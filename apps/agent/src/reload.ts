@@ -2,15 +2,24 @@
  * Reads the configuration again and applies it to a running agent.
  *
  * Each setting says whether a reload applies it, and it applies all of those or none. Every other
- * key that has changed is named as needing a restart.
+ * key that has changed is named as needing a restart, and is checked too: what a running agent
+ * accepts, its next start accepts.
  *
  * Source: agent specification §7.
  */
 import { hostname } from "node:os";
 import type { LogLevel, ReloadOutcome } from "@x/agent";
-import { configChanges, examineConfig, isLogLevel, reloadedConfig } from "@x/agent/internal";
+import {
+  configChanges,
+  examineConfig,
+  type ExaminedConfig,
+  isLogLevel,
+  reloadedConfig,
+} from "@x/agent/internal";
 import { changedTokenFiles, type NodeParts } from "@x/gateway/node/internal";
+import { foreignAddressWarnings } from "./foreign-addresses.ts";
 import { joinFaults } from "./list-checks.ts";
+import { listenerClashes } from "./listener-clashes.ts";
 import type { ProgramOutput } from "./program-output.ts";
 import { placedFaults, runChecks, startChecks } from "./start-checks.ts";
 
@@ -52,15 +61,28 @@ export class Reloader {
   async #apply(onWarning: (text: string) => void): Promise<ReloadOutcome> {
     const { agent, log, gateway } = this.#parts;
     const examined = examineConfig(this.#words, hostname);
-    // An agent starts with such an entry, so a reload must not fail for it.
-    const seedWarnings = joinFaults(examined, ["retryJoin"]).map((text) => `Warning: ${text}`);
-    const notices = [...examined.notices, ...seedWarnings];
     // As in the reference, an unknown log level is the one fault that lets all else be applied.
     const isLevelKnown = isLogLevel(examined.config.logLevel.toUpperCase());
     const next = isLevelKnown ? examined.config : { ...examined.config, logLevel: log.level };
     const config = reloadedConfig(agent.config, next);
     const checks = startChecks.filter(({ isForReload }) => isForReload);
-    const faults = [...examined.faults, ...(await runChecks(checks, { ...examined, config }))];
+    const ofNow = [...examined.faults, ...(await runChecks(checks, { ...examined, config }))];
+    const ofStart = (await startFaults({ ...examined, config: next })).filter(
+      (text) => !ofNow.includes(text),
+    );
+    // A full disk or a token's file that is gone has not come with this change, and must not block it.
+    const old = ofStart.length > 0 ? await startFaults({ ...examined, config: agent.config }) : [];
+    const faults = [...ofNow, ...ofStart.filter((text) => !old.includes(text))];
+    // An agent starts with a seed that is no address, so a reload must not fail for it.
+    const warnings = [
+      ...ofStart.filter((text) => old.includes(text)),
+      ...joinFaults(examined, ["retryJoin"]),
+    ];
+    const notices = [
+      ...examined.notices,
+      ...warnings.map((text) => `Warning: ${text}`),
+      ...(await foreignAddressWarnings(examined, [...ofNow, ...ofStart])),
+    ];
     const refused = (all: readonly string[]): ReloadOutcome => {
       return {
         notices,
@@ -91,4 +113,14 @@ export class Reloader {
       restartKeys: [...new Set([...restartKeys, ...tokenKeys])],
     };
   }
+}
+
+/** What `serf validate` finds beyond the values themselves, and a start would stop at. */
+async function startFaults(examined: ExaminedConfig): Promise<readonly string[]> {
+  const found = [
+    ...(await runChecks(startChecks, examined)),
+    ...(await listenerClashes(examined)),
+    ...joinFaults(examined, ["startJoin"]),
+  ];
+  return [...new Set(found)];
 }

@@ -2,8 +2,8 @@
  * What a start would find wrong beyond the values themselves: files, addresses, and settings that
  * only their own part understands.
  *
- * `serf validate` runs all of these checks, and a reload those of the keys that it applies. A check
- * may read files and resolve names. It opens no port, writes nothing and runs no script.
+ * `serf validate` and a reload run all of these checks. A check may read files and resolve names. It
+ * opens no port, writes nothing and runs no script.
  */
 import {
   type AgentConfig,
@@ -25,7 +25,7 @@ import {
 export interface StartCheck {
   /** The setting that is named beside a fault, unless the error has a `field` of its own. */
   readonly field?: keyof AgentConfig;
-  /** A reload runs it too, and applies nothing if it fails. */
+  /** It is about keys that a reload applies, so it must also pass beside the other keys of the running agent. */
   readonly isForReload?: true;
   /**
    * @returns anything, also a promise.
