@@ -133,7 +133,9 @@ export class DocumentFetcher<Member extends TaggedMember> {
     else if (bytes === undefined && !isAnnouncer)
       warn("it has failed before its document could be fetched");
     else if (bytes === undefined && attempts.failureCount >= SILENCE_LIMIT) {
-      warn("it does not send its document. Has `serf check` ended there?");
+      warn(
+        "it does not send its document. It may be down or out of reach. If it runs HashiCorp's agent, `serf check` may have ended there",
+      );
     }
     this.look();
     this.#options.onProgress();
