@@ -94,6 +94,38 @@ describe("a reload", () => {
     expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
   });
 
+  it.each([
+    [{ http_addr: "127.0.0.1:99999" }, "http_addr"],
+    [{ http_addr: "127.0.0.1:8600", dns_addr: "127.0.0.1:8600" }, "both use port 8600"],
+    [{ encrypt_key: "c2hvcnQ=" }, "key size"],
+    [{ start_join: ["127.0.0.1:0"] }, "Invalid join address"],
+    [{ protocol: 2, services: ["web:80"] }, "Services need tags"],
+  ])("applies nothing beside %j, which the next start would refuse", async (keys, text) => {
+    const { client } = await start({ tags: { v: "1" } });
+
+    file("a.json", { tags: { v: "2" }, ...keys });
+
+    expect((await client.reload())?.faults).toEqual([
+      expect.stringContaining(text),
+      "Failed to reload configs",
+    ]);
+    expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
+  });
+
+  it("only warns of a fault that the running configuration has too", async () => {
+    const config = { rpc_auth_file: file("token", "old") };
+    const { client } = await start(config, "old");
+    rmSync(config.rpc_auth_file);
+
+    file("a.json", { ...config, tags: { v: "2" } });
+
+    expect(await client.reload()).toMatchObject({
+      faults: [],
+      notices: [expect.stringMatching(/^Warning: Error reading .*token/)],
+      reloadedKeys: ["tags"],
+    });
+  });
+
   it("warns of a seed that is no address, and applies the rest", async () => {
     const { client } = await start({});
 
@@ -326,22 +358,30 @@ describe("validateConfig", () => {
     });
   });
 
-  it.each(["", "{"])(
-    "warns of a file of drains with %j, unless a tags file is used",
-    async (text) => {
-      file("state.drain", text);
-      const flags = [`-snapshot=${folder}/state`, "-service=web:80"];
+  it.each(["", "{"])("warns of a file of drains with %j", async (text) => {
+    file("state.drain", text);
+    const flags = [`-snapshot=${folder}/state`, "-service=web:80"];
 
-      expect(await validateConfig(flags)).toMatchObject({
+    for (const more of [[], [`-tags-file=${folder}/tags`]]) {
+      expect(await validateConfig([...flags, ...more])).toMatchObject({
         faults: [],
         notices: [expect.stringMatching(/state\.drain is damaged .* a start sets it aside/)],
       });
-      expect(await validateConfig([...flags, `-tags-file=${folder}/tags`])).toMatchObject({
+    }
+  });
+
+  it("warns of a saved drain whose reason no longer fits", async () => {
+    const [drain, long] = [{ "serf.drain": "r".repeat(200) }, "x".repeat(330)];
+    file("state.drain", drain);
+    const ofSnapshot = [`-snapshot=${folder}/state`, `-tag=long=${long}`];
+
+    for (const flags of [ofSnapshot, [`-tags-file=${file("tags", { ...drain, long })}`]]) {
+      expect(await validateConfig([...flags, "-service=web:80"])).toEqual({
         faults: [],
-        notices: [],
+        notices: [expect.stringMatching(/At a start: .* saved drains, .* cut to 31 bytes/)],
       });
-    },
-  );
+    }
+  });
 
   it("warns of a key that stands twice in one object", async () => {
     const path = file(

@@ -6,6 +6,7 @@
  */
 import { resolveSerfOptions, type SerfOptionsInput } from "@x/serf";
 import { Base64Error, decodeBase64 } from "@x/serf/internal";
+import { isDrainTag, tagsWhere } from "@x/services/internal";
 import { Keyring } from "@x/swim";
 import { AgentError } from "../agent-error.ts";
 import { readKeyring, readTags } from "./agent-setup.ts";
@@ -34,7 +35,12 @@ const CHECKS: readonly (readonly [keyof AgentConfig, Check])[] = [
   ],
   ["label", ({ label }) => member({}, label)],
   ["tags", ({ tags }) => member({ tags })],
-  ["tagsFile", async (config) => member({ tags: await readTags(config, quiet) })],
+  // A start shortens drains that do not fit.
+  [
+    "tagsFile",
+    async (config) =>
+      member({ tags: tagsWhere(await readTags(config, quiet), (tag) => !isDrainTag(tag)) }),
+  ],
   ["tagsFile", ({ tagsFile }) => checkWritable(tagsFile)],
   ["encryptKey", ({ encryptKey }) => checkKey(encryptKey)],
   ["keyringFile", (config) => readKeyring(config, quiet)],

@@ -25,7 +25,7 @@ export class KeptFile {
   #written: string | undefined;
   #fault: string | undefined;
   #last: Promise<unknown> = Promise.resolve();
-  #next: Promise<boolean> | undefined;
+  #next: Promise<void> | undefined;
   #retry: NodeJS.Timeout | undefined;
   #isClosed = false;
 
@@ -40,17 +40,16 @@ export class KeptFile {
     return this.#fault;
   }
 
-  /** Changes during a write share the next one. Never rejects. @returns whether it has succeeded. */
-  save(): Promise<boolean> {
+  /** Changes during a write share the next one. Never rejects: see `fault`. */
+  save(): Promise<void> {
     return (this.#next ??= this.#inOrder(async () => {
       this.#next = undefined;
       clearTimeout(this.#retry);
       const fault = await this.#write(this.#options.content()).then(() => undefined, errnoText);
       if (fault !== this.#fault) this.#options.onFault(fault);
       this.#fault = fault;
-      if (fault === undefined) return true;
-      if (!this.#isClosed) this.#retry = setTimeout(() => void this.save(), RETRY_MS).unref();
-      return false;
+      if (fault === undefined || this.#isClosed) return;
+      this.#retry = setTimeout(() => void this.save(), RETRY_MS).unref();
     }));
   }
 

@@ -128,6 +128,21 @@ describe("registered instances", () => {
     await expect(services.deregister("wbe")).rejects.toMatchObject({ code: "not-found" });
   });
 
+  it.each([
+    [false, "the configured blue is back."],
+    [true, "the configured blue is back, and it is drained: 'serf drain -off -id=blue' ends that."],
+  ])("say that the configured one is back (drained: %s)", async (isDrained, text) => {
+    const { services, letters } = await start({ services: [blue] });
+    await services.register([{ ...blue, port: 28_084 }, green]);
+    if (isDrained) await services.drain({ id: "blue" });
+    const warnings: string[] = [];
+
+    for (const id of ["green", "blue"])
+      await services.deregister(id, { onWarning: (each) => warnings.push(each) });
+
+    expect([warnings, letters()]).toEqual([[text], isDrained ? "d" : "p"]);
+  });
+
   it("go when they have been critical for their time", async () => {
     const { services, tags } = await start();
     const check = {
@@ -253,6 +268,69 @@ describe("a restart", () => {
 
     await until("it is written", () => existsSync(file));
     expect([readFileSync(file, "utf8").includes("blue"), await problems()]).toEqual([true, []]);
+  });
+
+  it("would undo changes that cannot be written, and each names the cause", async () => {
+    const { services } = await start({ snapshotPath: join(folder, "s") });
+    await services.register([blue, green, job]);
+    for (const target of [{ id: "blue" }, {}]) await services.drain(target);
+    for (const name of ["s.instances", "s.drain"]) {
+      rmSync(join(folder, name));
+      mkdirSync(join(folder, name));
+    }
+    const warnings: string[] = [];
+    const options = { onWarning: (text: string) => warnings.push(text) };
+
+    warnings.push(...(await services.endDrain({ id: "blue" })).warnings.slice(1));
+    warnings.push(...(await services.endDrain()).warnings);
+    warnings.push(...(await services.drain({ service: "web" })).warnings);
+    warnings.push(...(await services.register([blue])).warnings);
+    await services.heartbeat({ id: "job" }, options);
+    await services.deregisterCheck?.("service:job", options);
+    // As in earlier releases, the call has no result.
+    await expect(services.deregister("green", options)).resolves.toBeUndefined();
+
+    const named = /^the agent cannot write .*s\.(\w+): .+\. It keeps trying.* will undo this\.$/;
+    expect(warnings.map((text) => named.exec(text)?.[1]).join(" ")).toBe(
+      "instances drain drain instances instances instances instances",
+    );
+  });
+
+  it("keeps a drain whichever way the tags file comes and goes, and brings no ended one back", async () => {
+    const snapshot = { snapshotPath: join(folder, "s") };
+    const both = { ...snapshot, tagsFile: join(folder, "tags") };
+    const seen: (string | undefined)[] = [];
+    const restart = async (config: Partial<AgentConfig>): Promise<ServiceCalls> => {
+      await agents.close();
+      const { services, tags } = await start(config);
+      seen.push(Object.values(tags()).sort().join());
+      return services;
+    };
+    writeFileSync(both.tagsFile, '{"zone": "z"}');
+
+    await (await restart(snapshot)).drain({ reason: "a" });
+    await restart(both);
+    await (await restart(snapshot)).endDrain();
+    await (await restart(both)).drain({ reason: "b" });
+    await (await restart(both)).endDrain();
+    await (await restart(snapshot)).drain({ reason: "c" });
+    await restart(both);
+    await agents.close();
+    writeFileSync(both.tagsFile, "{}");
+    await restart(both);
+
+    expect(seen).toEqual(["", "a,z", "a", "z", "b,z", "", "c,z", ""]);
+    expect(existsSync(join(folder, "s.drain"))).toBe(false);
+  });
+
+  it("with a new snapshot names the file of instances that it no longer reads", async () => {
+    const tagsFile = join(folder, "tags");
+    await (await start({ tagsFile })).services.register([blue]);
+    await agents.close();
+
+    const { log } = await start({ tagsFile, snapshotPath: join(folder, "s") });
+
+    expect(log()).toMatch(/\[WARN\] .*tags\.instances is not read.* rename it to .*s\.instances/);
   });
 
   it.runIf(process.platform !== "win32")("finds no file beside the null device", async () => {

@@ -23,9 +23,10 @@ export const deregisterCommand: Command = {
     }
     return withAgent(invocation, "Error deregistering", async (client) => {
       const unreached = await findUnreached(client);
-      await client.services.deregister(id);
+      const warnings: string[] = [];
+      await client.services.deregister(id, { onWarning: (text) => warnings.push(text) });
       terminal.writeOut(`Deregistered ${harmless(wordOf(id))}\n`);
-      warn(terminal, unheardWarnings(unreached, "this change"));
+      warn(terminal, [...warnings, ...unheardWarnings(unreached, "this change")]);
       return 0;
     });
   }),

@@ -4,6 +4,7 @@ import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
 import { type Command, textFlag } from "../command.ts";
 import { withLateFlags } from "../late-flags.ts";
 import { usage } from "../usage.ts";
+import { warn } from "../warnings.ts";
 
 const STATES = ["passing", "warning", "critical"] as const;
 
@@ -41,7 +42,8 @@ export const heartbeatCommand: Command = {
     }
     return withAgent(invocation, "Error reporting", async (client) => {
       const check = textFlag(flags, "check") || undefined;
-      await client.services.heartbeat({ id, check, state, output: textFlag(flags, "output") });
+      const heartbeat = { id, check, state, output: textFlag(flags, "output") };
+      await client.services.heartbeat(heartbeat, { onWarning: (text) => warn(terminal, [text]) });
       return 0;
     });
   }),

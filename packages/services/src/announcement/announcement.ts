@@ -22,7 +22,7 @@ import { documentTag, reasonTagName, withheldTag } from "./state-tags.ts";
 /** Source: Serf specification §8.1. */
 export const TAG_BYTES_LIMIT = 512;
 /** The length of a drain's reason for which room is kept. */
-const REASON_BYTES = 31;
+export const REASON_BYTES = 31;
 
 /** What a member has to announce. */
 export interface AnnouncementInput {

@@ -11,6 +11,7 @@ import { wordOf } from "../instance/instance-names.ts";
 import { removalMs } from "./check-status.ts";
 import { hidingWarnings, readConfigured, readRegistered } from "./declared.ts";
 import { withDrain, withoutDrain, withoutDueDrains } from "./drains.ts";
+import { withoutDrainTags } from "./kept-drains.ts";
 import { requireTagRoom } from "./limits.ts";
 import type {
   AcceptedChange,
@@ -30,6 +31,7 @@ import {
 import type { Now } from "./now.ts";
 import { discardWarnings, tagsAfterReload } from "./other-tags.ts";
 import {
+  returnWarnings,
   withoutCheck,
   withoutInstance,
   withoutRegistered,
@@ -97,8 +99,10 @@ function stepOf(before: MemberState, change: MemberChange, given: Circumstances)
       const [state, added] = [checked(withRegistered(before, read, change)), read.instances];
       return { state, added, warnings: hidingWarnings(before.configured, added) };
     }
-    case "deregister":
-      return { state: checked(withoutInstance(before, change.id)) };
+    case "deregister": {
+      const state = checked(withoutInstance(before, change.id));
+      return { state, warnings: returnWarnings(before, state) };
+    }
     case "deregister-check":
       return { state: checked(withoutCheck(before, change.id)) };
     case "drain":
@@ -128,10 +132,14 @@ function reloaded(
   try {
     state = checked(draft);
   } catch (error) {
-    const { length } = before.registered;
-    if (length === 0 || !(error instanceof RangeError)) throw error;
+    if (!(error instanceof RangeError)) throw error;
     // The operator sees only the configuration, which may be within the limits by itself.
-    const note = `That counts ${length} registered instances: 'serf services' lists them`;
+    const { length } = before.registered;
+    const undrained = { ...draft, otherTags: withoutDrainTags(otherTags) };
+    const note = isAccepted(() => checked(undrained))
+      ? "That counts the member's drains: end them, or drain again with a shorter reason"
+      : length > 0 && `That counts ${length} registered instances: 'serf services' lists them`;
+    if (note === false) throw error;
     throw new RangeError(`${error.message}. ${note}`, { cause: error });
   }
   const warnings = discardWarnings(before, otherTags);
@@ -139,6 +147,16 @@ function reloaded(
     (text): MemberNote => ({ topic: "setup", level: "WARN", text }),
   );
   return { state, warnings, notes };
+}
+
+function isAccepted(change: () => MemberState): boolean {
+  try {
+    change();
+    return true;
+  } catch (error) {
+    if (error instanceof RangeError) return false;
+    throw error;
+  }
 }
 
 function aged(before: MemberState, given: Circumstances): Step {

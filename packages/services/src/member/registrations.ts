@@ -7,7 +7,7 @@ import {
 import { type LoneCheck, loneCheck } from "../definitions/lone-check.ts";
 import { findById, wordOf } from "../instance/instance-names.ts";
 import { declaredInstances, merged, replacement } from "./declared.ts";
-import { notFound } from "./drain-targets.ts";
+import { drainOf, notFound, targetFlag } from "./drain-targets.ts";
 import { checksOf, fieldsOf, findInstance, type MemberState } from "./member-state.ts";
 import { ServiceError } from "./service-calls.ts";
 
@@ -51,6 +51,18 @@ export function withoutInstance(state: MemberState, id: string): MemberState {
   if (state.registered.includes(found)) return withoutRegistered(state, found);
   const advice = "remove it there and reload, or drain it";
   throw new RangeError(`${wordOf(id)} is in the agent's configuration: ${advice}`);
+}
+
+/** One text for each configured instance that has got its place back. A drain of its id goes on. */
+export function returnWarnings(before: MemberState, after: MemberState): string[] {
+  const shown = new Set(before.instances.map(({ definition }) => definition));
+  return after.instances
+    .filter(({ definition }) => !shown.has(definition))
+    .map(({ definition: { fields } }) => {
+      const drain = drainOf(fields, after.drains);
+      const rest = drain && `, and it is drained: 'serf drain -off${targetFlag(drain)}' ends that`;
+      return `the configured ${wordOf(fields.id)} is back${rest ?? ""}.`;
+    });
 }
 
 /** The state without all that was registered for this instance. */

@@ -110,11 +110,17 @@ export interface ServiceCalls {
     entries: readonly ServiceInput[],
     options?: RegisterOptions,
   ): Promise<Warned & { readonly ids: readonly string[] }>;
-  /** Removes an instance that was registered. */
-  deregister(id: string): Promise<void>;
+  /** Removes an instance that was registered. `onWarning` gets what other calls return as `warnings`. */
+  deregister(id: string, options?: { readonly onWarning?: (text: string) => void }): Promise<void>;
   /** Removes a check that was registered. Only calls that a program has made itself may lack this. */
-  deregisterCheck?(id: string): Promise<void>;
-  heartbeat(heartbeat: Heartbeat): Promise<void>;
+  deregisterCheck?(
+    id: string,
+    options?: { readonly onWarning?: (text: string) => void },
+  ): Promise<void>;
+  heartbeat(
+    heartbeat: Heartbeat,
+    options?: { readonly onWarning?: (text: string) => void },
+  ): Promise<void>;
   /** Resolves when the cluster has been told. */
   drain(request?: DrainRequest): Promise<Warned>;
   /** Ends the drain that was started with the same target, if there is one. */
@@ -128,8 +134,12 @@ export interface ServiceCalls {
 }
 
 /** As `services.deregisterCheck`. @throws {ServiceError} `unsupported` if these calls lack it. */
-export async function deregisterCheck(services: ServiceCalls, id: string): Promise<void> {
-  if (services.deregisterCheck !== undefined) return services.deregisterCheck(id);
+export async function deregisterCheck(
+  services: ServiceCalls,
+  id: string,
+  options?: Parameters<ServiceCalls["deregister"]>[1],
+): Promise<void> {
+  if (services.deregisterCheck !== undefined) return services.deregisterCheck(id, options);
   throw new ServiceError("unsupported", "this agent cannot remove a single check");
 }
 
@@ -139,9 +149,9 @@ export function forwardedCalls(
 ): ServiceCalls {
   return {
     register: (entries, options) => run((services) => services.register(entries, options)),
-    deregisterCheck: (id) => run((services) => deregisterCheck(services, id)),
-    deregister: (id) => run((services) => services.deregister(id)),
-    heartbeat: (heartbeat) => run((services) => services.heartbeat(heartbeat)),
+    deregisterCheck: (id, options) => run((services) => deregisterCheck(services, id, options)),
+    deregister: (id, options) => run((services) => services.deregister(id, options)),
+    heartbeat: (heartbeat, options) => run((services) => services.heartbeat(heartbeat, options)),
     drain: (request) => run((services) => services.drain(request)),
     endDrain: (target) => run((services) => services.endDrain(target)),
     list: () => run((services) => services.list()),

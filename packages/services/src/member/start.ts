@@ -10,8 +10,9 @@ import {
   tagsWhere,
 } from "../instance/service-tags.ts";
 import { hidingWarnings, readConfigured, readRegistered, refuseScripts } from "./declared.ts";
+import { type KeptDrains, shorterForms, withoutDrainTags } from "./kept-drains.ts";
 import { requireTagRoom } from "./limits.ts";
-import type { MemberStart } from "./member-change.ts";
+import type { AcceptedChange, MemberStart } from "./member-change.ts";
 import type { MemberState } from "./member-state.ts";
 import type { MemberNote } from "./notes.ts";
 import { keptTags } from "./other-tags.ts";
@@ -20,7 +21,7 @@ import { type Circumstances, settle } from "./settle.ts";
 
 /**
  * A saved entry that is refused is skipped with an error in the notes. The operator could not
- * deregister it from an agent that is down.
+ * deregister it from an agent that is down. Saved drains are shortened before it comes to that.
  *
  * @throws for a fault of the configuration.
  */
@@ -28,15 +29,11 @@ export function started(
   empty: MemberState,
   start: MemberStart,
   given: Circumstances,
-): { readonly state: MemberState; readonly notes: readonly MemberNote[] } {
+): Omit<AcceptedChange, "added"> {
   const { tags = {}, services, saved = NOTHING_SAVED } = start;
-  const draft = {
-    ...empty,
-    configuredTags: tags,
-    ...readConfigured(services),
-    otherTags: { ...tags, ...(start.keptTags ?? drainTags(saved)) },
-    drains: saved.drains,
-  };
+  const draft = { ...empty, configuredTags: tags, ...readConfigured(services) };
+  const whole = { tags: start.keptTags ?? drainTags(saved), drains: saved.drains, warnings: [] };
+  const shorter = shorterForms(whole);
   const notes: MemberNote[] = [];
   // In the first files a report names only its check. That of a skipped entry must count for no other.
   const skippedChecks = new Set<string>();
@@ -46,17 +43,21 @@ export function started(
         each.check === check &&
         (each.id === undefined ? !skippedChecks.has(check) : each.id === id),
     );
-  const having = ({ instances: registered, loneChecks }: Declarations): MemberState => {
+  const having = (
+    { instances: registered, loneChecks }: Declarations,
+    kept: KeptDrains = shorter.at(-1) ?? whole,
+  ): MemberState => {
     const heirs = saved.heirs.filter((id) => registered.some(({ fields }) => fields.id === id));
-    const added = { registered, registeredChecks: loneChecks, heirs };
-    return settle(empty, { ...draft, ...added }, { ...given, savedReport });
+    const added = { registered, registeredChecks: loneChecks, heirs, drains: kept.drains };
+    const otherTags = { ...tags, ...kept.tags };
+    return settle(empty, { ...draft, ...added, otherTags }, { ...given, savedReport });
   };
   const skip = (what: string, error: unknown): void => {
     if (!isRefusal(error)) throw error;
     const text = `The registered ${what} is skipped: ${error.message.replaceAll("\n", " ")}`;
     notes.push({ topic: "setup", level: "ERR", text });
   };
-  const oneByOne = (): MemberState => {
+  const oneByOne = (): Declarations => {
     let state = having({ instances: [], loneChecks: [] });
     for (const entry of saved.registered) {
       let read: Declarations["instances"] = [];
@@ -76,20 +77,44 @@ export function started(
         skip("check", error);
       }
     }
-    return having({ instances: state.registered, loneChecks: state.registeredChecks });
+    return { instances: state.registered, loneChecks: state.registeredChecks };
   };
-  let state: MemberState;
+  let declared: Declarations;
   try {
     const instances = uniqueIds(saved.registered.flatMap(readSavedInstance));
-    state = having({ instances, loneChecks: saved.checks.map(readSavedCheck) });
+    declared = { instances, loneChecks: saved.checks.map(readSavedCheck) };
+    having(declared);
   } catch (error) {
     if (!isRefusal(error)) throw error;
-    state = oneByOne();
+    declared = oneByOne();
   }
-  for (const text of hidingWarnings(state.configured, state.registered)) {
+  const { state, warnings } = longestForm(whole, shorter, (kept) => having(declared, kept));
+  for (const text of [...warnings, ...hidingWarnings(state.configured, state.registered)]) {
     notes.push({ topic: "setup", level: "WARN", text });
   }
-  return { state, notes };
+  return { state, notes, warnings };
+}
+
+/** @throws {RangeError} if not even the shortest drain fits. Only a member without instances keeps no room for one. */
+function longestForm(
+  whole: KeptDrains,
+  shorter: readonly KeptDrains[],
+  stateWith: (kept: KeptDrains) => MemberState,
+): Pick<AcceptedChange, "state" | "warnings"> {
+  if (shorter.length === 0) return { state: stateWith(whole), warnings: [] };
+  for (const kept of [whole, ...shorter]) {
+    try {
+      const state = stateWith(kept);
+      requireTagRoom(state);
+      return { state, warnings: kept.warnings };
+    } catch (error) {
+      if (!(error instanceof RangeError)) throw error;
+    }
+  }
+  requireTagRoom(stateWith({ ...whole, tags: withoutDrainTags(whole.tags) }));
+  throw new RangeError(
+    "This member was drained before its restart, and its tags leave no room for that drain. Use fewer or shorter tags",
+  );
 }
 
 /**

@@ -126,6 +126,52 @@ describe("a deploy", () => {
   });
 });
 
+describe("a saved drain", () => {
+  const config = (tagBytes: number, services: readonly string[] = ["web:80"]) => ({
+    services,
+    tags: { long: "x".repeat(tagBytes) },
+  });
+  const warnings = (member: TestMember) => member.log.filter((line) => line.includes("too little"));
+
+  it.each([
+    [200, "é".repeat(100), []],
+    [330, "é".repeat(15), [expect.stringMatching(/^WARN .* cut to 31 bytes/)]],
+  ])("beside a tag of %i bytes keeps its times, and every instance", (bytes, reason, logged) => {
+    const member = new TestMember({ services: [] });
+    member.apply(register({ name: "web", port: 80 }));
+    member.apply({ kind: "drain", reason: "é".repeat(100), forMs: 60_000, account: "ops" });
+    const [drain] = member.state.drains;
+
+    member.restart(undefined, config(bytes, []));
+
+    expect([member.states, member.state.tags["serf.drain"]]).toEqual(["web passing", reason]);
+    expect([member.state.drains, warnings(member)]).toEqual([[{ ...drain, reason }], logged]);
+  });
+
+  it.each([
+    [350, ["serf.drain.a", "serf.drain.b", "serf.drain.c", "serf.drain.d"], "left out"],
+    [415, ["serf.drain"], "the whole member"],
+  ])("among several still stops its traffic beside a tag of %i bytes", (bytes, tags, text) => {
+    const names = ["a", "b", "c", "d"];
+    const services = names.map((name) => `${name}:80`);
+    const member = new TestMember({ services });
+    for (const service of names) member.apply({ kind: "drain", service, reason: "r".repeat(40) });
+
+    member.restart(undefined, config(bytes, services));
+
+    expect(Object.keys(member.state.tags).filter((tag) => tag.includes("drain"))).toEqual(tags);
+    expect(warnings(member)).toEqual([expect.stringContaining(text)]);
+  });
+
+  it("is named where no form of it fits, and by a reload that it blocks", () => {
+    const member = new TestMember({ services: [] });
+    member.apply({ kind: "drain", reason: "r".repeat(200) });
+
+    expect(member.attempt({ kind: "reload", ...config(330) })).toContain("the member's drains");
+    expect(() => member.restart(undefined, config(500, []))).toThrow("no room for that drain");
+  });
+});
+
 describe("a start", () => {
   it("skips a saved entry that is refused, and gives its report to no other check", () => {
     const member = new TestMember({ services: [] });

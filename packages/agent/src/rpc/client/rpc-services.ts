@@ -33,13 +33,14 @@ export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls 
       };
       return need("Registering", send("register", body));
     },
-    async deregister(id) {
-      await need("Deregistering", send("deregister", { ID: textOf("id", id) }));
-    },
-    async deregisterCheck(id) {
-      await need("Removing a check", send("deregister-check", { ID: textOf("id", id) }));
-    },
-    async heartbeat(heartbeat) {
+    deregister: async (id, options) =>
+      passOn(await need("Deregistering", send("deregister", { ID: textOf("id", id) })), options),
+    deregisterCheck: async (id, options) =>
+      passOn(
+        await need("Removing a check", send("deregister-check", { ID: textOf("id", id) })),
+        options,
+      ),
+    async heartbeat(heartbeat, options) {
       checkNames("heartbeat", heartbeat, ["id", "check", "state", "output"]);
       const body = {
         ID: textOf("id", heartbeat.id ?? ""),
@@ -47,7 +48,7 @@ export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls 
         State: textOf("state", heartbeat.state ?? ""),
         Output: textOf("output", heartbeat.output ?? ""),
       };
-      await need("A heartbeat", send("heartbeat", body));
+      passOn(await need("A heartbeat", send("heartbeat", body)), options);
     },
     async drain(request = {}) {
       checkNames("request", request, ["service", "id", "reason", "forMs", "account"]);
@@ -68,6 +69,13 @@ export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls 
     },
     list: () => need("The list of an agent's checks", send("instances", null)),
   };
+}
+
+function passOn(
+  { warnings = [] }: { readonly warnings?: readonly string[] },
+  options: Parameters<ServiceCalls["deregister"]>[1],
+): void {
+  for (const text of warnings) options?.onWarning?.(text);
 }
 
 /** On the wire an empty text means absent, so an empty variable would name the whole member. */

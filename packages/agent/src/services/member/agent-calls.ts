@@ -17,6 +17,7 @@ import { instancesInTags, restartWarnings } from "../../rpc/client/tag-drains.ts
 import type { AgentServices } from "./agent-services.ts";
 import { now } from "./member-driver.ts";
 import { RefusedChange } from "./refused-change.ts";
+import type { Stored } from "./service-store.ts";
 
 /**
  * A registration waits only this long for the first results. The program that registers may not
@@ -26,7 +27,8 @@ const REGISTER_WAIT_MS = 1_000;
 const FORGOTTEN =
   "a restart of the agent will forget this. To keep it, the agent needs a -snapshot or " +
   "-tags-file in a folder that it can write.";
-const ENDLESS = "after a restart of the agent the drain will not end by itself: see its log.";
+const UNDONE = "a restart of the agent will undo this";
+const ENDLESS = "after a restart of the agent the drain will not end by itself";
 
 /** The calls for the services of one agent. */
 export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls {
@@ -40,6 +42,14 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
       ask,
     );
   };
+  const remove =
+    (kind: "deregister" | "deregister-check"): ServiceCalls["deregister"] =>
+    (id, options) =>
+      refusing(async () => {
+        const { warnings } = await own.declare({ kind, id }, REGISTER_WAIT_MS);
+        const { instancesFault } = await own.save();
+        for (const text of [...warnings, ...unwritten(instancesFault)]) options?.onWarning?.(text);
+      });
   return {
     register: (entries, { replacesChecks } = {}) =>
       refusing(async () => {
@@ -49,23 +59,16 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
           REGISTER_WAIT_MS,
         );
         const { definitionWarnings } = await import("../../services-internal.ts");
-        const lost = (await own.save()).hasInstances ? [] : [FORGOTTEN];
+        const { hasFiles, instancesFault } = await own.save();
+        const lost = hasFiles ? unwritten(instancesFault) : [FORGOTTEN];
         return {
           ids: added.map(({ fields }) => fields.id),
           warnings: [...added.flatMap(definitionWarnings), ...warnings, ...lost],
         };
       }),
-    deregister: (id) =>
-      refusing(async () => {
-        await own.declare({ kind: "deregister", id }, REGISTER_WAIT_MS);
-        await own.save();
-      }),
-    deregisterCheck: (id) =>
-      refusing(async () => {
-        await own.declare({ kind: "deregister-check", id }, REGISTER_WAIT_MS);
-        await own.save();
-      }),
-    heartbeat: (heartbeat) =>
+    deregister: remove("deregister"),
+    deregisterCheck: remove("deregister-check"),
+    heartbeat: (heartbeat, options) =>
       refusing(async () => {
         const before = own.state;
         const { state } = own.apply({ ...heartbeat, kind: "heartbeat" });
@@ -74,17 +77,20 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
         );
         if (!hasChanged && state.tags === before.tags) return;
         own.announceWaiting();
-        await own.save();
+        for (const text of unwritten((await own.save()).instancesFault)) options?.onWarning?.(text);
       }),
     drain: (request = {}) =>
       refusing(async () => {
         const change = { ...request, kind: "drain", elsewhere: await elsewhere(request) } as const;
         const before = own.state;
         const drain = own.apply(change).state.drains.find((each) => !before.drains.includes(each));
-        const [{ hasTags, hasInstances }] = await Promise.all([own.save(), own.announce()]);
-        if (!(drain?.id === undefined ? hasTags : hasInstances))
-          return { warnings: restartWarnings("false") };
-        return { warnings: hasInstances || request.forMs === undefined ? [] : [ENDLESS] };
+        const [stored] = await Promise.all([own.save(), own.announce()]);
+        if (!stored.hasFiles) return { warnings: restartWarnings("false") };
+        const fault = faultOf(drain, stored);
+        const isEndless = fault === undefined && request.forMs !== undefined;
+        return {
+          warnings: isEndless ? unwritten(stored.instancesFault, ENDLESS) : unwritten(fault),
+        };
       }),
     endDrain: (target = {}) =>
       refusing(async () => {
@@ -95,8 +101,14 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
         } as const;
         const before = own.state;
         const { state, warnings } = own.apply(change);
-        await Promise.all([own.save(), own.announce()]);
-        return { hasEnded: state.drains.length < before.drains.length, warnings };
+        const ended = before.drains.find((each) => !state.drains.includes(each));
+        const [stored] = await Promise.all([own.save(), own.announce()]);
+        // A script that repeats the call must not conclude that all is well.
+        const lost = unwritten(faultOf(ended ?? target, stored));
+        return {
+          hasEnded: state.drains.length < before.drains.length,
+          warnings: [...warnings, ...lost],
+        };
       }),
     async list() {
       // Its caller may compare the list with the member's tags.
@@ -109,6 +121,15 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
       };
     },
   };
+}
+
+/** That of the file which decides whether a start has this drain. */
+function faultOf(drain: DrainTarget | undefined, stored: Stored): string | undefined {
+  return drain?.id === undefined ? stored.tagsFault : stored.instancesFault;
+}
+
+function unwritten(fault: string | undefined, result = UNDONE): readonly string[] {
+  return fault === undefined ? [] : [`${fault}. It keeps trying. Until then, ${result}.`];
 }
 
 /** The change waits for its turn, and the caller may reuse its objects meanwhile. */

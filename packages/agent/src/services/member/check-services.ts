@@ -24,18 +24,26 @@ export async function serviceWarnings(
 /** @internal For `serf validate`: what a start would leave out of the files that the agent has saved. */
 export async function savedFileWarnings(config: ServicesConfig): Promise<readonly string[]> {
   // `checkServices` names the faults.
-  const { damaged = [], notes = [] } = (await tryStart(config).catch(() => undefined)) ?? {};
+  const start = await tryStart(config).catch(() => undefined);
+  if (start === undefined) return [];
+  const { found, notes, warnings } = start;
+  const skipped = notes.flatMap(({ level, text }) => (level === "ERR" ? text : []));
   return [
-    ...damaged.map(({ path, fault }) => `${path} is damaged (${fault}): a start sets it aside`),
-    ...notes.flatMap(({ level, text }) => (level === "ERR" ? `At a start: ${text}` : [])),
+    ...found.damaged.map(
+      ({ path, fault }) => `${path} is damaged (${fault}): a start sets it aside`,
+    ),
+    ...found.warnings,
+    ...[...skipped, ...warnings].map((text) => `At a start: ${text}`),
   ];
 }
 
-async function tryStart(config: ServicesConfig): Promise<SavedFiles & AcceptedChange> {
+async function tryStart(
+  config: ServicesConfig,
+): Promise<AcceptedChange & { readonly found: SavedFiles }> {
   // A damaged tags file is no fault of the services, and has a check of its own.
   const file =
     config.tagsFile === "" ? undefined : await readTagsFile(config.tagsFile).catch(() => undefined);
   const found = await readSavedFiles(config, file?.tags ?? {});
   const empty = newMember({ protocol: config.protocol, keeps: found.keeps });
-  return { ...found, ...tried(empty, startOf(config, found)) };
+  return { found, ...tried(empty, startOf(config, found)) };
 }

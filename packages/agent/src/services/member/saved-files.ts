@@ -2,25 +2,29 @@
  * Finds and reads the files in which an agent keeps its services across a restart.
  *
  * - `SNAPSHOT.instances`, or else `TAGSFILE.instances`, has what `SavedServices` describes.
- * - `SNAPSHOT.drain` has the drains of an agent without a tags file, in the format of a tags file.
+ * - `SNAPSHOT.drain` has the drains that are tags, and so has the tags file: see `drain-file.ts`.
  *
  * Each exists only while it has something to keep.
  */
-import { readFileSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import type { Tags } from "@x/serf";
 import { errnoText, JsonError, refuseSpecialFile } from "@x/serf/node/internal";
 import {
-  isDrainTag,
   type MemberSettings,
   type MemberStart,
   NOTHING_SAVED,
   readSaved,
   type SavedServices,
-  tagsWhere,
 } from "@x/services/internal";
 import { decodeText } from "@x/swim/internal";
 import type { CompleteAgentConfig } from "../../config/agent-config.ts";
-import { parseTags, TagsFileError } from "../../state/tags-file.ts";
+import {
+  type DrainFile,
+  NO_DRAIN_FILE,
+  parseDrainFile,
+  withSavedDrains,
+} from "../../state/drain-file.ts";
+import { TagsFileError } from "../../state/tags-file.ts";
 
 /** The settings that decide an agent's services. */
 export type ServicesConfig = Pick<
@@ -39,11 +43,15 @@ export interface SavedFiles {
   readonly keeps: NonNullable<MemberSettings["keeps"]>;
   /** `undefined` if the agent has no place for the file. */
   readonly instancesPath: string | undefined;
-  /** The tags file or the drain file. */
   readonly tagsPath: string | undefined;
+  readonly drainPath: string | undefined;
   readonly saved: SavedServices;
-  /** `undefined` for a damaged drain file. The other file knows the drains too. */
+  readonly fileTags: Tags;
+  readonly drainFile: DrainFile;
+  /** `undefined` if only a damaged drain file had them. `saved` knows the drains too. */
   readonly keptTags: Tags | undefined;
+  /** Of files that a start does not read. */
+  readonly warnings: readonly string[];
   readonly damaged: readonly DamagedFile[];
 }
 
@@ -89,12 +97,26 @@ export async function readSavedFiles(config: ServicesConfig, fileTags: Tags): Pr
   const instancesPath = beside && `${beside}.instances`;
   const saved =
     (instancesPath && (await read(instancesPath, readSaved, NOTHING_SAVED))) || NOTHING_SAVED;
-  const found = { instancesPath, saved, damaged };
-  if (tagsFile !== "") return { ...found, keeps: "tags", tagsPath: tagsFile, keptTags: fileTags };
-  if (!hasSnapshot) return { ...found, keeps: "nothing", tagsPath: undefined, keptTags: {} };
-  const tagsPath = `${snapshotPath}.drain`;
-  const keptTags = await read(tagsPath, (text) => tagsWhere(parseTags(text), isDrainTag), {});
-  return { ...found, keeps: "drains", tagsPath, keptTags };
+  const drainPath = hasSnapshot ? `${snapshotPath}.drain` : undefined;
+  const readable =
+    drainPath === undefined ? NO_DRAIN_FILE : await read(drainPath, parseDrainFile, NO_DRAIN_FILE);
+  const drainFile = readable ?? NO_DRAIN_FILE;
+  const warnings = hasSnapshot && tagsFile !== "" ? unreadWarnings(config) : [];
+  const found = { instancesPath, drainPath, saved, fileTags, drainFile, damaged, warnings };
+  if (tagsFile !== "") {
+    const keptTags = withSavedDrains(fileTags, tagsFile, drainFile);
+    return { ...found, keeps: "tags", tagsPath: tagsFile, keptTags };
+  }
+  const keeps = hasSnapshot ? "drains" : "nothing";
+  return { ...found, keeps, tagsPath: undefined, keptTags: readable?.drains };
+}
+
+/** The file from before the agent had a snapshot may be of any age, so only its operator can judge it. */
+function unreadWarnings({ snapshotPath, tagsFile }: ServicesConfig): readonly string[] {
+  const [old, used] = [`${tagsFile}.instances`, `${snapshotPath}.instances`];
+  if (!existsSync(old)) return [];
+  const advice = `To get its instances and their drains back, rename it to ${used} while the agent is stopped. Otherwise delete it`;
+  return [`${old} is not read, since the agent has a snapshot. ${advice}`];
 }
 
 /** The start of an agent with this configuration and these files. */

@@ -3,8 +3,9 @@ import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import type { Tags } from "@x/serf";
 import { errnoText } from "@x/serf/node/internal";
-import { keptTags, type MemberState, savedText } from "@x/services/internal";
+import { isDrainTag, keptTags, type MemberState, savedText, tagsWhere } from "@x/services/internal";
 import type { WriteLine } from "../../log/line-limit.ts";
+import { drainFileText } from "../../state/drain-file.ts";
 import { KeptFile } from "../../state/kept-file.ts";
 import { tagsText } from "../../state/tags-file.ts";
 import { ASIDE_ENDING, fileFaultStats } from "../file-faults.ts";
@@ -12,10 +13,12 @@ import type { SavedFiles } from "./saved-files.ts";
 
 /** Whether a restart finds the present state. */
 export interface Stored {
-  /** The drains of the member and of names. */
-  readonly hasTags: boolean;
-  /** Registered instances, reports, and all else about drains. */
-  readonly hasInstances: boolean;
+  /** Without files it finds nothing. */
+  readonly hasFiles: boolean;
+  /** Why it does not find the drains of the member and of names. */
+  readonly tagsFault: string | undefined;
+  /** The same for registered instances, reports, and all else about drains. */
+  readonly instancesFault: string | undefined;
 }
 
 /** The files of one agent. It writes nothing before the first `save`. */
@@ -23,6 +26,7 @@ export class ServiceStore {
   readonly #found: SavedFiles;
   readonly #log: WriteLine;
   readonly #tags: KeptFile | undefined;
+  readonly #drains: KeptFile | undefined;
   readonly #instances: KeptFile | undefined;
 
   constructor(found: SavedFiles, state: () => MemberState, log: WriteLine) {
@@ -40,8 +44,14 @@ export class ServiceStore {
       };
       return path === undefined ? undefined : new KeptFile({ path, written, content, onFault });
     };
-    this.#tags = kept(found.tagsPath, this.#textOf(found.keptTags ?? {}), () =>
-      this.#textOf(keptTags(state())),
+    const { tagsPath, drainFile } = found;
+    this.#tags = kept(tagsPath, tagsText(found.fileTags), () => tagsText(keptTags(state())));
+    this.#drains = kept(found.drainPath, drainFileText(drainFile), () =>
+      drainFileText({
+        drains: tagsWhere(keptTags(state()), isDrainTag),
+        tagsPath: tagsPath ?? drainFile.tagsPath,
+        isCopy: this.#tags !== undefined && this.#tags.fault === undefined,
+      }),
     );
     this.#instances = kept(found.instancesPath, savedText(found.saved), () =>
       savedText(state().saved),
@@ -50,12 +60,13 @@ export class ServiceStore {
 
   /** Whether a restart finds the drains that are tags, as far as it is known now. */
   get keepsTags(): boolean {
-    return this.#tags !== undefined && this.#tags.fault === undefined;
+    const { hasFiles, tagsFault } = this.#stored;
+    return hasFiles && tagsFault === undefined;
   }
 
   /** For the statistics, in which the doctor finds them. */
   get faults(): Tags {
-    const files = [this.#tags ?? [], this.#instances ?? []].flat();
+    const files = [this.#tags ?? [], this.#drains ?? [], this.#instances ?? []].flat();
     return fileFaultStats({
       unwritten: files.flatMap(({ path, fault }) => (fault === undefined ? [] : { path, fault })),
       setAside: files.map(({ path }) => path + ASIDE_ENDING).filter((path) => existsSync(path)),
@@ -75,7 +86,8 @@ export class ServiceStore {
       );
       this.#log("ERR", `${path} ${what}. ${result}`);
     };
-    const { damaged, instancesPath } = this.#found;
+    const { damaged, instancesPath, warnings } = this.#found;
+    for (const text of warnings) this.#log("WARN", text);
     for (const { path, fault } of damaged) {
       await move(path, `is damaged (${fault}), so the agent starts without it`, rename);
     }
@@ -89,8 +101,7 @@ export class ServiceStore {
    * @throws the reference's text. The file still has the old tags then.
    */
   async writeTagsAhead(state: MemberState): Promise<void> {
-    if (this.#found.keeps !== "tags") return;
-    await this.#tags?.writeAhead(this.#textOf(keptTags(state))).catch((error: unknown) => {
+    await this.#tags?.writeAhead(tagsText(keptTags(state))).catch((error: unknown) => {
       const text = `Failed to write tags file: open ${this.#found.tagsPath}: ${errnoText(error)}`;
       throw new Error(text, { cause: error });
     });
@@ -98,19 +109,27 @@ export class ServiceStore {
 
   /** Never rejects: a machine with a full or broken disk must still announce and drain its services. */
   async save(): Promise<Stored> {
-    const [hasTags = false, hasInstances = false] = await Promise.all([
-      this.#tags?.save(),
-      this.#instances?.save(),
-    ]);
-    return { hasTags, hasInstances };
+    // The drain file says whether the tags file is written.
+    const saveTags = async (): Promise<void> => {
+      await this.#tags?.save();
+      await this.#drains?.save();
+    };
+    await Promise.all([saveTags(), this.#instances?.save()]);
+    return this.#stored;
   }
 
   async close(): Promise<void> {
-    await Promise.all([this.#tags?.close(), this.#instances?.close()]);
+    await this.#tags?.close();
+    await Promise.all([this.#drains?.close(), this.#instances?.close()]);
   }
 
-  #textOf(tags: Tags): string | undefined {
-    const isNeeded = this.#found.keeps === "tags" || Object.keys(tags).length > 0;
-    return isNeeded ? tagsText(tags) : undefined;
+  get #stored(): Stored {
+    const faultOf = (file: KeptFile | undefined): string | undefined =>
+      file?.fault && `the agent cannot write ${file.path}: ${file.fault}`;
+    return {
+      hasFiles: this.#found.keeps !== "nothing",
+      tagsFault: faultOf(this.#tags) ?? faultOf(this.#drains),
+      instancesFault: faultOf(this.#instances),
+    };
   }
 }

@@ -36,16 +36,18 @@ function call(services: ServiceCalls, { command, body }: ServiceRequest): Promis
     case "register":
       return services.register(entriesOf(body.Json), { replacesChecks: body.ReplaceChecks });
     case "deregister":
-      return services.deregister(body.ID);
+      return warned((options) => services.deregister(body.ID, options));
     case "deregister-check":
-      return deregisterCheck(services, body.ID);
-    case "heartbeat":
-      return services.heartbeat({
+      return warned((options) => deregisterCheck(services, body.ID, options));
+    case "heartbeat": {
+      const heartbeat = {
         id: body.ID || undefined,
         check: body.Check || undefined,
         state: (body.State as CheckState | "") || undefined,
         output: body.Output,
-      });
+      };
+      return warned((options) => services.heartbeat(heartbeat, options));
+    }
     case "drain":
       return services.drain({
         service: body.Service || undefined,
@@ -59,6 +61,15 @@ function call(services: ServiceCalls, { command, body }: ServiceRequest): Promis
     case "instances":
       return services.list();
   }
+}
+
+/** The result of a call that has none of its own. Earlier clients skip it. */
+async function warned(
+  run: (options: { readonly onWarning: (text: string) => void }) => Promise<void>,
+): Promise<object> {
+  const warnings: string[] = [];
+  await run({ onWarning: (text) => warnings.push(text) });
+  return warnings.length === 0 ? {} : { warnings };
 }
 
 function entriesOf(json: string): readonly ServiceInput[] {
