@@ -8,15 +8,14 @@ import type { SwimDelegate } from "./swim-delegate.ts";
 import type { SwimOptions } from "./swim-options.ts";
 import { TimerTable } from "./core/timer-table.ts";
 import {
-  addressBytes,
-  canonicalAddress,
   defaultWireLimits,
-  encodeName,
   type Aead,
   type Crc32,
   type PacketSettings,
   type SourceFields,
 } from "./wire/index.ts";
+import { addressBytes, canonicalAddress } from "./wire/ip.ts";
+import { encodeName } from "./wire/utf8.ts";
 
 /** What a core needs from outside besides time and bytes. */
 export interface SwimEnvironment {

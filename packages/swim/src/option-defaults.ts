@@ -3,7 +3,8 @@ import { argumentKinds, checkOptions } from "./core/arguments.ts";
 import { hasControlCharacter, META_LIMIT_BYTES } from "./member-limits.ts";
 import { NetworkList } from "./network-list.ts";
 import type { SwimOptions, SwimOptionsInput, SwimProfile } from "./swim-options.ts";
-import { addressBytes, encodeName, isMemberAddress } from "./wire/index.ts";
+import { addressBytes, isMemberAddress } from "./wire/ip.ts";
+import { encodeName } from "./wire/utf8.ts";
 
 const PROFILES: readonly SwimProfile[] = ["lan", "wan", "local"];
 

@@ -30,7 +30,8 @@ import type { SwimDelegate } from "./swim-delegate.ts";
 import type { SwimEvent } from "./swim-event.ts";
 import type { SwimOptions } from "./swim-options.ts";
 import type { SwimReport } from "./swim-report.ts";
-import { compoundPartOverheadBytes, packetOverheadBytes } from "./wire/index.ts";
+import { compoundPartOverheadBytes } from "./wire/compound.ts";
+import { packetOverheadBytes } from "./wire/index.ts";
 
 /** One member of a cluster: SWIM with Lifeguard, without any I/O. */
 export class Swim implements ProtocolCore<SwimEvent, SwimReport> {

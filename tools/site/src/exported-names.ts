@@ -1,7 +1,7 @@
 /** Reads from the sources which names a package offers to programs. It relies on the formatter's layout. */
 import { readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { manifestOf, packageFolders, root } from "../../run/workspace.mjs";
+import { packageFolders, root } from "../../run/workspace.mjs";
 
 /** One name that a file exports. */
 export interface ExportedName {
@@ -46,7 +46,7 @@ const EXPORT_ALL = /^export \* from "([^"]+)"/gm;
 /** Every entry, also the internal ones. */
 const packages = packageFolders().flatMap((name: string): Library[] => {
   const folder = join(root, name);
-  const manifest = manifestOf(name) as Manifest;
+  const manifest = JSON.parse(readFileSync(join(folder, "package.json"), "utf8")) as Manifest;
   const entries = Object.entries(manifest.exports ?? {}).flatMap(([path, { "@x/source": file }]) =>
     file ? [{ specifier: manifest.name + path.slice(1), file: join(folder, file) }] : [],
   );

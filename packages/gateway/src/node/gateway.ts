@@ -5,9 +5,9 @@
  * starts sooner.
  */
 import type { Agent, AgentLog, CompleteAgentConfig, Metrics } from "@x/agent";
+import { checkHttpAccess } from "../http/server/http-server.ts";
 import {
   checkCertificateDates,
-  checkHttpAccess,
   type DnsServer,
   type HttpServerOptions,
   type ListenAddress,

@@ -11,7 +11,9 @@ import { LAST_INCARNATION } from "./incarnation.ts";
 import type { SwimOptions } from "../swim-options.ts";
 import type { ClaimRefusal } from "../swim-report.ts";
 import { hasControlCharacter, META_LIMIT_BYTES } from "../member-limits.ts";
-import { encodeName, isMemberAddress, type AliveMessage } from "../wire/index.ts";
+import type { AliveMessage } from "../wire/index.ts";
+import { isMemberAddress } from "../wire/ip.ts";
+import { encodeName } from "../wire/utf8.ts";
 
 const VERSION_COUNT = 6;
 

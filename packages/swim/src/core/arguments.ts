@@ -2,7 +2,7 @@
  * Checks the arguments that callers of this package give. In plain JavaScript no compiler finds their
  * mistakes. A wrong argument throws a `TypeError` with its name and value.
  */
-import { decodeName, encodeName } from "../wire/index.ts";
+import { decodeName, encodeName } from "../wire/utf8.ts";
 import { warnOfMisspelling } from "./unknown-option.ts";
 
 /** What a caller can send. Text is sent as UTF-8. */

@@ -19,13 +19,12 @@ import type { Endpoint } from "../endpoint.ts";
 import type { SwimReport } from "../swim-report.ts";
 import { TokenBucket } from "../core/token-bucket.ts";
 import {
-  addressText,
   encodeMessage,
-  isMemberAddress,
   type IndirectPingMessage,
   type PingMessage,
   type SourceFields,
 } from "../wire/index.ts";
+import { addressText, isMemberAddress } from "../wire/ip.ts";
 
 type WithheldReason = Extract<SwimReport, { kind: "answer-withheld" }>["reason"];
 

@@ -8,7 +8,8 @@
  */
 import type { Membership } from "../claims/membership.ts";
 import type { CoreContext } from "../core-context.ts";
-import { sameAddress, WireState, type PushPullNode } from "../wire/index.ts";
+import { WireState, type PushPullNode } from "../wire/index.ts";
+import { sameAddress } from "../wire/ip.ts";
 
 /** Announces this member again if another member's state has its address in the other form. */
 export function adoptAddressForm(

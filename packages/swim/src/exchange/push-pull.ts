@@ -27,7 +27,8 @@ import { Repair } from "./repair.ts";
 import { recordsToSend } from "./sent-records.ts";
 import { UnknownPingers } from "./unknown-pingers.ts";
 import { agreeOnVersions, type VersionAgreement } from "../claims/version-agreement.ts";
-import { addressBytes, type PushPullMessage, type StreamMessage } from "../wire/index.ts";
+import type { PushPullMessage, StreamMessage } from "../wire/index.ts";
+import { addressBytes } from "../wire/ip.ts";
 import type { MemberState } from "../member.ts";
 
 const WIRE_STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];

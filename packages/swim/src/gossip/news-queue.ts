@@ -14,7 +14,8 @@ import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 import type { CoreContext } from "../core-context.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { UserShare } from "./user-share.ts";
-import { compoundPartOverheadBytes, packetOverheadBytes } from "../wire/index.ts";
+import { compoundPartOverheadBytes } from "../wire/compound.ts";
+import { packetOverheadBytes } from "../wire/index.ts";
 
 /** Label, encryption and checksum in their largest forms. Source: wire specification §12. */
 const LARGEST_ENVELOPE_BYTES = 45 + 5 + 2 + compoundPartOverheadBytes;

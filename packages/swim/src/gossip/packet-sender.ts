@@ -6,7 +6,8 @@
 import type { CoreContext } from "../core-context.ts";
 import type { MemberRecord } from "../members/member-record.ts";
 import type { Endpoint } from "../endpoint.ts";
-import { maxCompoundParts, MessageType, sealPacket } from "../wire/index.ts";
+import { maxCompoundParts } from "../wire/compound.ts";
+import { MessageType, sealPacket } from "../wire/index.ts";
 import { packetMemory } from "../wire/packet-memory.ts";
 
 /** Members with this protocol version or later check checksums. Source: behaviour specification §12. */

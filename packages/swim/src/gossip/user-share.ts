@@ -5,7 +5,7 @@
  */
 import type { CoreContext } from "../core-context.ts";
 import { userMessage } from "./packet-sender.ts";
-import { compoundPartOverheadBytes } from "../wire/index.ts";
+import { compoundPartOverheadBytes } from "../wire/compound.ts";
 
 /** News of the layer above has one more byte, its type. Source: broadcast queue specification §6. */
 const PART_OVERHEAD_BYTES = compoundPartOverheadBytes + 1;

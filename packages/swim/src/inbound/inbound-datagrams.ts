@@ -16,13 +16,13 @@ import type { Dissemination } from "../gossip/dissemination.ts";
 import type { JudgedMessage } from "../gossip/spread-policy.ts";
 import type { NewsVerdict } from "../swim-delegate.ts";
 import {
-  addressBytes,
   MessageType,
   openPacket,
   type DatagramMessage,
   type PacketSink,
   type WireError,
 } from "../wire/index.ts";
+import { addressBytes } from "../wire/ip.ts";
 import {
   InboundQueue,
   type InboundDatagram,

@@ -10,7 +10,9 @@
  */
 import type { Member, MemberState, ProtocolVersions } from "../member.ts";
 import type { Endpoint } from "../endpoint.ts";
-import { addressText, decodeName, sameAddress, type PushPullNode } from "../wire/index.ts";
+import type { PushPullNode } from "../wire/index.ts";
+import { addressText, sameAddress } from "../wire/ip.ts";
+import { decodeName } from "../wire/utf8.ts";
 
 /** What a claim says about a member, besides name and incarnation. */
 export interface MemberDescription {
@@ -150,7 +152,7 @@ export interface NameKey {
   readonly name: string;
   /** An index into arrays. It is given to another name when no table holds this one any more. */
   readonly number: number;
-  /** @deprecated The pool does not use it. 0 to 2³² − 1, the same in all members of a cluster. */
+  /** Its place on the ring that spreads news: 0 to 2³² − 1, the same in all members of a cluster. */
   readonly hash: number;
 }
 

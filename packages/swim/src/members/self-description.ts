@@ -6,7 +6,8 @@
 import { MemberRecord, type MemberDescription } from "./member-record.ts";
 import type { Member, MemberState } from "../member.ts";
 import type { SwimOptions } from "../swim-options.ts";
-import { addressBytes, canonicalAddress, type AliveMessage } from "../wire/index.ts";
+import type { AliveMessage } from "../wire/index.ts";
+import { addressBytes, canonicalAddress } from "../wire/ip.ts";
 
 /** Protocols this implementation understands. Source: behaviour specification §12. */
 export const PROTOCOL_MIN = 1;

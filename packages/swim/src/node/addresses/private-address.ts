@@ -7,7 +7,7 @@ import { readFileSync } from "node:fs";
 import { BlockList, isIPv4 } from "node:net";
 import { networkInterfaces } from "node:os";
 import { isLinkLocal, isLoopback } from "../../address.ts";
-import { addressText } from "../../wire/index.ts";
+import { addressText } from "../../wire/ip.ts";
 
 /** One address of one interface of this machine. @internal */
 export interface InterfaceAddress {

@@ -1,7 +1,8 @@
 /** Says for each address of a join what became of it, in words that tell an operator what to check. */
 import type { Endpoint } from "../../endpoint.ts";
 import type { JoinFailure, JoinOutcome, JoinTarget } from "../../exchange/join.ts";
-import { addressBytes, addressText, type WireErrorCode } from "../../wire/index.ts";
+import type { WireErrorCode } from "../../wire/index.ts";
+import { addressBytes, addressText } from "../../wire/ip.ts";
 import { endpointText } from "../../address.ts";
 
 /** What happened at one address. */
