@@ -40,6 +40,26 @@ const switchboard: Switchboard = ((globalThis as { __stryker__?: Switchboard }).
  */
 const HIT_LIMIT_FACTOR = 20;
 const LEAST_HIT_LIMIT = 20_000;
+/**
+ * An endless loop need not contain the mutant: a test may wait for a timer that the mutant has lost. So all
+ * steps in mutated files count too. The clock would notice only after twice the time of all tests.
+ */
+const LEAST_STEP_LIMIT = 3_000_000;
+
+/** Counts the steps of one test, and stops it at the limit. @returns whether the limit was passed. */
+function limitSteps(limit: number): () => boolean {
+  let count = 0;
+  // Mutated code reads this field at each step.
+  Object.defineProperty(switchboard, "currentTestId", {
+    configurable: true,
+    get: () => {
+      count += 1;
+      if (count > limit) throw new Error(`more than ${limit} steps`);
+      return undefined;
+    },
+  });
+  return () => count > limit;
+}
 
 /** In Stryker's copy of the checkout: what the first run counted, for processes that come later. */
 const HITS_FILE = ".mutation-hits.json";
@@ -58,7 +78,11 @@ export class InProcessRunner implements TestRunner {
 
   async dryRun(): Promise<DryRunResult> {
     const tests: TestResult[] = [];
-    for (const claim of await this.#load()) tests.push(await this.#run(claim));
+    for (const claim of await this.#load()) {
+      switchboard.currentTestId = claim.id;
+      tests.push(await this.#run(claim));
+    }
+    switchboard.currentTestId = undefined;
     const { mutantCoverage } = switchboard;
     this.#hits = mutantCoverage?.perTest ?? {};
     writeFileSync(HITS_FILE, JSON.stringify(this.#hits));
@@ -90,6 +114,7 @@ export class InProcessRunner implements TestRunner {
       return await this.#firstFailure(asked, activeMutant.id);
     } finally {
       switchboard.activeMutant = undefined;
+      delete switchboard.currentTestId;
     }
   }
 
@@ -98,13 +123,17 @@ export class InProcessRunner implements TestRunner {
     let nrOfTests = 0;
     for (const claim of asked) {
       nrOfTests += 1;
-      const limit = LEAST_HIT_LIMIT + HIT_LIMIT_FACTOR * (this.#hits[claim.id]?.[mutant] ?? 0);
+      const hits = this.#hits[claim.id] ?? {};
+      const limit = LEAST_HIT_LIMIT + HIT_LIMIT_FACTOR * (hits[mutant] ?? 0);
+      const stepCount = Object.values(hits).reduce((sum, count) => sum + count, 0);
+      const isEndless = limitSteps(LEAST_STEP_LIMIT + HIT_LIMIT_FACTOR * stepCount);
       switchboard.hitCount = 0;
       switchboard.hitLimit = limit;
       const result = await this.#run(claim);
       if (switchboard.hitCount > limit) {
         return { status: MutantRunStatus.Timeout, reason: `met more than ${limit} times` };
       }
+      if (isEndless()) return { status: MutantRunStatus.Timeout, reason: "too many steps" };
       if (result.status === TestStatus.Failed) {
         const { failureMessage } = result;
         return { status: MutantRunStatus.Killed, killedBy: [claim.id], failureMessage, nrOfTests };
@@ -116,14 +145,12 @@ export class InProcessRunner implements TestRunner {
   async #run(claim: Claim): Promise<TestResult> {
     const { id, title, file } = claim;
     const startMs = performance.now();
-    switchboard.currentTestId = id;
     let failure: unknown;
     try {
       await claim.run();
     } catch (error) {
       failure = error ?? new Error("a test threw nothing");
     }
-    switchboard.currentTestId = undefined;
     const timeSpentMs = performance.now() - startMs;
     this.#costs.set(id, timeSpentMs);
     const base = { id, name: title, fileName: file, timeSpentMs };
