@@ -48,6 +48,47 @@ describe("LamportClock", () => {
     expect(clock.time).toBe(FREE_TIME + 1_000n * STEP_LIMIT + 1n);
   });
 
+  it("believes the last free time from every source", () => {
+    const times = (["message", "private", "state", "join"] as const).map((source) => {
+      const clock = new LamportClock();
+      return clock.witness(FREE_TIME, source) && clock.time;
+    });
+
+    expect(new Set(times)).toEqual(new Set([FREE_TIME + 1n]));
+  });
+
+  it("believes a state that is a step ahead, and none that is further", () => {
+    const clock = new LamportClock();
+
+    expect(clock.witness(FREE_TIME + STEP_LIMIT, "state")).toBe(true);
+    expect(clock.witness(FREE_TIME + STEP_LIMIT + 1n, "state")).toBe(false);
+  });
+
+  it("takes steps of at most 64 for a message that is not passed on", () => {
+    const clock = new LamportClock();
+    clock.restore(FREE_TIME);
+
+    expect(clock.witness(clock.time + 65n, "private")).toBe(false);
+    expect(clock.witness(clock.time + 64n, "private")).toBe(true);
+    expect(clock.time).toBe(FREE_TIME + 66n);
+  });
+
+  it("takes a time at a join only if it leaves room for steps", () => {
+    const clock = new LamportClock();
+
+    expect(clock.witness(3n * 2n ** 61n + 1n, "join")).toBe(false);
+    expect(clock.witness(3n * 2n ** 61n, "join")).toBe(true);
+  });
+
+  it("believes any time that it has passed, even beyond the end", () => {
+    const clock = new LamportClock();
+    clock.restore(IMPOSSIBLE_TIME - 1n);
+    clock.increment();
+
+    expect(clock.witness(IMPOSSIBLE_TIME)).toBe(true);
+    expect(clock.witness(clock.time)).toBe(false);
+  });
+
   it.each([IMPOSSIBLE_TIME, MAX_LAMPORT_TIME])("believes %i from nobody", (time) => {
     const clock = new LamportClock();
 

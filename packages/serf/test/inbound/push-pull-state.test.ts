@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { FREE_TIME } from "../../src/core/lamport-clock.ts";
 import type { PushPullStateMessage } from "../../src/wire/message.ts";
 import { decodeMessageOf, encodeSerfMessage } from "../../src/wire/message-codec.ts";
 import { pushPullStateLimits } from "../../src/wire/push-pull-codec.ts";
@@ -220,5 +221,105 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(merged(names("a"), 60_000)).toBe(0);
     expect(merged(names("a", "gone"), 60_000)).toBe(0);
     expect(merged(names("a", "b", "self"), 60_000)).toBe(0);
+  });
+});
+
+/** A state that lists these members, and says that `gone` has left. */
+function listing(...names: readonly string[]): Uint8Array {
+  return state({ statusTimes: new Map(names.map((name) => [name, 1n])), leftMembers: ["gone"] });
+}
+
+describe("the state of another cluster", () => {
+  /** What a member reports that has known `own` since its start, and meets a and b 30 s later. */
+  function mergers(own: readonly string[], told: Uint8Array, afterMs = 0): readonly unknown[] {
+    const parts = new SerfParts();
+    for (const name of own) parts.joined(name);
+    parts.advance(30_000).joined("a").joined("b").advance(afterMs);
+    parts.pushPull.merge(told, false, parts.nowMs);
+    return parts.settle().reported("clusters-merged");
+  }
+
+  it("is reported with its present members, and the size of the own cluster", () => {
+    expect(mergers(["bar", "baz"], listing("a", "gone", "b"))).toEqual([
+      { kind: "clusters-merged", names: ["a", "b"], ownCount: 2 },
+    ]);
+  });
+
+  it("is not reported by a member that was alone", () => {
+    expect(mergers([], listing("a", "b"))).toEqual([]);
+  });
+
+  it("is reported while one of its members is new, which is for 30 s", () => {
+    expect(mergers(["bar"], listing("a", "b"), 29_999)).toHaveLength(1);
+    expect(mergers(["bar"], listing("a", "b"), 30_000)).toEqual([]);
+    expect(mergers(["bar"], listing("a", "bar"))).toHaveLength(1);
+    expect(mergers(["bar"], listing("a", "unknown"), 30_000)).toHaveLength(1);
+  });
+
+  it("is not reported in the first 30 s of a member, whenever it has started", () => {
+    const parts = new SerfParts().departed("self").advance(100_000).joined("self").joined("bar");
+
+    parts.advance(29_999).joined("a").joined("b");
+    parts.pushPull.merge(listing("a", "b"), false, parts.nowMs);
+
+    expect(parts.settle().reported("clusters-merged")).toEqual([]);
+  });
+
+  it("cannot be told from a state without members", () => {
+    expect(mergers(["bar"], state({ statusTimes: undefined }))).toEqual([]);
+  });
+});
+
+describe("the first state of another member", () => {
+  function exchangeCount(parts: SerfParts, told: Uint8Array): number {
+    parts.pushPull.merge(told, false, parts.nowMs);
+    return parts.settle().reported("state-exchanged").length;
+  }
+
+  it("is the first meeting, and is reported once", () => {
+    const parts = new SerfParts().joined("bar").advance(70);
+    parts.pushPull.encode();
+
+    expect(exchangeCount(parts, listing("bar"))).toBe(1);
+    parts.pushPull.encode();
+    expect(exchangeCount(parts, listing("bar"))).toBe(1);
+    expect(parts.context.firstMeeting.atMs).toBe(70);
+  });
+
+  it.each([
+    ["lists no members", ["bar"], listing()],
+    ["has no list of members", ["bar"], state({ statusTimes: undefined })],
+    ["leaves this member alone", [], listing("bar")],
+  ])("is not one that %s", (_what, others, told) => {
+    const parts = new SerfParts();
+    for (const name of others) parts.joined(name);
+
+    expect(exchangeCount(parts, told)).toBe(0);
+    expect(parts.context.firstMeeting.atMs).toBeUndefined();
+  });
+
+  it("is none of the last sixteen that this member has written itself", () => {
+    const parts = new SerfParts().joined("bar");
+    const written = Array.from({ length: 17 }, () => {
+      parts.context.clocks.query.increment();
+      return parts.pushPull.encode();
+    });
+
+    const counts = written.toReversed().map((told) => exchangeCount(parts, told));
+
+    expect(counts).toEqual([...Array<number>(16).fill(0), 1]);
+  });
+});
+
+describe("a clock above the times that all members believe", () => {
+  it.each([
+    ["is taken from a join", { takeOldEvents: () => "deliver" }, FREE_TIME + 10n],
+    ["is not taken from any other exchange", false, 1n],
+  ] as const)("%s", (_what, joins, time) => {
+    const parts = new SerfParts();
+
+    parts.pushPull.merge(state({ lamportTime: FREE_TIME + 10n }), joins, 0);
+
+    expect(parts.context.clocks.member.time).toBe(time);
   });
 });

@@ -62,6 +62,14 @@ describe("a member that fails again and again", () => {
     expect(parts.reports.at(-1)).toMatchObject({ change: "join", isForced: false });
   });
 
+  it("is not held at a new address, since that is a new process", () => {
+    const parts = flap(crowd()).departed("bar");
+
+    parts.joined("bar", { endpoint: { address: "10.0.0.77", port: 7_946 } });
+
+    expect(parts.status("bar")).toBe("alive");
+  });
+
   it("says so to the operator", () => {
     const parts = flap(crowd(), "bar", 2);
 
@@ -220,6 +228,19 @@ describe("a join intent newer than the last failure", () => {
       parts.joinIntent("bar", 5n + life);
       expect(parts.status("bar")).toBe("alive");
     }
+  });
+
+  it("is forwarded at once only if its member flaps", () => {
+    const parts = flap(crowd(), "bar", 2);
+    const { queues } = parts.departed("a").joined("a").context;
+    queues.takeNewsCount();
+
+    const counts = ["a", "b", "bar"].map((name) => {
+      parts.joinIntent(name, 8n);
+      return queues.takeNewsCount();
+    });
+
+    expect(counts).toEqual([0, 0, 1]);
   });
 
   it("must be newer: what was known before the failure changes nothing", () => {
@@ -503,6 +524,28 @@ describe("after many members were suspected by mistake", () => {
     expect(flap(suspectTwice(crowd(), names)).status("bar")).toBe(status);
   });
 
+  it("each member counts once, however often it was suspected", () => {
+    const parts = suspectTwice(suspectTwice(crowd(), ["a"]), ["a", "bar"]);
+
+    expect(flap(parts).status("bar")).toBe("failed");
+  });
+
+  it("a member counts until it is forgotten, and only if it was suspected", () => {
+    const statusAfter = (goes: string): string | undefined => {
+      const parts = suspectTwice(crowd().joined("g"), ["a", "b"]);
+      parts.departed("c").joined("c").departed(goes, "left");
+      return flap(suspectTwice(parts, ["bar"])).status("bar");
+    };
+
+    expect([statusAfter("a"), statusAfter("c")]).toEqual(["failed", "alive"]);
+  });
+
+  it("the count begins anew", () => {
+    const parts = suspectTwice(crowd(), ["a", "b", "c"]).advance(120_000);
+
+    expect(flap(suspectTwice(parts, ["bar", "d", "e"])).status("bar")).toBe("alive");
+  });
+
   it("failures still count", () => {
     expect(flap(suspectTwice(crowd(), CROWD), "bar", 2).status("bar")).toBe("failed");
   });
@@ -511,5 +554,26 @@ describe("after many members were suspected by mistake", () => {
     const parts = suspectTwice(crowd(), CROWD).advance(120_000);
 
     expect(flap(suspectTwice(parts, ["bar"])).status("bar")).toBe("failed");
+  });
+});
+
+describe("an outage, in which three members are suspected at once", () => {
+  it("makes failures not count", () => {
+    const parts = crowd();
+    for (const name of ["a", "b", "c"]) suspected(parts, name);
+
+    expect(flap(parts, "bar", 2).status("bar")).toBe("alive");
+  });
+
+  it.each<[string, (parts: SerfParts) => unknown]>([
+    ["refuted", (parts) => refuted(parts, "a")],
+    ["failed", (parts) => parts.departed("a")],
+    ["left", (parts) => parts.departed("a", "left")],
+  ])("does not begin if the first has %s before", (_what, end) => {
+    const parts = crowd({ partitionShare: 0 });
+    end(suspected(parts, "a"));
+    for (const name of ["b", "c"]) suspected(parts, name);
+
+    expect(flap(parts, "bar", 2).status("bar")).toBe("failed");
   });
 });

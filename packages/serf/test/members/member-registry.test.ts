@@ -232,3 +232,68 @@ describe("MemberRegistry, table", () => {
     expect(registry.draw(3, numbersFrom(1), () => false)).toEqual([]);
   });
 });
+
+describe("MemberRegistry, watchers", () => {
+  /** @returns a function that takes what a new watcher was told since its last call. */
+  function watched(registry: MemberRegistry): () => string[] {
+    const told: string[] = [];
+    registry.watch((name, member, isSuspected) =>
+      told.push(`${name} ${member?.status ?? "erased"}${isSuspected ? " suspected" : ""}`),
+    );
+    return () => told.splice(0);
+  }
+
+  it("hear of each change, until they stop", () => {
+    const { registry, entry } = tableWith("alive");
+    const take = watched(registry);
+    const late: string[] = [];
+    const stop = registry.watch((name) => late.push(name));
+
+    registry.acceptLeave(entry, 1n, 1);
+    stop();
+    registry.erase(entry);
+
+    expect(take()).toEqual(["bar leaving", "bar erased"]);
+    expect(late).toEqual(["bar"]);
+  });
+
+  it("hear of a suspicion, and once of its end", () => {
+    const { registry, entry } = tableWith("alive");
+    const take = watched(registry);
+
+    for (const isSuspected of [true, false, false]) registry.setSuspected(entry, isSuspected);
+
+    expect(take()).toEqual(["bar alive suspected", "bar alive"]);
+  });
+
+  it("hear at once of the present suspects, and any change ends a suspicion", () => {
+    const { registry, entry } = tableWith("alive");
+    registry.setSuspected(entry, true);
+    const take = watched(registry);
+
+    registry.updated(swimMember("bar"));
+
+    expect(take()).toEqual(["bar alive suspected", "bar alive"]);
+  });
+
+  it("hear of no suspicion of a member that is shown as failed", () => {
+    const { registry, entry } = tableWith("failed");
+    const take = watched(registry);
+
+    registry.setSuspected(entry, true);
+
+    expect(take()).toEqual([]);
+  });
+});
+
+describe("MemberRegistry, the last new member", () => {
+  it("is none at first, and is not one that comes back", () => {
+    const registry = new MemberRegistry();
+    expect(registry.lastMetMs).toBe(-Infinity);
+
+    registry.joined(swimMember("bar"), undefined, 5);
+    registry.joined(swimMember("bar"), undefined, 9);
+
+    expect(registry.lastMetMs).toBe(5);
+  });
+});

@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 describe("Membership, intents about known members (Serf specification §5.2)", () => {
@@ -266,6 +267,30 @@ describe("Membership, its own announcements", () => {
     expect(announcedAgain()).toMatchObject([{ kind: "join", node: "self", lamportTime: 7n }]);
   });
 
+  it("refutes a leave with the time of its own join, and ignores an older one", () => {
+    const parts = new SerfParts().joined("bar");
+    parts.membership.announce(7n, parts.nowMs);
+
+    parts.leaveIntent("self", 6n).leaveIntent("self", 7n);
+
+    expect(parts.reported("leave-refuted")).toMatchObject([{ lamportTime: 7n }]);
+    expect(parts.statusTime("self")).toBe(8n);
+  });
+
+  it("is joining again until each such join has ended", () => {
+    const { membership, swim } = new SerfParts();
+    const target = { endpoint: { address: "10.0.0.2", port: 7_946 }, text: "10.0.0.2" };
+    const answers = [membership.isJoiningAgain];
+    for (let count = 0; count < 2; count += 1) membership.joinAgain(target, 0, () => {});
+
+    for (const { settled } of swim.joins) {
+      settled({ joinedCount: 0, failures: [] });
+      answers.push(membership.isJoiningAgain);
+    }
+
+    expect(answers).toEqual([false, true, false]);
+  });
+
   it("answers who lists it as left at most once per broadcast timeout, and only while alive", () => {
     const parts = new SerfParts().joined("bar").advance(10_000);
     const answers = (): number => {
@@ -390,5 +415,47 @@ describe("Membership, suspicions", () => {
       { kind: "member-suspected", member: { name: "bar", status: "alive" } },
       { kind: "suspicion-refuted", member: { name: "bar", status: "alive" } },
     ]);
+  });
+});
+
+describe("Membership, suspects", () => {
+  it("are shown to watchers until they refute, if they are in the table", () => {
+    const parts = new SerfParts().joined("bar");
+    const told: unknown[] = [];
+    parts.context.registry.watch((name, _member, isSuspected) => told.push([name, isSuspected]));
+
+    for (const member of [swimMember("bar"), swimMember("stranger")]) {
+      parts.membership.handleSwimEvent({ kind: "member-suspected", member, accuser: "baz" }, 0);
+      parts.membership.handleSwimEvent({ kind: "suspicion-refuted", member }, 0);
+    }
+
+    expect(told).toEqual([
+      ["bar", true],
+      ["bar", false],
+    ]);
+  });
+});
+
+describe("Membership, members that it does not know", () => {
+  it("reports the leave of one once, and passes it on", () => {
+    const parts = new SerfParts().joined("bar");
+
+    parts.leaveIntent("stranger", 5n).leaveIntent("stranger", 5n);
+
+    expect(parts.reported("stranger-left")).toEqual([{ kind: "stranger-left", name: "stranger" }]);
+    expect(parts.packet()).toMatchObject([{ kind: "leave", node: "stranger" }]);
+  });
+
+  it("misses those of the snapshot until they come back or leave", () => {
+    const parts = new SerfParts();
+    const { missing } = parts.membership;
+    missing.start(
+      ["back", "gone", "silent"].map((name) => ({ name, address: "10.0.0.2:7946" })),
+      0,
+    );
+
+    parts.joined("back").leaveIntent("gone", 5n);
+
+    expect(missing.list()).toMatchObject([{ name: "silent" }]);
   });
 });

@@ -99,3 +99,40 @@ describe("the lines about arrival, homes and calls", () => {
     expect(replay(earlier).copy()).toMatchObject({ ...POSITIONS, problems: [] });
   });
 });
+
+describe("the state of a snapshot", () => {
+  it("has no positions, and writes none, unless it was told of some", () => {
+    const state = replay("# home: 5 66\nclock: 3\n");
+
+    expect(state.compactedText()).toBe("clock: 3\nevent-clock: 0\nquery-clock: 0\n");
+    expect(
+      ["cluster", "arrivalTime", "runs", "calls"].filter((key) => key in state.copy()),
+    ).toEqual([]);
+  });
+
+  it.each([
+    ["a cluster without runs", "# cluster: 77 8\n", { cluster: 77, runs: undefined }],
+    ["runs without a cluster", "# run: 5 3 8\n", { cluster: undefined, runs: POSITIONS.runs }],
+  ])("keeps %s in a compaction", (_what, text, expected) => {
+    const state = replay(`${text}event-clock: 8\n`);
+
+    const { cluster, runs } = replay(state.compactedText()).copy();
+
+    expect({ cluster, runs }).toEqual(expected);
+  });
+
+  it("keeps positions that are complete up to a time that no run has reached", () => {
+    const state = replay("# cluster: 0 9\n# run: 5 3 8\nevent-clock: 9\n");
+
+    expect(replay(state.compactedText()).copy().runs).toEqual(POSITIONS.runs);
+  });
+
+  it("has the latest run and the latest caller last", () => {
+    const lines = [5, 6, 5].map((run) => `# run: ${run} 3 8\n# call: ${run} 1\n`);
+
+    const { calls, runs } = replay(lines.join("")).copy();
+
+    expect(runs).toMatchObject([{ id: 6 }, { id: 5 }]);
+    expect(calls).toMatchObject([{ run: 6 }, { run: 5 }]);
+  });
+});
