@@ -55,10 +55,9 @@ export class OwnAnnouncements {
     settled: AnnouncementSettled,
     announce: (finished: () => void) => void,
   ): void {
-    const { options, table, timers } = this.#context;
-    const self = table.find(options.name);
+    const { table, timers } = this.#context;
     // Ask before the announcement, because it changes the table.
-    const isAlone = table.liveCount <= (self !== undefined && table.isLive(self) ? 1 : 0);
+    const isAlone = table.liveCount <= 1;
     const dueMs = timeoutMs > 0 ? nowMs + timeoutMs : Infinity;
     const finished = timers.waitFor(dueMs, (timedOut) => settled({ timedOut }));
     announce(finished);

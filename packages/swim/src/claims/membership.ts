@@ -33,7 +33,7 @@ export interface ClaimOrigin {
   /** The received message, with its type byte; `undefined` if this member made the claim. */
   readonly encoded?: Uint8Array;
   readonly source?: Endpoint;
-  /** Do not forward this claim: others must find out for themselves. */
+  /** Do not forward this death: others must find out for themselves. */
   readonly skipsGossip?: boolean;
 }
 
@@ -156,7 +156,7 @@ export class Membership {
       this.#refute(row, claim.incarnation, { claim: "suspect", from: claim.from }, nowMs);
     } else if (verdict === "stale") {
       this.#refuteAgain(row, claim, nowMs);
-    } else if (verdict === "accept") {
+    } else {
       this.#announce(row, claim, "suspicion", origin, nowMs);
       this.#context.measure("suspect-accepted", 1);
       table.setIncarnation(row, claim.incarnation);
@@ -233,7 +233,6 @@ export class Membership {
     });
     switch (verdict) {
       case "stale":
-        return this.#remind(row, nowMs);
       case "echo":
         return;
       case "conflict":
@@ -290,10 +289,8 @@ export class Membership {
     table.setIncarnation(row, claim.incarnation);
     if (previous?.state !== "alive") table.setState(row, "alive", nowMs);
     this.#context.measure("alive-accepted", 1);
-    if (origin.skipsGossip !== true) {
-      const topic = topicOfAlive(previous?.state, isMetaChanged);
-      this.#announce(row, told, topic, hasVersions ? origin : { finished: origin.finished }, nowMs);
-    }
+    const topic = topicOfAlive(previous?.state, isMetaChanged);
+    this.#announce(row, told, topic, hasVersions ? origin : {}, nowMs);
 
     const member = table.member(row);
     if (previous === undefined) return this.#publish({ kind: "member-joined", member }, nowMs);

@@ -145,7 +145,7 @@ class Probe implements AckWaiter, PingingProbe {
   /** In a check: the member that suspects the target. */
   readonly #accuser: string | undefined;
   #repeats: RepeatedPings | undefined;
-  #indirectTimer: Timer | undefined;
+  readonly #indirectTimer: Timer;
   /** Runs after TCP was refused: until it ends, an answer by UDP still counts. */
   #refusedTimer: Timer | undefined;
   #wasRefused = false;
@@ -188,9 +188,8 @@ class Probe implements AckWaiter, PingingProbe {
 
   begin(nowMs: number): void {
     this.ping(this.#sequenceNumber);
-    if (this.deadlineMs <= nowMs) this.handleExpired(nowMs);
     // In a check something is already wrong, so we try TCP without waiting for the ping to time out.
-    else if (this.#accuser !== undefined) this.#pingByStream(nowMs);
+    if (this.#accuser !== undefined) this.#pingByStream(nowMs);
     else this.#repeats = new RepeatedPings(this.#context, this.#parts.acks, this, nowMs);
   }
 
@@ -218,7 +217,7 @@ class Probe implements AckWaiter, PingingProbe {
     const { address, port } = this.#record.endpoint;
     if (failure.target.address !== address || failure.target.port !== port) return;
     // After the direct ping has timed out, the failure belongs to another datagram.
-    if (this.#indirectTimer?.isWaiting !== true) return;
+    if (!this.#indirectTimer.isWaiting) return;
     const { name } = this.#record;
     const { message } = failure;
     this.#context.outbox.report({ kind: "probe-send-failed", name, message });
@@ -237,7 +236,7 @@ class Probe implements AckWaiter, PingingProbe {
 
   handleAck(message: AckMessage, _source: Endpoint, nowMs: number): void {
     const { delegate, table } = this.#context;
-    if (this.#indirectTimer?.isWaiting !== true) return this.succeedLate(nowMs);
+    if (!this.#indirectTimer.isWaiting) return this.succeedLate(nowMs);
     const row = table.row(this.#key);
     this.#succeed(nowMs);
     if (row === undefined) return;
@@ -348,13 +347,11 @@ class Probe implements AckWaiter, PingingProbe {
     outbox.report({ kind: "probe-failed", name, endpoint });
     this.#parts.pushPull.repair.noteUnreached(name);
     const missingCount = this.#nacksOwed - this.#nackSources.size;
-    if (this.#nacksOwed > 0 && missingCount > 0 && !this.#wasRefused) {
+    if (missingCount > 0 && !this.#wasRefused) {
       outbox.report({ kind: "nacks-missing", name, missingCount });
     }
-    // A check says nothing about our own health. After a refusal we did not wait for all nacks.
-    if (this.#accuser === undefined && !this.#wasRefused) {
-      health.apply(this.#nacksOwed > 0 ? missingCount : 1);
-    }
+    // A refusal says nothing about our own health, and we did not wait for all nacks.
+    if (!this.#wasRefused) health.apply(this.#nacksOwed > 0 ? missingCount : 1);
     const claim = { incarnation: this.#incarnation, node: name, from: options.name };
     this.#parts.membership.handleSuspect({ kind: "suspect", ...claim }, {}, nowMs);
     if (this.#wasRefused) this.#parts.membership.noteConnectionRefused(this.#key);

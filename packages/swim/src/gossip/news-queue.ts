@@ -54,7 +54,6 @@ export interface NewsChoice {
   /** Whether to leave out news that was never sent. Claims about ourselves always go. */
   readonly leavesFresh: boolean;
 }
-const ANY_NEWS: NewsChoice = { copies: 1, leavesFresh: false };
 
 /** The waiting news of one member. */
 export class NewsQueue {
@@ -110,7 +109,7 @@ export class NewsQueue {
   }
 
   /** Takes news for one packet, which `copies` members get; empty if there is none. */
-  takePacket(choice: NewsChoice = ANY_NEWS): Uint8Array[] {
+  takePacket(choice: NewsChoice): Uint8Array[] {
     return this.take(this.packetBytes, choice);
   }
 
@@ -121,7 +120,7 @@ export class NewsQueue {
   }
 
   /** @returns encoded messages that fit into `freeBytes`, with the overhead of each. */
-  take(freeBytes: number, { copies, leavesFresh }: NewsChoice = ANY_NEWS): Uint8Array[] {
+  take(freeBytes: number, { copies, leavesFresh }: NewsChoice): Uint8Array[] {
     const overheadBytes = compoundPartOverheadBytes;
     const leastTransmits = leavesFresh ? 1 : 0;
     const parts = this.own.take(overheadBytes, freeBytes, 0, copies);
