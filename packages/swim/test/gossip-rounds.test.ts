@@ -53,6 +53,40 @@ describe("regular rounds", () => {
     expect(core.swim.broadcastQueueDepth).toBe(6);
   });
 
+  it.each([
+    ["begin again for a packet with a new message of the layer above", [0, 1], true],
+    ["do not begin for a packet of known messages", [0, 0], false],
+  ])("%s", (_what, bytes, begin) => {
+    const delegate: SwimDelegate = {
+      judgeUserMessage: ([byte]) =>
+        byte === 1 ? { kind: "new", countAsSent: () => {} } : { kind: "duplicate" },
+    };
+    const core = calmCore(5, { ...ROUNDS, delegate, environment: { random: () => 0.5 } });
+    expect(isAwake(core)).toBe(false);
+
+    core.receive(bytes.map((byte) => ({ kind: "user", payload: Uint8Array.of(byte) }) as const));
+    core.advance(0);
+
+    expect(isAwake(core)).toBe(begin);
+  });
+
+  it("keep their rate if the layer above asks for gossip during a round", () => {
+    let roundCount = 0;
+    const takeBroadcasts = (): Uint8Array[] => {
+      roundCount += 1;
+      if (roundCount === 1) core.swim.requestGossip(core.nowMs);
+      return [];
+    };
+    const environment = { random: () => 0.5 };
+    const core: LoneCore = new LoneCore({ ...ROUNDS, delegate: { takeBroadcasts }, environment });
+    fillTable(core, 1);
+
+    core.advance(1_050);
+
+    // At 100 ms, and then from 200 ms on in each interval.
+    expect(roundCount).toBe(6);
+  });
+
   it("and answers have all new news if nothing else sends it", () => {
     const core = calmCore(140, ROUNDS);
     news(core, 2, 10);

@@ -71,6 +71,41 @@ describe("a name (behaviour specification §3.1)", () => {
     expect(core.swim.member("a")).toMatchObject({ state: "alive", endpoint: endpoint(3) });
   });
 
+  it("of a dead member does not move with a greater incarnation if that is switched off", () => {
+    const core = new LoneCore({ deadReclaimMs: 0, acceptNewAddress: false });
+    core.receive([aliveOf("a", 2), dead]);
+
+    core.receive(aliveOf("a", 3, { incarnation: 2 }));
+
+    expect(core.swim.member("a")).toMatchObject({ state: "dead", endpoint: endpoint(2) });
+  });
+
+  it.each([
+    ["before", [aliveOf("a", 3), dead]],
+    ["after", [dead, aliveOf("a", 3)]],
+  ])(
+    "that a new address claims %s the death: that address is told, to refute it",
+    (_when, claims) => {
+      const core = new LoneCore();
+      core.receive(aliveOf("a", 2));
+
+      for (const claim of claims) core.receive(claim);
+
+      expect(core.takeSent()).toMatchObject([
+        { target: endpoint(3), messages: [{ kind: "dead", node: "a", incarnation: 1 }] },
+      ]);
+    },
+  );
+
+  it("of ours is not handed to another address when we leave", () => {
+    const core = new LoneCore();
+    core.receive(aliveOf("self", 3));
+
+    core.call(() => core.swim.leave({ timeoutMs: 0 }, core.nowMs, () => {}));
+
+    expect(core.takeSent()).toEqual([]);
+  });
+
   it("that comes back at the same address is no change of address", () => {
     const core = new LoneCore();
     core.receive(aliveOf("a", 2));

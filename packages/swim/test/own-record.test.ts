@@ -127,3 +127,16 @@ describe("a member that leaves (behaviour specification §3.6)", () => {
     expect(core.eventNames().at(-1)).toBe("member-joined self");
   });
 });
+
+describe("an accusation that we have refuted already", () => {
+  it.each(["suspect", "dead"] as const)("(%s) is refuted again to its sender alone", (kind) => {
+    const core = new LoneCore();
+    core.receive([aliveOf("b", 2), { kind, incarnation: 1, node: "self", from: "x" }]);
+
+    core.receive({ kind, incarnation: 1, node: "self", from: "b" });
+
+    expect(core.takeSent()).toMatchObject([
+      { target: endpoint(2), messages: [{ kind: "alive", node: "self", incarnation: 2 }] },
+    ]);
+  });
+});

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import { encodeMessage } from "@x/swim/wire";
 import { aliveOf, LoneCore, type LoneCoreSettings } from "./support/lone-core.ts";
-import { drainRumours, fillTable } from "./support/rumours.ts";
+import { calmCore, drainRumours, EAGER, fillTable } from "./support/rumours.ts";
 
 const PLAIN = { compress: false } as const;
 const CHECKSUM_BYTES = 5;
@@ -181,5 +181,56 @@ describe("the checksum", () => {
     expect(firstByteTo("new", 2)).toBe(CHECKSUM);
     expect(firstByteTo("old", 3)).not.toBe(CHECKSUM);
     expect(firstByteTo("stranger", 4)).not.toBe(CHECKSUM);
+  });
+});
+
+describe("an ack", () => {
+  const one = (): Uint8Array[] => [Uint8Array.of(1)];
+  const hasUserMessage = (core: LoneCore): boolean => {
+    core.takeSent();
+    ping(core);
+    return core.takeMessages().some(({ kind }) => kind === "user");
+  };
+
+  it("has nothing of a layer above that says that it has nothing", () => {
+    const core = calmCore(2, { delegate: { takeBroadcasts: one, hasBroadcasts: () => false } });
+
+    expect(hasUserMessage(core)).toBe(false);
+  });
+
+  it.each([true, false])("leaves only new messages to a fast round that is near: %s", (isFresh) => {
+    let hasFresh = false;
+    const delegate = { takeBroadcasts: one, hasFreshBroadcasts: () => hasFresh };
+    const core = calmCore(2, { ...EAGER, delegate });
+    core.call(() => core.swim.requestGossip(core.nowMs));
+    core.advance(0);
+
+    hasFresh = isFresh;
+    core.call(() => core.swim.requestGossip(core.nowMs));
+
+    expect(hasUserMessage(core)).toBe(!isFresh);
+  });
+
+  it("has a share for the layer above again in the fourth packet after it had nothing", () => {
+    let payloads: Uint8Array[] = [];
+    const delegate = {
+      // Where there is little room, it has a tiny message.
+      takeBroadcasts: (_overheadBytes: number, limitBytes: number) =>
+        limitBytes > 200 ? payloads : [new Uint8Array(0)],
+    };
+    const core = new LoneCore({ ...PLAIN, delegate });
+    ping(core);
+    fillTable(core, 100);
+    payloads = [new Uint8Array(150)];
+    core.takeSent();
+
+    const hasShare = Array.from({ length: 4 }, () => {
+      ping(core);
+      return core
+        .takeMessages()
+        .some((message) => message.kind === "user" && message.payload.length > 0);
+    });
+
+    expect(hasShare).toEqual([false, false, false, true]);
   });
 });

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import type { PushPullNode } from "@x/swim/wire";
 import { scaledPushPullMs } from "../src/exchange/push-pull.ts";
 import { seededRandom } from "./support/cluster.ts";
-import { asked, entries, joined, startJoin, state } from "./support/exchanges.ts";
+import { answerJoin, asked, entries, joined, startJoin, state } from "./support/exchanges.ts";
 import { aliveOf, endpoint, entryOf, LoneCore } from "./support/lone-core.ts";
 
 const HOUR_MS = 3_600_000;
@@ -216,6 +216,60 @@ describe("a new member that catches up", () => {
     expect(core.dialled().length).toBe(1);
   });
 
+  it("does so if the small cluster that it has joined is large a moment later", () => {
+    const core = joined(20, { pushPullIntervalMs: HOUR_MS });
+
+    core.dialWith(state(entries(20, 20)));
+    core.advance(4_000);
+
+    expect(core.dialled().length).toBe(2);
+    expect(asked(core).message.nodes.length).toBe(1);
+  });
+
+  it("sends everything again in the next regular exchange", () => {
+    const core = joined(40, { pushPullIntervalMs: 10_000 });
+    for (let count = 0; count < 2; count += 1) {
+      core.advance(2_000);
+      core.answer(asked(core).streamId, state([]));
+    }
+
+    core.advance(20_000);
+
+    expect(core.dialled().length).toBe(4);
+    expect(asked(core).message.nodes.length).toBe(41);
+  });
+
+  it.each([
+    [1_600, 1, 0],
+    [1_601, 1, 1],
+    [1_601, 2, 1],
+  ])(
+    "in a small cluster, with an interval of %i ms and %i joins among many, adds %i exchanges",
+    (pushPullIntervalMs, joinCount, extraCount) => {
+      const environment = { random: () => 0.5 };
+      const core = new LoneCore({ ...BUSY, pushPullIntervalMs, environment });
+      for (let count = 0; count < joinCount; count += 1) answerJoin(core, entries(25));
+
+      core.advance(5_000);
+
+      // Three are regular.
+      expect(core.dialled().length).toBe(joinCount + 3 + extraCount);
+    },
+  );
+
+  it("does not begin because an exchange with a suspect has brought a new member", () => {
+    const core = new LoneCore({ pushPullIntervalMs: HOUR_MS, environment: { random: () => 0.5 } });
+    core.dialWith(state(entries(40)));
+    core.receive({ kind: "suspect", incarnation: 1, node: "m0", from: "m1" });
+    while (core.dialled().length === 0) core.advance(1_000);
+
+    core.answer(asked(core).streamId, state(entries(41)));
+    core.advance(5_000);
+
+    expect(core.swim.member("m40")?.state).toBe("alive");
+    expect(core.dialled().length).toBe(1);
+  });
+
   it("does not delay an exchange that is due", () => {
     const core = new LoneCore({ ...BUSY, pushPullIntervalMs: 1_000, streamTimeoutMs: 100 });
     core.dialWith(state(entries(80)));
@@ -329,5 +383,29 @@ describe("a state that arrives while another is merged", () => {
     expect(reply?.kind).toBe("push-pull");
     expect(core.reportsOf("stream-rejected")).toEqual([]);
     expect(core.swim.memberCount).toBe(7);
+  });
+});
+
+describe("a request with state of the layer above", () => {
+  it.each([
+    ["members gets all that we know", [entryOf("a", 2)], ["self", "a"]],
+    ["no members gets only our own record", [], ["self"]],
+  ])("and %s", (_what, nodes, names) => {
+    const core = new LoneCore();
+    core.receive(aliveOf("a", 2));
+
+    const { reply } = core.dialWith(state(nodes, { userState: Uint8Array.of(1) }));
+
+    expect(reply).toMatchObject({ isJoin: false, nodes: names.map((name) => ({ name })) });
+  });
+});
+
+describe("a record of a state that is refused", () => {
+  it("is reported with the member that has sent it", () => {
+    const core = new LoneCore({ delegate: { vetoAlive: () => "not this one" } });
+
+    core.dialWith(state([entryOf("a", 2)]), endpoint(7));
+
+    expect(core.reportsOf("claim-refused")).toMatchObject([{ name: "a", source: endpoint(7) }]);
   });
 });

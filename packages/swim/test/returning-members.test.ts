@@ -1,5 +1,6 @@
 /** Refuted suspicions, and members that come back. */
 import { describe, expect, it } from "vitest";
+import { encodeMessage } from "@x/swim/wire";
 import { aliveOf, endpoint, LoneCore, type LoneCoreSettings } from "./support/lone-core.ts";
 
 /** A member that knows a, b and c, and believes a suspicion of a. Least wait 4 s, longest 24 s. */
@@ -155,5 +156,62 @@ describe("a restarted member (behaviour specification §19.2)", () => {
     core.receive(restarted);
 
     expect(core.takeSent()).toEqual([]);
+  });
+});
+
+describe("a suspect whose time is over", () => {
+  function afterDeath(core: LoneCore): { readonly toSuspect: string[]; readonly gossip: string[] } {
+    deadAfterMs(core);
+    const toSuspect = core.takeMessages().map(({ kind }) => kind);
+    core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
+    return { toSuspect, gossip: core.takeMessages().map(({ kind }) => kind) };
+  }
+
+  it("is told of its death, but nobody else is, if nobody has confirmed", () => {
+    const { gossip, toSuspect } = afterDeath(suspecting());
+
+    expect(toSuspect.at(-1)).toBe("dead");
+    expect(gossip).not.toContain("dead");
+  });
+
+  it("is declared dead to all if another member has confirmed", () => {
+    const core = suspecting();
+    core.receive({ kind: "suspect", incarnation: 1, node: "a", from: "c" });
+
+    const { gossip, toSuspect } = afterDeath(core);
+
+    expect(toSuspect).not.toContain("dead");
+    expect(gossip).toContain("dead");
+  });
+});
+
+describe("an old claim about another member", () => {
+  it("is neither shown to the veto nor answered", () => {
+    const shown: number[] = [];
+    const core = suspecting({
+      delegate: { vetoAlive: ({ incarnation }) => void shown.push(incarnation) },
+    });
+    core.receive(aliveOf("c", 4, { incarnation: 5 }));
+    core.takeSent();
+
+    core.receive([aliveOf("a", 2), aliveOf("c", 4), aliveOf("c", 4, { incarnation: 5 })]);
+    core.receive({ kind: "suspect", incarnation: 4, node: "c", from: "b" });
+
+    expect(shown).toEqual([1, 1, 1, 1, 5]);
+    expect(core.takeSent()).toEqual([]);
+  });
+});
+
+describe("news that waits", () => {
+  it("does not use the memory of the packet that brought it", () => {
+    const core = new LoneCore();
+    const bytes = encodeMessage(aliveOf("a", 2));
+
+    core.call(() => core.swim.handleDatagram({ bytes, source: endpoint(2) }, core.nowMs));
+    core.advance(0);
+    bytes.fill(0);
+    core.receive({ kind: "ping", sequenceNumber: 1, node: "self" });
+
+    expect(core.takeMessages()).toContainEqual(aliveOf("a", 2));
   });
 });

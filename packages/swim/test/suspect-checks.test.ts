@@ -62,6 +62,15 @@ describe("the news of a suspicion", () => {
     expect(dialled.length).toBe(1);
   });
 
+  it("leads to a report if the ping cannot be sent", () => {
+    const core = told();
+
+    const failure = { target: endpoint(2), message: "unreachable" };
+    core.call(() => core.swim.handleDatagramFailure(failure, core.nowMs));
+
+    expect(core.reportsOf("probe-send-failed")).toMatchObject([{ name: "a" }]);
+  });
+
   it("starts one check only, and none when told not to", () => {
     const core = told();
     core.takeSent();
@@ -218,6 +227,26 @@ describe("a refused connection", () => {
     const hour = 3_600_000;
     expect(deadAfterMs(true) / hour).toBeCloseTo(2, 1);
     expect(deadAfterMs(false) / hour).toBeCloseTo(4, 1);
+  });
+
+  it("is needed for that: silence alone does not halve the wait", () => {
+    const core = new LoneCore({ probeIntervalMs: 1_000, environment: { random: () => 0.5 } });
+    core.receive(aliveOf("a", 2));
+    while (core.swim.member("a")?.state === "alive") core.advance(100);
+
+    core.advance(3_999);
+
+    expect(core.swim.member("a")?.state).toBe("suspect");
+  });
+
+  it("changes nothing if the suspect has refuted meanwhile", () => {
+    const core = told();
+    refuse(core, streamTo(core, "10.0.0.2") ?? 0);
+
+    core.receive(aliveOf("a", 2, { incarnation: 2 }));
+    core.advance(1_000);
+
+    expect(core.swim.member("a")?.state).toBe("alive");
   });
 
   it("does not count if the option is off", () => {

@@ -38,6 +38,17 @@ describe("ReportLimit (wire specification §13.14)", () => {
     expect(swimReportLevel(older)).toBe("warn");
   });
 
+  it("reports a flood at the level of the first report that it dropped", () => {
+    let level: "warn" | "debug" = "warn";
+    const limit = new ReportLimit<SwimReport>(provokedReports, () => level);
+    for (let count = 0; count < 101; count += 1) limit.pass(REJECTED, 0);
+
+    level = "debug";
+    limit.pass(REJECTED, 0);
+
+    expect(limit.pass(REJECTED, 1_000)[0]).toMatchObject({ count: 2, level: "warn" });
+  });
+
   it("counts each kind for itself, and what only we can cause not at all", () => {
     const limit = new ReportLimit<SwimReport>(provokedReports);
     const failed: SwimReport = { kind: "probe-failed", name: "a", endpoint: endpoint(2) };

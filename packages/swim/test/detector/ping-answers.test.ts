@@ -372,6 +372,10 @@ describe("senders that are no members", () => {
       const core = new LoneCore();
       for (let count = 0; count < 3_000; count += 1) core.receive(ping(fields), source);
       expect(core.takeSent().length).toBe(1_000);
+      expect(core.reportsOf("answer-withheld")[0]).toMatchObject({
+        source,
+        reason: "rate-limited",
+      });
 
       core.receive(aliveOf("b", 2));
       core.takeSent();

@@ -225,6 +225,24 @@ describe("a probe (behaviour specification §5.3)", () => {
     ]);
   });
 
+  it("tells the layer above nothing of a member that was forgotten before its answer", () => {
+    const core = probing({
+      probeIntervalMs: 4_000,
+      probeTimeoutMs: 3_500,
+      gossipToTheDeadMs: 1,
+      delegate: { handlePingCompleted: () => expect.unreachable() },
+    });
+    core.receive(aliveOf("a", 2));
+    const { sequenceNumber } = nextPing(core);
+    core.receive({ kind: "dead", incarnation: 1, node: "a", from: "a" });
+    core.advance(3_000);
+
+    core.receive(ack(sequenceNumber), endpoint(2));
+
+    expect(core.swim.member("a")).toBeUndefined();
+    expect(core.reportsOf("answer-unexpected")).toEqual([]);
+  });
+
   it("ignores a late answer to an earlier round", () => {
     const core = probing({ disableStreamPings: true });
     core.receive(aliveOf("a", 2));
@@ -324,6 +342,20 @@ describe("the TCP ping (behaviour specification §5.5)", () => {
     core.opened(streamId);
 
     core.answer(streamId, ack(sequenceNumber + 1));
+    core.advance(700);
+
+    expect(core.swim.member("a")?.state).toBe("suspect");
+  });
+
+  it("does not count if it only comes back", () => {
+    const core = probing();
+    core.receive(aliveOf("a", 2));
+    const { sequenceNumber } = nextPing(core);
+    core.advance(300);
+    const streamId = core.dialled()[0]?.streamId ?? -1;
+    core.opened(streamId);
+
+    core.answer(streamId, { kind: "ping", sequenceNumber, node: "a" });
     core.advance(700);
 
     expect(core.swim.member("a")?.state).toBe("suspect");
@@ -525,6 +557,18 @@ describe("a ping without an answer", () => {
     }
 
     expect(times).toEqual(expected);
+  });
+
+  it("has news only the first time", () => {
+    const core = probing({ repeatedPingCount: 1, environment: { random: () => 0.5 } });
+    core.receive(aliveOf("a", 2));
+
+    core.advance(799);
+
+    expect(core.takeSent().map(({ messages }) => messages.map(({ kind }) => kind))).toEqual([
+      ["ping", "alive", "alive"],
+      ["ping"],
+    ]);
   });
 
   it.each(["first", "second"] as const)(

@@ -58,6 +58,15 @@ describe("the form of a member's own address", () => {
     });
   });
 
+  it("stays when the member announces new metadata", () => {
+    const core = new LoneCore();
+    answerJoin(core, [other, entryOf("self", 1, { address: MAPPED })]);
+
+    core.call(() => core.swim.updateMeta(Uint8Array.of(1), { timeoutMs: 0 }, core.nowMs, () => {}));
+
+    expect(formOf(core)).toEqual(MAPPED);
+  });
+
   it("does not follow a namesake at another address", () => {
     const core = new LoneCore();
 

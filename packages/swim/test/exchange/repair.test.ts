@@ -1,5 +1,14 @@
 import { describe, expect, it } from "vitest";
+import { asked, entries, state } from "../support/exchanges.ts";
 import { aliveOf, LoneCore, type LoneCoreSettings } from "../support/lone-core.ts";
+
+/** The first regular exchange comes after half an hour, a repair in a small cluster after three minutes. */
+const RARE = {
+  eagerGossip: true,
+  pushPullIntervalMs: 3_600_000,
+  delegate: { mergeRemoteState: () => {} },
+  environment: { random: () => 0.5 },
+} as const;
 
 /** How many exchanges begin in a minute in which a repair is requested ten times a second. */
 function exchangeCount(settings: LoneCoreSettings): number {
@@ -21,6 +30,41 @@ function exchangeCount(settings: LoneCoreSettings): number {
 describe("repairs", () => {
   it("add at most three exchanges to each regular one", () => {
     expect(exchangeCount({})).toBe(8);
+  });
+
+  it.each([
+    ["a suspicion", { kind: "suspect", incarnation: 1, node: "self", from: "a" }, 1],
+    ["a death", { kind: "dead", incarnation: 1, node: "self", from: "a" }, 1],
+    ["a wrong record", aliveOf("self", 1, { incarnation: 5 }), 0],
+  ] as const)("follow the refutation of an accusation only: %s", (_what, claim, count) => {
+    const core = new LoneCore(RARE);
+
+    core.receive([aliveOf("a", 2), claim]);
+    core.advance(200_000);
+
+    expect(core.dialled()).toHaveLength(count);
+  });
+
+  it("are left out if there is nobody to ask", () => {
+    const core = new LoneCore(RARE);
+
+    core.call(() => core.swim.requestRepair(core.nowMs));
+    core.advance(200_000);
+
+    expect(core.dialled()).toEqual([]);
+  });
+
+  it("do not make a member catch up, even if they bring a new member", () => {
+    const core = new LoneCore({ ...RARE, streamTimeoutMs: 300_000 });
+    core.dialWith(state(entries(40)));
+    core.call(() => core.swim.requestRepair(core.nowMs));
+    core.advance(400_000);
+
+    core.answer(asked(core).streamId, state(entries(41)));
+    core.advance(10_000);
+
+    expect(core.swim.memberCount).toBe(42);
+    expect(core.dialled()).toHaveLength(1);
   });
 
   it.each([

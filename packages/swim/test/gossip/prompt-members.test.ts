@@ -1,4 +1,5 @@
 import { describe, expect, it } from "vitest";
+import { encodeMessage } from "@x/swim/wire";
 import { PROMPT_BIT } from "../../src/gossip/prompt-members.ts";
 import { endpoint, type LoneCore } from "../support/lone-core.ts";
 import { calmCore, EAGER } from "../support/rumours.ts";
@@ -24,6 +25,19 @@ describe("a message for prompt members", () => {
     expect(ping(core, 2, PROMPT_BIT)).toEqual(["ack", "user"]);
     expect(ping(core, 3, 0)).toEqual(["ack"]);
     expect(ping(core, 9, PROMPT_BIT)).toEqual(["ack"]);
+  });
+
+  it("may fill the packet to the last byte", () => {
+    const answer = {
+      kind: "ack",
+      sequenceNumber: PROMPT_BIT + 1,
+      payload: new Uint8Array(0),
+    } as const;
+    // The ack has two bytes of overhead.
+    const freeBytes = coreWith(0).swim.broadcastBytesLimit - encodeMessage(answer).length - 2;
+
+    expect(ping(coreWith(freeBytes), 2, PROMPT_BIT)).toEqual(["ack", "user"]);
+    expect(ping(coreWith(freeBytes + 1), 2, PROMPT_BIT)).toEqual(["ack"]);
   });
 
   it("is left out if it does not fit, or if we have the plain policy", () => {

@@ -1,5 +1,8 @@
 import { expect, it } from "vitest";
+import type { DatagramMessage } from "@x/swim/wire";
 import { Trouble } from "../../../src/gossip/spread/trouble.ts";
+import { aliveOf } from "../../support/lone-core.ts";
+import { calmCore, EAGER } from "../../support/rumours.ts";
 
 it.each([
   ["every second round after many suspicions", 10, 8, 0, [true, false, true, false]],
@@ -26,4 +29,37 @@ it.each([
   const delayed = Array.from({ length: 10 }, () => trouble.delays(topic, 8, 0));
 
   expect([delayed[0], delayed[9], trouble.skipsRound(8, 0)]).toEqual([false, waits, skips]);
+});
+
+it.each(["suspicion", "failure"] as const)("four pieces of news (%s) are one incident", (topic) => {
+  const trouble = new Trouble();
+
+  const delayed = Array.from({ length: 4 }, () => trouble.delays(topic, 8, 0));
+
+  expect([...delayed, trouble.skipsRound(8, 0)]).not.toContain(true);
+});
+
+const accusation = (kind: "suspect" | "dead", node: string, from: string, incarnation = 1) =>
+  ({ kind, node, from, incarnation }) as const;
+
+it.each<[string, (step: number) => DatagramMessage, boolean]>([
+  ["deaths", (step) => accusation("dead", `m${step}`, "x"), true],
+  ["leaves", (step) => accusation("dead", `m${step}`, `m${step}`), false],
+  [
+    "suspicions and confirmations",
+    (step) => accusation("suspect", `m${2 + (step % 2)}`, `x${step}`),
+    true,
+  ],
+  ["own refutations of a suspicion", (step) => accusation("suspect", "self", "x", 10 * step), true],
+  ["own corrections", (step) => aliveOf("self", 1, { incarnation: 10 * step }), false],
+])("the fifth of a series of %s waits only if that means trouble", (_what, claim, waits) => {
+  const core = calmCore(14, { ...EAGER, environment: { random: () => 0.5 } });
+  for (const step of [2, 3, 4, 5]) core.receive(claim(step));
+  core.advance(500);
+  core.takeSent();
+
+  core.receive(claim(6));
+  core.advance(500);
+
+  expect(core.takeSent().length === 0).toBe(waits);
 });

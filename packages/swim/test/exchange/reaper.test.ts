@@ -1,0 +1,35 @@
+import { describe, expect, it } from "vitest";
+import { LoneCore } from "../support/lone-core.ts";
+import { fillTable } from "../support/rumours.ts";
+
+/** One of twelve live members, at the moment at which it forgets a dead one. */
+function justReaped(random: number): LoneCore {
+  const environment = { random: () => random };
+  const core = new LoneCore({ gossipToTheDeadMs: 1_000, lostMemberRetryMs: 5_000, environment });
+  fillTable(core, 12);
+  core.receive({ kind: "dead", incarnation: 1, node: "m2", from: "m3" });
+  while (core.swim.member("m2") !== undefined) core.advance(10);
+  return core;
+}
+
+describe("a lost member", () => {
+  it("is contacted when the time for a retry has passed", () => {
+    const core = justReaped(0);
+
+    core.advance(4_999);
+    expect(core.dialled()).toEqual([]);
+    core.advance(1);
+
+    expect(core.reportsOf("lost-member-tried")).toMatchObject([{ name: "m2" }]);
+  });
+
+  it("is contacted by three members on average", () => {
+    const counts = [0.25, 0.26].map((random) => {
+      const core = justReaped(random);
+      core.advance(6_000);
+      return core.dialled().length;
+    });
+
+    expect(counts).toEqual([1, 0]);
+  });
+});
