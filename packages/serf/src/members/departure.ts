@@ -45,7 +45,7 @@ export class Departure {
     const { state } = this.#context;
     if (state === "left") return settled();
     if (state === "shutdown") throw new SerfError("not-alive", "Leave called after Shutdown");
-    if (state === "leaving" || this.#leaveSettled !== undefined) {
+    if (this.#leaveSettled !== undefined) {
       throw new SerfError("leave-in-progress", "Leave already in progress");
     }
     this.#leaveSettled = settled;
