@@ -413,6 +413,47 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     expect(parts.reported("leave-timed-out")).toEqual([]);
   });
 
+  it("replaces its own join intent, if that still waits", () => {
+    const parts = new SerfParts().joined("bar");
+    parts.membership.announce(1n, parts.nowMs);
+
+    leaving(parts);
+
+    expect(parts.packet()).toMatchObject([{ kind: "leave", node: "self", prune: false }]);
+  });
+
+  it.each([
+    [0, []],
+    [2, [2]],
+  ])("tells of own events that nobody has, if there are any: %i", (eventCount, expected) => {
+    const parts = new SerfParts().joined("bar").departed("bar");
+    const departure = new Departure(parts.context, parts.membership, parts.userEvents);
+    for (let count = 0; count < eventCount; count += 1) {
+      parts.userEvents.send("deploy", new Uint8Array(0), false, parts.nowMs);
+    }
+    const unsent: number[] = [];
+
+    departure.leave(
+      parts.nowMs,
+      () => {},
+      (count) => unsent.push(count),
+    );
+    parts.advance(5_000);
+
+    expect(unsent).toEqual(expected);
+  });
+
+  it("is in progress while it hands over its events, and goes on without them", () => {
+    const parts = new SerfParts().joined("bar").departed("bar");
+    parts.userEvents.send("deploy", new Uint8Array(0), false, parts.nowMs);
+    const { departure, isDone } = leaving(parts);
+
+    expect(parts.context.state).toBe("alive");
+    expect(() => departure.leave(parts.nowMs, () => {})).toThrow("already in progress");
+    parts.advance(20_000);
+    expect(isDone()).toBe(true);
+  });
+
   it("does not leave SWIM after a shutdown", () => {
     const early = new SerfParts().joined("bar");
     leaving(early);

@@ -26,6 +26,12 @@ function gatheringAll(limit = Infinity): CoalescePolicy {
 }
 
 describe("Coalescer", () => {
+  it("refuses a period that is no number", () => {
+    const wrong = { ...periods, coalescePeriodMs: "3000" as never };
+
+    expect(() => new Coalescer(gatheringAll(), wrong)).toThrow(TypeError);
+  });
+
   it("delivers after the quiescent period without a new event (§13)", () => {
     const coalescer = new Coalescer(gatheringAll(), periods);
 
@@ -125,6 +131,19 @@ describe("Coalescer, at any times", () => {
 });
 
 describe("UserEventCoalescer", () => {
+  it("is full at 8 MiB, of which a replaced event has none", () => {
+    const coalescer = new UserEventCoalescer();
+    // With its name and overhead it has 4 MiB.
+    const payload = new Uint8Array(4 * 1_048_576 - 193);
+
+    coalescer.add(userEvent("a", 1n, { payload }));
+    coalescer.add(userEvent("a", 2n, { payload }));
+    expect(coalescer.isFull).toBe(false);
+    coalescer.add(userEvent("b", 3n, { payload }));
+
+    expect(coalescer.isFull).toBe(true);
+  });
+
   it("keeps all events of the greatest time of each name, in order (§19)", () => {
     const coalescer = new UserEventCoalescer();
     const events = [

@@ -315,3 +315,29 @@ describe("MemberCoalescer, whatever happens", () => {
     );
   });
 });
+
+describe.each([{ address: "127.0.0.2" }, { port: 7947 }])("a member that moves: %j", (place) => {
+  const moved = member("a", place);
+  const afterJoin = (...events: readonly MemberEvent[]): string[] => {
+    const coalescer = new MemberCoalescer();
+    told(coalescer, memberEvent("member-join", a));
+    return told(coalescer, ...events);
+  };
+
+  it.each(["member-failed", "member-leave"] as const)("gets its %s and its join", (kind) => {
+    expect(afterJoin(memberEvent(kind, a), memberEvent("member-join", moved))).toEqual([
+      `${kind} a`,
+      "member-join a",
+    ]);
+  });
+
+  it("gets an update if it has not departed", () => {
+    expect(afterJoin(memberEvent("member-join", moved))).toEqual(["member-update a"]);
+  });
+
+  it("fails once if it fails at both addresses", () => {
+    const events = [memberEvent("member-failed", a), memberEvent("member-join", moved)];
+
+    expect(afterJoin(...events, memberEvent("member-failed", moved))).toEqual(["member-failed a"]);
+  });
+});

@@ -20,6 +20,14 @@ describe("the window of queries", () => {
     expect(window.weight).toBe(3);
   });
 
+  it("holds only as many times as it has slots", () => {
+    const window = queries({ slotCount: 2, weightLimit: 100 });
+
+    for (let time = 1n; time <= 5n; time += 1n) window.admit(time, 1, time + 1n);
+
+    expect(window.weight).toBe(2);
+  });
+
   it("refuses what is earlier than the minimum, which only rises (§8.5)", () => {
     const window = queries({ slotCount: 512, weightLimit: 9 });
     window.raiseMinimumTime(10n);

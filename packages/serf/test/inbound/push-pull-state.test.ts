@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { FREE_TIME } from "../../src/core/lamport-clock.ts";
+import { FREE_TIME, STEP_LIMIT } from "../../src/core/lamport-clock.ts";
 import type { PushPullStateMessage } from "../../src/wire/message.ts";
 import { decodeMessageOf, encodeSerfMessage } from "../../src/wire/message-codec.ts";
 import { pushPullStateLimits } from "../../src/wire/push-pull-codec.ts";
@@ -118,6 +118,18 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     parts.pushPull.merge(state({ eventLamportTime: 46n, events }), false, 0);
 
     expect(parts.settle().story()).toEqual([]);
+  });
+
+  it("shows a join which members the state lists, to decide about its events", () => {
+    const names: string[] = [];
+    const takeOldEvents = (listed: Iterable<readonly [string, ...unknown[]]>): "deliver" => {
+      for (const [name] of listed) names.push(name);
+      return "deliver";
+    };
+
+    new SerfParts().pushPull.merge(listing("a", "b"), { takeOldEvents }, 0);
+
+    expect(names).toEqual(["a", "b"]);
   });
 
   it("does not let a state too far ahead to be true silence all events to come", () => {
@@ -263,6 +275,12 @@ describe("the state of another cluster", () => {
     parts.pushPull.merge(listing("a", "b"), false, parts.nowMs);
 
     expect(parts.settle().reported("clusters-merged")).toEqual([]);
+    parts.advance(1).pushPull.merge(listing("a", "b"), false, parts.nowMs);
+    expect(parts.settle().reported("clusters-merged")).toHaveLength(1);
+  });
+
+  it("is none that lists this member", () => {
+    expect(mergers(["bar", "baz"], listing("a", "b", "self"))).toEqual([]);
   });
 
   it("cannot be told from a state without members", () => {
@@ -298,6 +316,31 @@ describe("the first state of another member", () => {
     expect(parts.context.firstMeeting.atMs).toBeUndefined();
   });
 
+  it("alone decides which events are too old for this member", () => {
+    const parts = new SerfParts().joined("bar");
+    const minimumAfter = (eventLamportTime: bigint, names: readonly string[]): bigint => {
+      const statusTimes = new Map(names.map((name) => [name, 1n]));
+      parts.pushPull.merge(state({ eventLamportTime, statusTimes }), false, parts.nowMs);
+      return parts.userEvents.log.minimumTime;
+    };
+
+    expect(minimumAfter(1_000n, [])).toBe(0n);
+    expect(minimumAfter(2_000n, ["bar"])).toBe(1_488n);
+    expect(minimumAfter(3_000n, ["bar"])).toBe(1_488n);
+  });
+
+  it("is when the events begin that others get, unless they join", () => {
+    const old = { lamportTime: 1n, name: "old", payload: undefined, coalesce: false };
+    const parts = new SerfParts().joined("bar");
+    parts.mergeEvents([{ kind: "user-event", ...old }]).advance(10);
+    exchangeCount(parts, listing("bar"));
+    const eventCount = (bytes: Uint8Array): number | undefined =>
+      decodeMessageOf("push-pull", bytes).events?.filter((slot) => slot !== undefined).length;
+
+    expect(eventCount(parts.pushPull.encode())).toBe(0);
+    expect(eventCount(parts.pushPull.encode(true))).toBe(1);
+  });
+
   it("is none of the last sixteen that this member has written itself", () => {
     const parts = new SerfParts().joined("bar");
     const written = Array.from({ length: 17 }, () => {
@@ -313,13 +356,18 @@ describe("the first state of another member", () => {
 
 describe("a clock above the times that all members believe", () => {
   it.each([
-    ["is taken from a join", { takeOldEvents: () => "deliver" }, FREE_TIME + 10n],
-    ["is not taken from any other exchange", false, 1n],
-  ] as const)("%s", (_what, joins, time) => {
+    [
+      "is taken from a join, many steps at once",
+      { takeOldEvents: () => "deliver" },
+      2n * STEP_LIMIT,
+      true,
+    ],
+    ["is not taken from any other exchange", false, 10n, false],
+  ] as const)("%s", (_what, joins, step, isTaken) => {
     const parts = new SerfParts();
 
-    parts.pushPull.merge(state({ lamportTime: FREE_TIME + 10n }), joins, 0);
+    parts.pushPull.merge(state({ lamportTime: FREE_TIME + step }), joins, 0);
 
-    expect(parts.context.clocks.member.time).toBe(time);
+    expect(parts.context.clocks.member.time).toBe(isTaken ? FREE_TIME + step : 1n);
   });
 });

@@ -375,8 +375,8 @@ describe("many that flap together", () => {
     expect(together.map((name) => parts.status(name))).toEqual(["alive", "alive", "alive"]);
   });
 
-  it("release members that were held before", () => {
-    const parts = flap(crowd(), "bar", 2);
+  it.each([{}, { partitionShare: 0 }])("release members that were held before: %j", (options) => {
+    const parts = flap(crowd(options), "bar", 2);
     flap(parts, "a");
     flap(parts, "b");
     parts.departed("a");
@@ -548,6 +548,12 @@ describe("after many members were suspected by mistake", () => {
 
   it("failures still count", () => {
     expect(flap(suspectTwice(crowd(), CROWD), "bar", 2).status("bar")).toBe("failed");
+  });
+
+  it("suspicions do not count for two minutes", () => {
+    const parts = suspectTwice(crowd(), ["a", "b", "c"]).advance(119_999);
+
+    expect(flap(suspectTwice(parts, ["bar"])).status("bar")).toBe("alive");
   });
 
   it("suspicions count again two minutes later", () => {

@@ -37,6 +37,7 @@ describe("Membership, intents about known members (Serf specification §5.2)", (
 
     expect(parts.status("bar")).toBe("alive");
     expect(parts.story()).toEqual(["member-update bar"]);
+    expect(parts.reports.at(-1)).toMatchObject({ change: "update", isForced: false });
   });
 
   it("keeps the time of a leave about a member that has left, so that nothing echoes for ever", () => {
@@ -372,6 +373,7 @@ describe("Membership, members stuck in leaving", () => {
 
     expect(parts.settle().status("bar")).toBe("alive");
     expect(parts.reported("leaving-recovered")).toHaveLength(1);
+    expect(parts.reports.at(-1)).toMatchObject({ change: "update", isForced: false });
   });
 
   it("counts the wait from the claim, hears a suspect as well, and waits for ever if told so", () => {

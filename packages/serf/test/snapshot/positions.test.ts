@@ -127,6 +127,14 @@ describe("the state of a snapshot", () => {
     expect(replay(state.compactedText()).copy().runs).toEqual(POSITIONS.runs);
   });
 
+  it("writes no home for a run that has none", () => {
+    expect(replay("# run: 5 3 8\n").compactedText()).not.toContain("home");
+  });
+
+  it("has its problems in a copy", () => {
+    expect(replay("clock: soon\n").copy().problems).toHaveLength(1);
+  });
+
   it("has the latest run and the latest caller last", () => {
     const lines = [5, 6, 5].map((run) => `# run: ${run} 3 8\n# call: ${run} 1\n`);
 
