@@ -75,3 +75,26 @@ describe("repairs", () => {
     expect(exchangeCount(settings)).toBe(count);
   });
 });
+
+describe("a state that the layer above asks for", () => {
+  it("comes from one exchange, even if it brings a new member", () => {
+    const core = new LoneCore(RARE);
+    core.dialWith(state(entries(40)));
+    const sizes: number[] = [];
+
+    core.call(() => core.swim.refreshState(core.nowMs, () => sizes.push(core.swim.memberCount)));
+    core.answer(asked(core).streamId, state(entries(41)));
+    core.advance(10_000);
+
+    expect(sizes).toEqual([42]);
+    expect(core.dialled()).toHaveLength(1);
+  });
+
+  it("does not come if there is nobody to ask", () => {
+    const core = new LoneCore(RARE);
+
+    core.call(() => core.swim.refreshState(core.nowMs, () => expect.unreachable()));
+
+    expect(core.dialled()).toEqual([]);
+  });
+});
