@@ -60,6 +60,9 @@ describe("a function as a check", () => {
     ["critical", "critical"],
     [false, "critical"],
     [null, "critical"],
+    [new Error("down"), "critical"],
+    [new Response("", { status: 500 }), "critical"],
+    [new Response(""), "passing"],
   ])("is announced with its first result: %j is %s", async (value, state) => {
     const { announce, serf } = await cluster();
     const setTags = vi.spyOn(serf, "setTags");

@@ -28,7 +28,8 @@ export interface AnnounceServiceOptions {
   readonly weight?: number;
   /**
    * Finds out whether the service works. It may be async, and may return `passing`, `warning` or `critical`.
-   * It fails if it throws, takes too long, or returns `false`, `null`, 0 or empty text. Anything else passes.
+   * It fails if it throws, takes too long, or returns `false`, `null`, 0, empty text, an error, or an answer
+   * of `fetch` that is not `ok`. Anything else passes.
    * The first result counts at once; after that, two in a row change the state.
    */
   readonly check?: (signal: AbortSignal) => unknown;

@@ -1,7 +1,7 @@
 /** Runs the function with which a program checks its own service. */
 import { type CheckState, isCheckState } from "@x/services/internal";
 import { shownValue } from "@x/swim/core/internal";
-import { messageOf } from "@x/swim/internal";
+import { isError, messageOf } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 
 /** A check with all its values. */
@@ -10,6 +10,12 @@ export interface CheckFunction {
   readonly run: (signal: AbortSignal) => unknown;
   readonly intervalMs: number;
   readonly timeoutMs: number;
+}
+
+/** `fetch` resolves with an answer that is not `ok`, and `.catch((error) => error)` with an error. */
+function isSuccess(value: unknown): boolean {
+  if (typeof value !== "object" || value === null) return value === undefined || Boolean(value);
+  return !isError(value) && Reflect.get(value, "ok") !== false;
 }
 
 /** One check of one instance. */
@@ -40,7 +46,7 @@ export class FunctionCheck {
       const value = await Promise.race([stopped, run(running.signal)]);
       this.#isFailing = false;
       if (isCheckState(value)) return value;
-      return value === undefined || value ? "passing" : "critical";
+      return isSuccess(value) ? "passing" : "critical";
     } catch (error) {
       // Nothing else would show an error in the function itself.
       if (!this.#isFailing && ended?.aborted !== true) {
