@@ -85,7 +85,8 @@ export function followShards<Member extends ListedMember>(
   };
   const follow = async (): Promise<void> => {
     try {
-      for await (const { kind } of member.events({ signal })) {
+      const reading = { signal, isBystander: true };
+      for await (const { kind } of member.events(reading)) {
         // An overflow may hide a change.
         if (!kind.startsWith("member-") && kind !== "overflow") continue;
         quiet?.cancel();

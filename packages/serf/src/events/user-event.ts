@@ -57,6 +57,8 @@ export class UserEvents {
   readonly repair: EventRepair;
   readonly large: LargeEvents;
   readonly #context: SerfContext;
+  /** The own events since this member has left. Nobody takes those over. */
+  #lateCount = 0;
 
   constructor(context: SerfContext, chain: EventChain) {
     this.#context = context;
@@ -181,7 +183,8 @@ export class UserEvents {
   stop(nowMs: number): number {
     this.order.flush(nowMs);
     const untoldCount = this.#context.firstMeeting.isAwaited ? this.own.unconfirmedCount : 0;
-    const unsentCount = this.large.abandon() + this.pace.abandon() + untoldCount;
+    const unsentCount =
+      this.large.abandon() + this.pace.abandon() + Math.max(untoldCount, this.#lateCount);
     this.#context.reportLostEvents("unsent", unsentCount);
     return unsentCount;
   }
@@ -206,7 +209,7 @@ export class UserEvents {
 
   /** Gives an own event its time and its serial, delivers it here, and sends it. */
   #issue({ coalesce, name, payload }: OwnEvent, nowMs: number): void {
-    const { clocks, isNumbering, queues } = this.#context;
+    const { clocks, isNumbering, queues, swim } = this.#context;
     const serial = isNumbering ? this.own.nextSerial(nowMs) : undefined;
     const lamportTime = clocks.event.time;
     const message = { kind: "user-event", lamportTime, name, payload, coalesce, serial } as const;
@@ -214,8 +217,9 @@ export class UserEvents {
     const event = this.admit(message, { way: "gossip", ageMs: 0 }, nowMs);
     if (event === undefined) return;
     event.isForwarded = true;
-    if (this.#isLarge(encoded.length)) this.large.queue(message, encoded.length, nowMs);
-    else queues.queueNews("event", encoded, queueKey(event));
+    if (this.#isLarge(encoded.length)) return this.large.queue(message, encoded.length, nowMs);
+    if (swim.localMember.state === "left") this.#lateCount += 1;
+    queues.queueNews("event", encoded, queueKey(event));
   }
 }
 

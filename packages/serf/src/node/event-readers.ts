@@ -1,8 +1,9 @@
 /**
  * Passes events to the readers of `events()`.
  *
- * During the start there can be no reader. But a restart may bring the user events of its downtime then, and nothing
- * brings them again. So these wait for the first reader. The list of members tells of the other kinds.
+ * During the start there can be no reader, so user events wait for the first one. With a snapshot they go on doing so
+ * after the start: the events of the downtime come at any time, and nothing brings them again. The list of members
+ * tells of the other kinds.
  */
 import { EventBuffer } from "@x/swim/internal";
 import type { Overflow } from "@x/swim/node";
@@ -13,10 +14,14 @@ import type { StartSerfOptions } from "./start-options.ts";
 /** The queues of the readers of one member. */
 export class EventReaders {
   readonly buffer: EventBuffer<SerfEvent | Overflow>;
-  #isStarting = true;
+  readonly #keepsAfterStart: boolean;
+  #isKeeping = true;
 
-  constructor(options: Pick<StartSerfOptions, "eventBufferLimit" | "onMeasure">) {
+  constructor(
+    options: Pick<StartSerfOptions, "eventBufferLimit" | "onEvent" | "onMeasure" | "snapshotPath">,
+  ) {
     const { eventBufferLimit: bufferLimit = 16_384 } = options;
+    this.#keepsAfterStart = Boolean(options.snapshotPath) && options.onEvent === undefined;
     this.buffer = new EventBuffer({
       bufferLimit,
       sizeOf: (event) => (event.kind === "overflow" ? 0 : eventBytes(event)),
@@ -25,12 +30,13 @@ export class EventReaders {
   }
 
   push(event: SerfEvent | Overflow): void {
-    if (!this.#isStarting || this.buffer.readerCount > 0) this.buffer.push(event);
-    else if (event.kind === "user" || event.kind === "overflow") this.buffer.keep(event);
+    if (this.#isKeeping && (event.kind === "user" || event.kind === "overflow"))
+      this.buffer.keep(event);
+    this.buffer.push(event);
   }
 
   /** Call it just before the start returns. Other promises may still bring events before the caller goes on. */
   endStart(): void {
-    process.nextTick(() => (this.#isStarting = false));
+    process.nextTick(() => (this.#isKeeping = this.#keepsAfterStart));
   }
 }

@@ -175,7 +175,8 @@ export interface RunningSerf extends AsyncDisposable {
    * The number of waiting events is limited. An `overflow` item tells a slow reader how many it
    * missed. One with a `reason` tells of user events that have not reached this member.
    *
-   * The first reader also gets the user events that came during the start, and so do those that begin together with it.
+   * The first reader also gets the user events that came during the start; with `snapshotPath` and without `onEvent`,
+   * all that came before it. So do the readers that begin together with it, before any `await`.
    */
   events(options?: { bufferLimit?: number } & Cancellable): AsyncIterable<SerfEvent | SerfOverflow>;
   readonly keys: KeyManager;

@@ -1,9 +1,13 @@
 /** What a program learns at the start and at the end of its member. The thread runs the built code. */
 import { once } from "node:events";
-import { describe, expect, it } from "vitest";
-import { startSerf, type RunningSerf } from "@x/serf/node";
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { announceService, startSerf, type RunningSerf } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
 import { startSerfThread } from "@x/serf/thread";
+import { defineQuery } from "@x/serf/typed";
 
 const bind = "127.0.0.1:0";
 const starts = [
@@ -48,6 +52,44 @@ describe("events that come before the start has returned", () => {
 
     expect(await got).toEqual(["a", "b", 3]);
   });
+});
+
+describe("a member with a snapshot", () => {
+  it.each(starts)("keeps the user events for a late first reader of $title", async ({ start }) => {
+    const folder = mkdtempSync(join(tmpdir(), "late-reader-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    await using seed = await startSerf({ name: "seed", bind });
+    const snapshotPath = join(folder, "snapshot");
+    const serf = await start({ name: "late", bind, snapshotPath });
+    await serf.join(`127.0.0.1:${seed.localMember.endpoint.port}`);
+    // Neither of these readers is the program's first.
+    await announceService(serf, { name: "web", id: "blue", port: 80 });
+    const done = defineQuery<null, null>("done");
+    void done.answer(serf, () => null);
+
+    for (const name of "ab") seed.userEvent(name);
+    await vi.waitFor(() => expect(serf.stats()["event_time"]).toBe(seed.stats()["event_time"]));
+    // The snapshot lets events and queries through in their order.
+    await done.askMember(seed, "late", null);
+    const got = read(serf);
+    await serf.close();
+
+    expect(await got).toEqual([..."ab"]);
+  });
+});
+
+it("close() tells of the events that were sent after leave()", async () => {
+  await using network = createTestNetwork({ latencyMs: 1 });
+  await network.start({ name: "seed" });
+  const serf = await network.start({ name: "job", join: "seed" });
+  const told: number[] = [];
+  serf.userEvent("in time");
+  await network.until(serf.leave());
+
+  for (const name of "ab") serf.userEvent(name);
+  await serf.close({ onUnsent: (count) => told.push(count) });
+
+  expect(told).toEqual([2]);
 });
 
 describe("close() tells of the events that wait for the first join", () => {

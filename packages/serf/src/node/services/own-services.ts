@@ -24,6 +24,7 @@ import {
 } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
 import { shownValue } from "@x/swim/core/internal";
+import type { SubscribeOptions } from "@x/swim/node";
 import { SerfError } from "../../errors.ts";
 import type { Tags } from "../../member.ts";
 import { respondWithin } from "../../services/answer-room.ts";
@@ -224,7 +225,8 @@ export class OwnServices {
     this.#servesDocuments = true;
     const { name } = this.#serf.localMember;
     const { documents } = this.#announcer;
-    for await (const event of this.#serf.events()) {
+    const reading: SubscribeOptions = { isBystander: true };
+    for await (const event of this.#serf.events(reading)) {
       if (event.kind !== "query" || event.name !== DOCUMENT_QUERY) continue;
       respondWithin(event, name, (byteLimit) => documents.answer(event.payload, byteLimit));
     }

@@ -37,7 +37,7 @@ export async function startSerfThread(given: StartSerfThreadOptions = {}): Promi
   const { disableStreamPingsFor } = swim ?? {};
   refuseInThread({ transport, vetoMembers, reapTimeoutFor, disableStreamPingsFor });
   const { keyring, onEvent, ...options } = all;
-  const events = new EventReaders(options);
+  const events = new EventReaders(all);
   const thread = new MemberThread({
     code: threadCode,
     blockedLimitMs,

@@ -32,7 +32,8 @@ export function receivedValues<Event extends UserEvent | QueryEvent, Value>(
 ): AsyncIterable<{ readonly event: Event; readonly value: Value }> {
   checkOptions(JSON.stringify(name), options, { signal, bufferLimit: number, onProblem: callback });
   const { onProblem = warn, ...reading } = options;
-  const events = serf.events(reading);
+  const subscription = { ...reading, isBystander: kind !== "user" };
+  const events = serf.events(subscription);
   return (async function* () {
     for await (const event of events) {
       // Only user events can be lost on the network.

@@ -20,6 +20,8 @@ export interface SubscribeOptions {
   readonly signal?: AbortSignal;
   /** The most events that wait for this reader. Default: the limit of the buffer. */
   readonly bufferLimit?: number;
+  /** @internal A reader that does not look at user events leaves the kept ones to the program's first. */
+  readonly isBystander?: boolean;
 }
 
 /** Options of a buffer. */
@@ -53,6 +55,7 @@ export class EventBuffer<Event> {
   readonly #onDrop: EventBufferOptions<Event>["onDrop"];
   /** Events from before anybody could subscribe. */
   #kept: BoundedQueue<Event> | undefined;
+  #hasHadReader = false;
   #isClosed = false;
 
   /** @throws {RangeError} if the limit is not a whole number of at least 1. */
@@ -78,9 +81,10 @@ export class EventBuffer<Event> {
 
   /**
    * Keeps an event from before anybody could subscribe, within the limits of a reader. The first reader gets it, and
-   * so do those that subscribe together with it, before any `await`.
+   * so do those that subscribe together with it, before any `await`. After that, this does nothing.
    */
   keep(event: Event): void {
+    if (this.#hasHadReader) return;
     this.#kept ??= new BoundedQueue({ count: this.#bufferLimit, bytes: this.#bytesLimit });
     this.#kept.offer(event, this.#sizeOf?.(event));
   }
@@ -97,7 +101,7 @@ export class EventBuffer<Event> {
     const count = checkedLimit(options.bufferLimit ?? this.#bufferLimit);
     const limits = { count, bytes: this.#bytesLimit };
     const reader = new Reader<Event>(limits, options.signal, () => this.#readers.delete(reader));
-    if (options.signal?.aborted !== true) this.#giveKept(reader);
+    if (options.signal?.aborted !== true && options.isBystander !== true) this.#giveKept(reader);
     if (this.#isClosed) reader.end();
     else if (options.signal?.aborted !== true) this.#readers.add(reader);
     return reader;
@@ -111,6 +115,7 @@ export class EventBuffer<Event> {
   }
 
   #giveKept(reader: Reader<Event>): void {
+    this.#hasHadReader = true;
     if (this.#kept === undefined) return;
     const { droppedCount } = this.#kept;
     for (const event of this.#kept.peek()) reader.push(event, this.#sizeOf?.(event) ?? 0);
