@@ -188,7 +188,7 @@ export class FiveSentences {
         this.#problems.push(`${title} gets old ${sent.name}`);
       if (!isMeantFor(reader, sent) || !isWithinReach(reader, sent)) continue;
       this.count("deliveries that were due");
-      if (!isGot && !(reader.mayHaveLostMore && this.#hasMissedMerger(reader, sent)))
+      if (!isGot && !this.#isAllowedLoss(reader, sent))
         this.#problems.push(`${title} lacks ${sent.name} of ${Math.round(sentMs(sent))} ms`);
     }
   }
@@ -250,6 +250,17 @@ export class FiveSentences {
         `${title} has lost ${missingCount(most)} at most, and reports ${lostCount}`,
       );
     }
+  }
+
+  /**
+   * Either must be reported. A holder other than the sender may have only the copy of a plain member, which has no
+   * number to ask for, and is passed on for only 512 Lamport times.
+   */
+  #isAllowedLoss(reader: Reader, sent: Sent): boolean {
+    if (reader.mayHaveLostMore && this.#hasMissedMerger(reader, sent)) return true;
+    const holders = new Map([...sent.holders].filter(([holder]) => holder === sent.sender));
+    const mayBePlain = this.hasPlainMember && !isWithinReach(reader, { ...sent, holders });
+    return mayBePlain && reader.lostCount > 0;
   }
 
   /** Whether the reader was down during a merger and this event. Its loss may then have no number. */
