@@ -85,14 +85,15 @@ export class Arrival {
   }
 
   /**
-   * HashiCorp's agent and our first releases write no positions of runs into a snapshot.
+   * HashiCorp's agent and our first releases write no positions of runs into a snapshot. A member that had not
+   * settled has saved positions and its arrival, but no cluster: of a run without a position it has got nothing since.
    *
    * @returns the saved time, if only that says where this member stood in a run which began at this moment.
    */
   savedTimeFor(beganMs: number = -Infinity): LamportTime | undefined {
-    const hasNoPositions =
-      this.#isBack && this.#context.environment.recovered?.cluster === undefined;
-    return hasNoPositions && beganMs < this.#startMs ? this.#savedTime : undefined;
+    const { arrivalTime, cluster, runs } = this.#context.environment.recovered ?? {};
+    if (!this.#isBack || cluster !== undefined || beganMs >= this.#startMs) return undefined;
+    return runs === undefined ? this.#savedTime : (arrivalTime ?? this.#savedTime);
   }
 
   /** Looks whether a state comes from the cluster of the snapshot. */

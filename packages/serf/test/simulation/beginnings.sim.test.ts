@@ -220,6 +220,17 @@ describe("a restart from a snapshot is no new arrival", () => {
     expect(story.got("m2")).toBe("a b c -1");
   });
 
+  it("also if it had not saved its cluster yet, and has seen later Lamport times", () => {
+    const story = new Story(2).arrive("new", "m0");
+    const cut = story.simulation.isolate("m0");
+    story.send("m0", "low").send("m1", "a b c").wait(1_000).kill("new");
+
+    story.revive("new", "m1", { cluster: undefined }).wait(1_000);
+    cut.heal();
+
+    expect(story.wait(100_000).got("new")).toBe("a b c low");
+  });
+
   it("also those of plain members", () => {
     const story = new Story(2, { swim: { eagerGossip: false } })
       .send("m0", "a")
