@@ -318,6 +318,7 @@ describe("a restart", () => {
     await agents.close();
     writeFileSync(both.tagsFile, "{}");
     await restart(both);
+    await agents.close();
 
     expect(seen).toEqual(["", "a,z", "a", "z", "b,z", "", "c,z", ""]);
     expect(existsSync(join(folder, "s.drain"))).toBe(false);
