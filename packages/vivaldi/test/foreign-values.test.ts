@@ -42,6 +42,7 @@ describe.each([
     expect(outcomes).toEqual(outcomes.map(() => ({ kind: "rejected", reason })));
     expect([client.coordinate, client.stats.rejected]).toEqual([before, 3]);
     expect(areCompatible(valid, sent)).toBe(reason === "not-finite");
+    expect(areCompatible(sent, valid)).toBe(reason === "not-finite");
     expect(isFiniteCoordinate(sent)).toBe(false);
   });
 });
