@@ -60,3 +60,14 @@ it("two clusters have been one since their members have listed each other", () =
 
   expect(east.sinceMs(2)).toBe(500);
 });
+
+it("a run of a cluster that only one side knows is not the other member's own", () => {
+  const unions = [
+    { cluster: 2, ageMs: Infinity },
+    { cluster: 3, ageMs: 40 },
+  ];
+
+  const sinceMs = new Lineage(1, "restored").sinceMsOf({ cluster: 2, isNew: false, unions }, 100);
+
+  expect([1, 3, 4].map(sinceMs)).toEqual([100, 60, -Infinity]);
+});

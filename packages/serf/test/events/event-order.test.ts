@@ -1,5 +1,5 @@
 import { describe, expect, it } from "vitest";
-import { HISTORY_MS } from "../../src/events/event-log.ts";
+import { HISTORY_MS, loggedEvent } from "../../src/events/event-log.ts";
 import { JUMP_COUNT } from "../../src/events/event-order.ts";
 import { ASKING_MS } from "../../src/events/event-repair.ts";
 import { Run } from "../../src/events/run.ts";
@@ -333,23 +333,6 @@ describe("a faulty member", () => {
     expect(parts.advance(0).losses).toBe(losses);
     expect(parts.reported("event-numbers-jumped")).toMatchObject(jumps);
   });
-
-  // If each gap cost a look at all others, this would take minutes.
-  it.each(["rising", "falling"])("cannot stall it with 30,000 gaps in %s order", (order) => {
-    const parts = member(event(A, 1));
-    const numbers = Array.from({ length: 30_000 }, (_, index) => 3 + 2 * index);
-    const { nowMs, userEvents } = parts;
-    for (const number of order === "rising" ? numbers : numbers.toReversed()) {
-      userEvents.admit(event(A, number), { way: "fetched", ageMs: 0 }, nowMs);
-    }
-
-    for (let index = 1; index <= RUN_LIMIT; index += 1)
-      parts.learn({ end: 60_002, gone: 2 * index });
-    parts.advance(2 * HISTORY_MS);
-
-    const lost = parts.reports.map((one) => (one.kind === "events-lost" ? one.count : 0));
-    expect([parts.events.length, lost.reduce((a, b) => a + b)]).toEqual([30_001, 30_000]);
-  });
 });
 
 describe("the position in the snapshot", () => {
@@ -378,4 +361,76 @@ describe("the position in the snapshot", () => {
 
     expect(parts.positions.at(-1)?.next).toBe(parts.events.length + 1);
   });
+});
+
+describe("the rare turns of a run", () => {
+  const { bytes } = loggedEvent(event(A, 1), 0);
+  const small = { options: { eventBufferBytesLimit: 2.5 * bytes } };
+
+  it("an event that fills a gap is no news", () => {
+    const parts = member(event(A, 1), event(A, 3)).advance(50).hear(event(A, 2));
+
+    expect(parts.nowMs - parts.userEvents.runs.changedMs).toBe(50);
+  });
+
+  it("the first report dates the last event, whenever gossip has brought it", () => {
+    expect(member(event(A, 2)).learn({ end: 3, lastAgeMs: 700 }).tell()?.lastAgeMs).toBe(700);
+  });
+
+  it("a full log ends the question where it begins", () => {
+    expect(new Listener(small).hear(...series(2, 5)).advance(0).losses).toBe("missed 1+");
+  });
+
+  it("nobody is told to give up an early event", () => {
+    const early = { ...event(A, 1), serial: { run: A, number: 1, isEarly: true } };
+
+    expect(
+      new Listener(small)
+        .hear(early)
+        .advance(20_000)
+        .hear(...series(2, 3))
+        .tell()?.gone,
+    ).toBe(1);
+  });
+
+  it("a first event is saved once, and a cluster that is not known is left out", () => {
+    expect(member(event(A, 1)).positions).toHaveLength(1);
+    expect(member().learn({ home: 0 }).positions).toEqual([{ id: A, next: 1, lastTime: 0n }]);
+  });
+});
+
+describe("a run that nobody can date", () => {
+  const restored = { beganAgeMs: Infinity, lastTime: 8n };
+
+  it.each([
+    { told: restored, next: undefined },
+    { told: { ...restored, lastTime: 9n }, next: 1 },
+    { told: { ...restored, begin: 3 }, next: 3 },
+    { told: { ...restored, lastAgeMs: LISTED_MS }, next: undefined },
+    { told: { lastTime: 8n, lastAgeMs: LISTED_MS }, next: 1 },
+    { told: { lastTime: 8n, lastAgeMs: LISTED_MS + 1 }, next: 3 },
+  ])(
+    "is over if its time is before the arrival, and nobody can know better: %#",
+    ({ next, told }) => {
+      const parts = member();
+      parts.userEvents.arrival.enter(9n);
+
+      const run = parts.learn({ end: 3, ...told }).userEvents.runs.find(A);
+
+      expect(run?.isTold === true ? run.next : undefined).toBe(next);
+    },
+  );
+
+  it("is a loss if one event is later than those that were called old", () => {
+    const parts = member();
+    parts.userEvents.arrival.enter(9n);
+
+    parts.learn({ end: 3, ...restored }).hear(event(A, 2), event(A, 3));
+
+    expect(parts.advance(2 * ASKING_MS).losses).toBe("missed 1+");
+  });
+});
+
+it("the past of a whole run is as old as its last event, also if that has not come", () => {
+  expect(member().learn({ end: 5, beganAgeMs: 900, lastAgeMs: 200 }).tell()?.pastAgeMs).toBe(200);
 });

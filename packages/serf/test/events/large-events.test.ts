@@ -1,7 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { WAITING_BYTES_LIMIT } from "../../src/events/large-events.ts";
 import { decodeSerfMessage } from "../../src/wire/message-codec.ts";
-import { Cluster } from "../support/cluster.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 const LARGE = new Uint8Array(3_000);
@@ -28,33 +27,6 @@ function handed(sender: SerfParts): string[] {
 }
 
 describe("an event that fits into no packet", () => {
-  it("reaches every member as fast as a small one", () => {
-    const cluster = new Cluster({
-      seed: 1,
-      memberCount: 40,
-      options: { userEventSizeLimit: 9_216 },
-    }).form();
-    const { simulation } = cluster;
-    simulation.runFor(5_000);
-    const hearsWithin = (name: string, bytes: number): number => {
-      const startMs = simulation.nowMs;
-      cluster.call("m3", (core, nowMs) =>
-        core.userEvent(name, new Uint8Array(bytes), { coalesce: false }, nowMs),
-      );
-      const hasAll = (): boolean =>
-        cluster.names.every((member) => cluster.userEvents(member).includes(name));
-      simulation.runUntil(hasAll, { withinMs: 5_000 });
-      return simulation.nowMs - startMs;
-    };
-
-    const smallMs = hearsWithin("small", 100);
-    const largeMs = hearsWithin("large", 9_000);
-
-    expect(largeMs).toBeLessThanOrEqual(smallMs + 50);
-    simulation.runFor(60_000);
-    expect(cluster.userEvents("m7")).toEqual(["small", "large"]);
-  });
-
   it("is sent to every live member over TCP, to some at a time, and not by gossip", () => {
     const sender = parts(40).departed("m5");
 
@@ -126,5 +98,81 @@ describe("an event that fits into no packet", () => {
 
     expect(handed(sender)).toHaveLength(16);
     expect(handed(sender)).toEqual([]);
+  });
+});
+
+describe("a round of large events", () => {
+  it("is idle when all members are called, and done when they have answered", () => {
+    const sender = parts(17);
+    const { large } = sender.userEvents;
+    const states = [[large.isIdle, large.isDone]];
+
+    for (const step of [
+      () => send(sender, "a"),
+      () => sender.advance(0),
+      () => sender.advance(1_000),
+      () => handed(sender),
+      () => handed(sender),
+    ]) {
+      step();
+      states.push([large.isIdle, large.isDone]);
+    }
+
+    expect(states.join(" ")).toBe(
+      "true,true false,false false,false false,false true,false true,true",
+    );
+  });
+
+  it("does not begin for a lone member, nor for events that were dropped", () => {
+    const [lone, stopped] = [parts(0), parts(1)];
+    for (const sender of [lone, stopped]) send(sender, "a");
+
+    stopped.userEvents.large.abandon();
+
+    expect([lone.userEvents.large.isDone, handed(stopped.advance(0))]).toEqual([true, []]);
+  });
+
+  it("has room for 256 KiB of events, which share one timer", () => {
+    const { context, userEvents } = parts(1);
+    const timerCount = context.timers.size;
+    const message = {
+      kind: "user-event",
+      lamportTime: 1n,
+      name: "a",
+      payload: LARGE,
+      coalesce: false,
+    } as const;
+
+    const rooms = [WAITING_BYTES_LIMIT - 1, 1].map((bytes) => {
+      userEvents.large.queue(message, bytes, 0);
+      return userEvents.large.hasRoom;
+    });
+
+    expect([rooms, context.timers.size - timerCount]).toEqual([[true, false], 1]);
+  });
+
+  it("reaches members that are leaving, skips those erased meanwhile, and names nobody as left", () => {
+    const sender = parts(18).leaveIntent("m1", 5n);
+    send(sender, "a");
+    const [first] = sender.advance(0).swim.states;
+    expect(first && decodeSerfMessage(first.state)).toMatchObject({ leftMembers: [] });
+
+    sender.departed("m0").leaveIntent("m0", 9n, true);
+    handed(sender);
+
+    expect(handed(sender)).toEqual(["m1: a"]);
+  });
+
+  it("waits until a late answer to the last one is paid for, which does not end it", () => {
+    const sender = parts(2);
+    send(sender, "a");
+    const [first, second] = sender.advance(200).swim.states.splice(0);
+    send(sender, "b");
+    // With the exchange and the event, these are the bytes of a little more than a second.
+    first?.settled({ replyBytes: 2 ** 22 });
+
+    expect([802, 2].map((ms) => sender.advance(ms).swim.states.length)).toEqual([0, 2]);
+    second?.settled({ replyBytes: 0 });
+    expect(sender.userEvents.large.isDone).toBe(false);
   });
 });

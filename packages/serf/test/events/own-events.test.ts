@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { SILENCE_MS } from "../../src/events/own-run.ts";
 import { LISTED_MS } from "../../src/events/runs.ts";
 import type { Serial } from "../../src/wire/run-codec.ts";
-import { Listener } from "../support/numbered-events.ts";
+import { A, B, event, Listener } from "../support/numbered-events.ts";
 
 class Sender extends Listener {
   constructor() {
@@ -103,4 +103,123 @@ describe("an own event", () => {
 
     expect([sender.delivered, sender.userEvents.large.isIdle]).toEqual(["a,b,c,d,e,f", false]);
   });
+});
+
+it.each([
+  { state: "alive", count: 0 },
+  { state: "left", count: 1 },
+])("an event is reported as unsent if its sender had left before: %j", ({ count, state }) => {
+  const sender = new Sender();
+  Object.assign(sender.swim.localMember, { state });
+
+  sender.send();
+
+  expect(sender.userEvents.stop(sender.nowMs)).toBe(count);
+});
+
+describe("a serial", () => {
+  it("names the sender at first and then once in 100 ms, and the cluster only at first", () => {
+    const sender = new Sender();
+    sender.context.lineage.isNew = false;
+
+    const serials = [0, 99, 1].map((ms) => sender.advance(ms).send());
+
+    expect(serials.map((one) => Object.keys(one ?? {}).join())).toEqual([
+      "run,number,sender,home",
+      "run,number",
+      "run,number,sender",
+    ]);
+  });
+
+  it("begins a run that stands for no other, after 55 minutes of silence", () => {
+    const sender = new Sender();
+
+    const numbers = [0, 55 * 60_000, 55 * 60_000 + 1].map(
+      (ms) => sender.advance(ms).send()?.number,
+    );
+
+    expect(numbers).toEqual([1, 2, 1]);
+    expect(sender.userEvents.own.run?.report(0, sender.nowMs).isVague).toBe(false);
+  });
+});
+
+describe("a sender on its way to its cluster", () => {
+  /** It has sent two events a minute ago, and one 10 s ago. */
+  function early(isOnItsWay = true): Sender {
+    const sender = new Sender();
+    sender.userEvents.own.isOnItsWay = isOnItsWay;
+    for (const ms of [0, 0, 50_000]) sender.advance(ms).send();
+    return sender.advance(10_000);
+  }
+
+  const events = ({ nowMs, userEvents }: Sender): string =>
+    userEvents.log.events.map((one) => `${nowMs - one.receivedMs} ${one.serial?.isEarly}`).join();
+
+  it("is early for ten minutes after it has got company", () => {
+    const { context, nowMs, userEvents } = early();
+    context.firstMeeting.note(nowMs);
+
+    expect([599_999, 600_000].map((ms) => userEvents.own.isEarly(nowMs + ms))).toEqual([
+      true,
+      false,
+    ]);
+  });
+
+  it.each([
+    ["renewEarly", true, "60000 true,60000 true,0 true"],
+    ["arrive", true, "60000 true,60000 true,0 false"],
+    ["renewEarly", false, "60000 undefined,60000 undefined,10000 undefined"],
+    ["arrive", false, "60000 undefined,60000 undefined,10000 undefined"],
+  ] as const)(
+    "dates the early events of the last minute anew: %s, %s",
+    (call, isEarly, expected) => {
+      const sender = early(isEarly);
+      const { own } = sender.userEvents;
+
+      own[call](sender.nowMs);
+
+      expect([events(sender), own.run?.report(0, sender.nowMs).beganAgeMs]).toEqual([
+        expected,
+        60_000,
+      ]);
+    },
+  );
+
+  it("keeps the date of a run that has ended before that minute", () => {
+    const { nowMs, userEvents } = early().advance(50_000);
+
+    userEvents.own.arrive(nowMs);
+
+    expect(userEvents.own.run?.lastMs).toBe(nowMs - 60_000);
+  });
+
+  it("gives a newcomer the events of that minute, but none while it awaits its first meeting", () => {
+    const { context, nowMs, userEvents } = early()
+      .advance(1)
+      .hear(event(A, 1))
+      .hear({ ...event(B, 1), serial: { run: B, number: 1, isEarly: true } });
+    const begins = (): number[] => userEvents.reports.forNewcomer(nowMs).map(({ begin }) => begin);
+    expect(begins()).toEqual([3, 2]);
+
+    context.firstMeeting.expect(nowMs);
+
+    expect(begins()).toEqual([2]);
+  });
+
+  it("may stop waiting for receipts, with or without events", () => {
+    const counts = [early(), new Sender()].map(({ userEvents: { own } }) => {
+      own.confirmAll();
+      return own.unconfirmedCount;
+    });
+
+    expect(counts).toEqual([0, 0]);
+  });
+});
+
+it("a new run names its sender, however soon it follows the last one", () => {
+  const sender = new Sender();
+
+  sender.hear(event(sender.send()?.run ?? 0, 1_000));
+
+  expect(sender.send()).toMatchObject({ number: 1, sender: expect.any(Number) as number });
 });

@@ -490,3 +490,93 @@ describe("a beginning that leaves out an event for its age", () => {
     expect(meetAt(member, 40_000).losses).toBe("missed 1+");
   });
 });
+
+describe("a member with many runs without a beginning", () => {
+  it("asks eight living senders in a round, and a partner about the rest", () => {
+    const member = new Member();
+    for (const [index, name] of ["", "stranger", "", ..."abcdefghi"].entries()) {
+      if (index > 2) member.joined(name);
+      const serial = { run: index + 1, number: 3, ...(name !== "" && { sender: nameHash(name) }) };
+      member.hear({ ...event(index + 1, 3), serial });
+    }
+    // Only the first run is watched in the first round.
+    member.advance(ROUND_MS).said();
+
+    const said = member.advance(ROUND_MS).said() as QuestionMessage[];
+
+    expect(said.map(({ unknown }) => unknown.join()).join(" ")).toBe("4 5 6 7 8 9 10 11 1,2,3,12");
+  });
+
+  it("asks for no more than a question may name, also beside its own run", () => {
+    const member = new Member();
+    member.userEvents.send("own", undefined, false, member.nowMs);
+    for (let index = 0; index <= RANGE_LIMIT; index += 1) {
+      member.hear(event(A, 2 * index + 1), event(100 + index, 3, 1n));
+    }
+
+    const question = member.advance(2 * ROUND_MS).said()[1] as QuestionMessage;
+
+    expect([question.wanted.length, question.unknown.length]).toEqual([RANGE_LIMIT, RANGE_LIMIT]);
+  });
+});
+
+it("a late answer still tells the end of a run whose beginning is known", () => {
+  const member = new Member().hear(event(A, 1));
+
+  member.answered([{ ...(member.tell() as RunReport), end: 7 }], "bar", 1);
+
+  expect(member.tell()?.end).toBe(7);
+});
+
+it("a stamp depends on chance, so that one of another life means nothing", () => {
+  const stamps = [0.25, 0.5].map((chance) => {
+    const member = new Member({ environment: { random: () => chance } }).hear(event(A, 3));
+    return (member.advance(ROUND_MS).said()[0] as QuestionMessage).stamp;
+  });
+
+  expect(stamps[0]).not.toBe(stamps[1]);
+});
+
+it("a member knows whether a partner has failed, and not only left", () => {
+  const member = new Member();
+  for (const name of ["left", "erased"])
+    member.joined(name).answered([], name).departed(name, "left");
+  member.leaveIntent("erased", 9n, true);
+  expect(member.repair.hasFailedPartner).toBe(false);
+
+  expect(member.departed("bar").repair.hasFailedPartner).toBe(true);
+});
+
+it("a member that takes its cluster from an answer is not settled, since that names only some runs", () => {
+  const { nowMs, userEvents } = new Listener();
+  const lineage = { cluster: 9, isNew: false, unions: [{ cluster: 9, ageMs: Infinity }] };
+
+  userEvents.handleRepair(
+    { kind: "answer", from: "bar", lineage, stamp: 0, runs: [], events: [] },
+    nowMs,
+  );
+
+  expect(userEvents.arrival.isSettled).toBe(false);
+});
+
+it("early events count as sent again when their sender meets a further cluster", () => {
+  const member = new Member();
+  const { own } = member.userEvents;
+  own.isOnItsWay = true;
+  member.userEvents.send("early", undefined, false, member.nowMs);
+
+  const agesMs = [member.lineage.cluster, 9].map((cluster) => {
+    const lineage = { cluster, isNew: false, unions: [{ cluster, ageMs: Infinity }] };
+    member.repair.meet(lineage, STRANGER, member.advance(10).nowMs);
+    return own.run?.report(0, member.nowMs).lastAgeMs;
+  });
+
+  expect(agesMs).toEqual([10, 0]);
+});
+
+it("a member that only SWIM lists gets an answer too", () => {
+  const member = new Member();
+  member.swim.memberStates.set("unlisted", "alive");
+
+  expect(member.ask({ from: "unlisted" })).toBeDefined();
+});

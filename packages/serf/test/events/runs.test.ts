@@ -129,3 +129,72 @@ it("a report of an earlier release, which ends before the age of the past, tells
 
   expect(reports).toMatchObject([{ begin: 5, pastAgeMs: Infinity }]);
 });
+
+describe("the past of a run", () => {
+  it.each([
+    { sinceMs: 100, pastAgeMs: Infinity },
+    { sinceMs: 199, pastAgeMs: Infinity },
+    { sinceMs: 200, pastAgeMs: 800 },
+    { sinceMs: 300, pastAgeMs: 700 },
+    { sinceMs: 601, pastAgeMs: 400 },
+  ])(
+    "is as old as the event before the beginning, if that is sure: %j",
+    ({ pastAgeMs, sinceMs }) => {
+      const run = runWith([1, 2, 3, 4, 6]);
+      for (const number of [1, 2]) run.forget(number, { isGone: false });
+
+      expect(run.report(sinceMs, 1_000).pastAgeMs).toBe(pastAgeMs);
+    },
+  );
+
+  it("is sure if that event is remembered, whatever else is forgotten", () => {
+    const run = runWith([1, 2]);
+    run.forget(2, { isGone: false });
+    run.add(4, loggedEvent(event(A, 4), 50), 99n);
+    run.skipGap(4);
+    run.takeNext();
+
+    expect(run.report(150, 1_000).isVague).toBe(false);
+  });
+
+  it.each([true, false])(
+    "has the date of a forgotten event only if that was early: %s",
+    (isEarly) => {
+      const run = runWith([]);
+      run.add(1, loggedEvent({ ...event(A, 1), serial: { run: A, number: 1, isEarly } }, 70), 99n);
+
+      run.forget(1, { isGone: false });
+
+      expect([1, 2].map((one) => run.earlyMsBefore(one))).toEqual([
+        -Infinity,
+        isEarly ? 70 : -Infinity,
+      ]);
+    },
+  );
+
+  it.each([
+    { told: { pastMs: 30 }, unknownMs: 30 },
+    { told: {}, unknownMs: 200 },
+  ])("is dropped at the beginning, however late it has come: %j", ({ told, unknownMs }) => {
+    const run = new Run(A, 100);
+    const events = [1, 2].map((number) => loggedEvent(event(A, number), 100 * number));
+    for (const [index, one] of events.entries()) run.add(index + 1, one, 99n);
+
+    run.begin({ state: "resuming", number: 2, isVague: false, ...told });
+
+    expect(events.map(({ receivedMs }) => receivedMs)).toEqual([-Infinity, 200]);
+    expect([run.event(1), run.unknownMs, run.isTold]).toEqual([undefined, unknownMs, true]);
+    run.resume();
+    expect(run.state).toBe("following");
+  });
+
+  it("is not given up while the beginning is unknown", () => {
+    expect(new Run(A, 100).skipGap(5)).toBe(0);
+  });
+
+  it("is nothing to disown or doubt in a run of a snapshot", () => {
+    const run = Run.restored({ id: A, next: 1, lastTime: 0n }, 5, 100);
+
+    expect([run.disownPast(0), run.report(-Infinity, 100).isVague]).toEqual([false, false]);
+  });
+});

@@ -1,5 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { HOLD_MS } from "../../src/core/first-meeting.ts";
+import { FREE_TIME } from "../../src/core/lamport-clock.ts";
 import { SerfError } from "../../src/errors.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import { encodeSerfMessage } from "../../src/wire/message-codec.ts";
@@ -341,4 +342,16 @@ describe("UserEvents, old events", () => {
 
     expect(parts.delivered).toBe("late");
   });
+});
+
+it.each([
+  { way: "gossip", isBelieved: true },
+  { way: "fetched", isBelieved: false },
+] as const)("a very high clock takes a long step only if all hear of it: %j", (row) => {
+  const { context, userEvents } = new SerfParts();
+  context.clocks.event.restore(FREE_TIME);
+
+  userEvents.admit(event("far", FREE_TIME + 1_000n), { way: row.way, ageMs: 0 }, 0);
+
+  expect(context.clocks.event.time > FREE_TIME + 1_000n).toBe(row.isBelieved);
 });

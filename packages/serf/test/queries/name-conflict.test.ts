@@ -155,6 +155,56 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(vote.parts.queries.outstandingCount).toBe(1);
   });
 
+  it("is patient for 150 probe intervals", () => {
+    const vote = new Vote();
+    vote.parts.swim.answersPings = false;
+    const countAfter = (ms: number): number =>
+      vote.parts.advance(ms) && vote.notice().parts.queries.outstandingCount;
+
+    expect([1_000, 150_000, 1].map(countAfter)).toEqual([0, 0, 1]);
+    expect(vote.parts.reported("name-rival-silent")).toHaveLength(1);
+  });
+
+  it.each([
+    { answers: [false, false, true], isShutDown: false, conflictCount: 1 },
+    { answers: [false, false, false], isShutDown: false, conflictCount: 0 },
+    { answers: [true], isShutDown: true, conflictCount: 0 },
+    { answers: [true], isShutDown: false, conflictCount: 1 },
+  ])("pings its rival up to three times, however many notices come: %j", (row) => {
+    const vote = new Vote();
+    const pings: Parameters<typeof vote.parts.swim.ping>[2][] = [];
+    vote.parts.swim.ping = (_rival, _nowMs, settled) => void pings.push(settled);
+
+    vote.notice().notice();
+    if (row.isShutDown) vote.parts.context.state = "shutdown";
+    for (const isAnswered of row.answers)
+      pings.shift()?.(isAnswered ? { rttMs: 1 } : { timedOut: true });
+
+    expect(pings).toEqual([]);
+    expect(vote.parts.settle().reported("name-conflict")).toHaveLength(row.conflictCount);
+  });
+
+  it("pings nobody for a conflict on which it holds no vote", () => {
+    const [other, off, ended] = [
+      new Vote(),
+      new Vote({ options: { resolveNameConflicts: false } }),
+      new Vote(),
+    ];
+    for (const { parts } of [other, off, ended]) parts.swim.answersPings = false;
+    ended.parts.context.state = "shutdown";
+
+    const votes = [other.notice("bar"), off.notice(), ended.notice()];
+
+    expect(votes.map(({ parts }) => parts.reported("name-conflict").length)).toEqual([1, 1, 1]);
+  });
+
+  it("counts the vote of a member that is leaving", () => {
+    const vote = new Vote();
+    vote.parts.leaveIntent("a", 5n);
+
+    expect(vote.notice().cast(HIGHER).lostCount).toBe(1);
+  });
+
   it("does not hide errors from other code", () => {
     const random = (): number => {
       throw new TypeError("no chance");

@@ -134,6 +134,29 @@ describe("QueryFilterMatcher", () => {
     expect(matcher.cachedCount).toBe(2);
   });
 
+  it("pays for estimating, compiling and matching, but not twice, nor for a plain text", () => {
+    const { compileCost, programSize } = compileRe2("^ab+$", { bytesLimit: 64, costLimit: 1e6 });
+    const matcher = new QueryFilterMatcher();
+    const paid = (pattern: string, tag: string): number[] => {
+      const works: number[] = [];
+      matcher.matches(
+        [tagFilter("tag", pattern)],
+        "m",
+        { tag },
+        undefined,
+        (work) => void works.push(work),
+      );
+      return works;
+    };
+    const compiling = [50, 100 * compileCost];
+
+    expect(paid("^ab+$", "abb")).toEqual([...compiling, 3 * programSize]);
+    expect([paid("^ab+$", "abb"), paid("web", "web")]).toEqual([[], []]);
+    // After 4,096 characters the expression is compiled again.
+    expect(paid("^ab+$", "b".repeat(4_093))).toEqual([4_093 * programSize]);
+    expect(paid("^ab+$", "abb")).toEqual([...compiling, 3 * programSize]);
+  });
+
   it("keeps nothing of expressions that do not compile", () => {
     const matcher = new QueryFilterMatcher();
 

@@ -1,7 +1,10 @@
+import type { Swim } from "@x/swim";
 import { describe, expect, it } from "vitest";
+import { HOLD_MS } from "../../src/core/first-meeting.ts";
 import { SerfError } from "../../src/errors.ts";
 import type { QueryParameters } from "../../src/queries/query-parameters.ts";
-import type { QueryEnd, QueryHandle } from "../../src/queries/query.ts";
+import { Queries, type QueryEnd, type QueryHandle } from "../../src/queries/query.ts";
+import { FAILURE_TYPE } from "../../src/wire/failure-mark.ts";
 import { encodeFilters } from "../../src/wire/filter-codec.ts";
 import { QueryFlag, QueryResponseFlag } from "../../src/wire/message.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
@@ -535,4 +538,188 @@ it("keeps the payload of a query although the caller changes its Buffer", () => 
   payload[0] = 2;
 
   expect(parts.settle().events.at(-1)).toMatchObject({ kind: "query", payload: Uint8Array.of(1) });
+});
+
+describe("a query before the first meeting", () => {
+  function newcomer(): SerfParts {
+    const parts = new SerfParts().advance(10_000);
+    parts.context.firstMeeting.expect(parts.nowMs);
+    return parts;
+  }
+
+  function meet(parts: SerfParts): SerfParts {
+    parts.joined("bar").context.clocks.query.increment();
+    parts.context.firstMeeting.note(parts.nowMs);
+    return parts.settle();
+  }
+
+  const isAsked = (parts: SerfParts): boolean => parts.settle().story().includes("query load");
+
+  it("leaves at the meeting, with the time of the cluster and the rest of its timeout", () => {
+    const { handle, parts } = new Question(newcomer(), { timeoutMs: 1_000, ack: true });
+
+    meet(parts.advance(300));
+
+    expect([handle.lamportTime, handle.expected]).toEqual([2n, ["self", "bar"]]);
+    expect(parts.packet()).toMatchObject([{ timeoutNs: 700_000_000n, flags: QueryFlag.ack }]);
+  });
+
+  it.each([
+    { timeoutMs: 1_000, heldMs: 500 },
+    { timeoutMs: 60_000, heldMs: HOLD_MS },
+  ])("waits for half of its timeout, and 5 s at most: %j", ({ heldMs, timeoutMs }) => {
+    const { parts } = new Question(newcomer(), { timeoutMs });
+
+    expect([heldMs - 1, 1].map((ms) => isAsked(parts.advance(ms)))).toEqual([false, true]);
+  });
+
+  it("does not wait after those 5 s, nor if it is internal", () => {
+    const late = new Question(newcomer().advance(HOLD_MS));
+    const internal = new Question(newcomer(), {}, "_serf_ping");
+
+    expect([isAsked(late.parts), internal.handle.expected]).toEqual([true, ["self"]]);
+  });
+
+  it("is not sent if it is closed, or if a late timer has let its deadline come", () => {
+    const [closed, late] = [new Question(newcomer()), new Question(newcomer())];
+
+    closed.handle.close();
+    late.parts.context.nowMs = late.handle.deadlineMs;
+
+    expect([closed, late].map(({ parts }) => isAsked(meet(parts)))).toEqual([false, false]);
+  });
+
+  it("goes straight to a member that is known by then, and is gossiped otherwise", () => {
+    const [known, unknown] = ["bar", "baz"].map((name) =>
+      meet(new Question(newcomer(), { filterNodes: [name], ack: true }).parts),
+    );
+
+    expect(known?.takeSent()).toMatchObject([{ to: "bar", message: { serial: { number: 1 } } }]);
+    expect(unknown?.packet()).toMatchObject([{ flags: QueryFlag.ack }]);
+  });
+
+  it("ends with a report if it is too large for the gossip that it needs", () => {
+    const parts = newcomer();
+    const ends: QueryEnd[] = [];
+    const listener = { handleEnd: (reason: QueryEnd) => ends.push(reason) };
+    parts.queries.ask(
+      "load",
+      new Uint8Array(5_000),
+      { filterNodes: ["baz"] },
+      listener,
+      parts.nowMs,
+    );
+
+    meet(parts);
+
+    expect(parts.reported("broadcast-too-large")).toMatchObject([{ queue: "query" }]);
+    expect(ends).toEqual(["closed"]);
+  });
+});
+
+it.each([
+  { wantsFailures: false, answers: [], dropped: [{ reason: "failure-unwanted" }] },
+  { wantsFailures: true, answers: ["bar"], dropped: [] },
+])("a handler's failure is an answer only if it is wanted: %j", (row) => {
+  const question = new Question(three(), { ack: true, wantsFailures: row.wantsFailures });
+  const json = Buffer.from('{"name":"Error"}');
+  const failure = Uint8Array.of(0xc7, json.length, FAILURE_TYPE, ...json);
+
+  for (const kind of ["ack", "answer"] as const) question.respond("bar", kind, undefined, failure);
+
+  expect([question.acks, question.answers]).toEqual([["bar"], row.answers]);
+  expect(question.parts.reported("response-dropped")).toMatchObject(row.dropped);
+});
+
+it("measures acks and answers, gives an empty payload for none, and leaves no timer", () => {
+  const measured: unknown[] = [];
+  const parts = three({ environment: { measure: (name) => void measured.push(name) } });
+  const payloads: Uint8Array[] = [];
+  const listener = { handleResponse: (_: string, payload: Uint8Array) => payloads.push(payload) };
+  const timerCount = parts.context.timers.size;
+  const asked = parts.queries.ask(
+    "load",
+    undefined,
+    { ack: true, filterNodes: ["bar", "baz"] },
+    listener,
+    0,
+  );
+  const { id, lamportTime } = asked;
+  const message = { kind: "query-response", id, lamportTime, payload: undefined } as const;
+  const { ack, direct } = QueryResponseFlag;
+  measured.length = 0;
+
+  parts.queries.handleResponse({ ...message, from: "bar", flags: direct | ack }, 0);
+  parts.queries.handleResponse({ ...message, from: "bar", flags: direct }, 0);
+  parts.queries.handleResponse(
+    { ...message, from: "baz", flags: direct, payload: Uint8Array.of(7) },
+    0,
+  );
+  asked.close();
+
+  expect(measured).toEqual(["query-ack", "query-response", "query-response"]);
+  expect(payloads).toEqual([new Uint8Array(0), Uint8Array.of(7)]);
+  expect(parts.context.timers.size).toBe(timerCount);
+});
+
+it("counts the numbers of its queries up, and gives a serial only to direct ones", () => {
+  const parts = three({ environment: { random: () => 0.5 } });
+
+  const ids = [{}, { filterNodes: ["bar"] }].map((one) => new Question(parts, one).handle.id);
+
+  expect(ids).toEqual([2 ** 30, 2 ** 30 + 1]);
+  expect(parts.takeSent()).toMatchObject([{ message: { serial: { number: 1 } } }]);
+});
+
+it("a direct query may be larger than a packet, and reaches the asker only if it names it", () => {
+  const stories = [["bar"], ["bar", "self"]].map((filterNodes) => {
+    const parts = three();
+    parts.events.length = 0;
+    parts.queries.ask("load", new Uint8Array(5_000), { filterNodes }, {}, 0);
+    return parts.settle().story();
+  });
+
+  expect(stories).toEqual([[], ["query load"]]);
+});
+
+it("a direct query counts as answered when its members have gone", () => {
+  const question = new Question(three(), { filterNodes: ["bar"] });
+
+  question.parts.departed("bar").advance(1_000);
+
+  expect(question.ends).toEqual(["all-answered"]);
+});
+
+it("a probe is not gossiped, and its handshake counts as an ack", () => {
+  const probe = { path: "handshake", names: ["bar"] } as const;
+  const { acks, parts } = new Question(three(), { ack: true, probe }, "_serf_ping");
+
+  parts.swim.states[0]?.settled({ replyBytes: 0 });
+
+  expect(parts.packet()).toEqual([]);
+  expect(acks).toContain("bar");
+});
+
+it("a direct query for others is not even shown to the asker's own filters", () => {
+  let localCount = 0;
+  const queries = new Queries(three().context, () => (localCount += 1));
+
+  queries.ask("load", undefined, { filterNodes: ["bar"] }, {}, 0);
+
+  expect(localCount).toBe(0);
+});
+
+it("a direct query that waits for its connection is wanted only until it ends", () => {
+  const parts = three();
+  let isWanted: (() => boolean) | undefined;
+  Object.assign(parts.swim, {
+    sendReliable: (...all: Parameters<Swim["sendReliable"]>) => (isWanted = all[4]),
+  });
+  const { handle } = new Question(parts, { filterNodes: ["bar"] });
+  parts.advance(1_000);
+  expect(isWanted?.()).toBe(true);
+
+  handle.close();
+
+  expect(isWanted?.()).toBe(false);
 });

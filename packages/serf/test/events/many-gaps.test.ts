@@ -1,0 +1,24 @@
+import { expect, it } from "vitest";
+import { HISTORY_MS } from "../../src/events/event-log.ts";
+import { RUN_LIMIT } from "../../src/wire/run-codec.ts";
+import { A, event, Listener } from "../support/numbered-events.ts";
+
+// If each gap cost a look at all others, this would take minutes.
+it.each(["rising", "falling"])(
+  "a faulty member cannot stall another with 30,000 gaps in %s order",
+  (order) => {
+    const parts = new Listener().hear(event(A, 1));
+    const numbers = Array.from({ length: 30_000 }, (_, index) => 3 + 2 * index);
+    const { nowMs, userEvents } = parts;
+    for (const number of order === "rising" ? numbers : numbers.toReversed()) {
+      userEvents.admit(event(A, number), { way: "fetched", ageMs: 0 }, nowMs);
+    }
+
+    for (let index = 1; index <= RUN_LIMIT; index += 1)
+      parts.learn({ end: 60_002, gone: 2 * index });
+    parts.advance(2 * HISTORY_MS);
+
+    const lost = parts.reports.map((one) => (one.kind === "events-lost" ? one.count : 0));
+    expect([parts.events.length, lost.reduce((a, b) => a + b)]).toEqual([30_001, 30_000]);
+  },
+);

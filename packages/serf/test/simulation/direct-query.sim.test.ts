@@ -1,0 +1,87 @@
+import { describe, expect, it } from "vitest";
+import type { QueryParameters } from "../../src/queries/query-parameters.ts";
+import { Cluster, type ClusterSetup } from "../support/cluster.ts";
+
+/** Members that answer every query with its payload. */
+function echoingCluster(setup: Partial<ClusterSetup> = {}) {
+  const cluster: Cluster = new Cluster({
+    seed: 1,
+    memberCount: 4,
+    onEvent: (name, event) => {
+      if (event.kind === "query") cluster.call(name, () => event.respond(event.payload));
+    },
+    ...setup,
+  });
+  cluster.form();
+  cluster.simulation.runFor(5_000);
+  const answers: { from: string; payload: Uint8Array }[] = [];
+  const ask = (asker: string, parameters: QueryParameters, payload = new Uint8Array(1)) =>
+    cluster.call(asker, (core, nowMs) =>
+      core.query(
+        "echo",
+        payload,
+        parameters,
+        { handleResponse: (from, answer) => answers.push({ from, payload: answer }) },
+        nowMs,
+      ),
+    );
+  const handled = () => cluster.told.filter(({ event }) => event.kind === "query");
+  return { cluster, ask, answers, handled };
+}
+
+describe("a query that names a few members", () => {
+  it("leaves every clock alone: a bystander's query is answered after 10,000 calls", () => {
+    const { cluster, ask, answers } = echoingCluster();
+    const clocks = () => cluster.names.map((name) => cluster.core(name).lamportTimes.query);
+    const before = clocks();
+
+    for (let call = 1; call <= 10_000; call += 1) {
+      ask("m0", { filterNodes: ["m1"] });
+      if (call % 100 === 0) cluster.simulation.runFor(10);
+    }
+    cluster.simulation.runFor(100);
+    expect([answers.splice(0).length, clocks()]).toEqual([10_000, before]);
+    ask("m3", {});
+    cluster.simulation.runFor(1_000);
+
+    expect(answers.map(({ from }) => from).sort()).toEqual(cluster.names);
+  });
+
+  it("carries 64 KiB each way, also to the asker itself, and refuses much more", () => {
+    const { cluster, ask, answers } = echoingCluster();
+    const payload = Uint8Array.from({ length: 65_536 }, (_, index) => index % 251);
+
+    ask("m0", { filterNodes: ["m0", "m1"] }, payload);
+    cluster.simulation.runFor(1_000);
+
+    expect(answers.map((answer) => Buffer.compare(answer.payload, payload))).toEqual([0, 0]);
+    expect(() => ask("m0", { filterNodes: ["m1"] }, new Uint8Array(100_000))).toThrow(
+      "query exceeds limit of 98304 bytes",
+    );
+  });
+
+  it("is answered, and handled once, although a tenth of all datagrams is lost", () => {
+    const { cluster, ask, answers, handled } = echoingCluster({ network: { lossRatio: 0.1 } });
+
+    for (let call = 0; call < 300; call += 1) ask("m0", { filterNodes: ["m1"] });
+    cluster.simulation.runFor(4_000);
+
+    expect([answers.length, handled().length]).toEqual([300, 300]);
+  });
+
+  it("is not written to the snapshot, which would refuse the next gossiped query after a restart", () => {
+    const recorded: string[] = [];
+    const snapshot = {
+      record: ({ kind }: { kind: string }) => void recorded.push(kind),
+      recordClock() {},
+      recordCoordinate() {},
+      recordLeave() {},
+    };
+    const { cluster, ask, answers } = echoingCluster({ environmentOf: () => ({ snapshot }) });
+
+    ask("m0", { filterNodes: ["m1"] });
+    cluster.simulation.runFor(100);
+
+    expect([answers.length, recorded.includes("query")]).toEqual([1, false]);
+  });
+});

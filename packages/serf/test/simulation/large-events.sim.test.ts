@@ -1,0 +1,29 @@
+import { expect, it } from "vitest";
+import { Cluster } from "../support/cluster.ts";
+
+it("an event that fits into no packet reaches every member as fast as a small one", () => {
+  const cluster = new Cluster({
+    seed: 1,
+    memberCount: 40,
+    options: { userEventSizeLimit: 9_216 },
+  }).form();
+  const { simulation } = cluster;
+  simulation.runFor(5_000);
+  const hearsWithin = (name: string, bytes: number): number => {
+    const startMs = simulation.nowMs;
+    cluster.call("m3", (core, nowMs) =>
+      core.userEvent(name, new Uint8Array(bytes), { coalesce: false }, nowMs),
+    );
+    const hasAll = (): boolean =>
+      cluster.names.every((member) => cluster.userEvents(member).includes(name));
+    simulation.runUntil(hasAll, { withinMs: 5_000 });
+    return simulation.nowMs - startMs;
+  };
+
+  const smallMs = hearsWithin("small", 100);
+  const largeMs = hearsWithin("large", 9_000);
+
+  expect(largeMs).toBeLessThanOrEqual(smallMs + 50);
+  simulation.runFor(60_000);
+  expect(cluster.userEvents("m7")).toEqual(["small", "large"]);
+});
