@@ -28,7 +28,10 @@ export interface OwnerQueryOptions<Question, Answer> {
 
 /** Options of one call. */
 export interface AskOwnerOptions {
-  /** For the whole call. Default 15,000: long enough to find that an owner has failed, and ask the next. */
+  /**
+   * For the whole call. Default 20,000: long enough to find that an owner has failed, and ask the next, or
+   * for a paused one that returns just then to catch up.
+   */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
 }
@@ -51,7 +54,7 @@ export interface QueriedShards {
 
 type Reply<Answer> = { readonly value: Answer } | { readonly owner: string | null };
 
-const DEFAULT_TIMEOUT_MS = 15_000;
+const DEFAULT_TIMEOUT_MS = 20_000;
 /** If this many owners of a key fail at once, a call waits until the shards have heard of it. */
 const SUCCESSOR_LIMIT = 8;
 /** How long a call waits for a member that was paused, in multiples of `lagMs`. That needs about two. */
