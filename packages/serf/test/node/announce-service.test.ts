@@ -1,6 +1,6 @@
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
-import { connect } from "node:net";
+import { type AddressInfo, connect } from "node:net";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { announceService, startSerf } from "@x/serf/node";
 import { decodeDocument, DOCUMENT_QUERY, DOCUMENT_TAG, instancesOf } from "@x/serf/services";
@@ -138,6 +138,25 @@ describe("announceService", () => {
       );
     },
   );
+
+  it("says that it waits for a server whose listen has failed, and goes on when it listens", async () => {
+    const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+    await using network = createTestNetwork();
+    const serf = await network.start({ name: "web-1" });
+    await using other = createServer().listen(0);
+    await once(other, "listening");
+    await using server = createServer().listen((other.address() as AddressInfo).port);
+    await once(server, "error");
+
+    const announced = announceService(serf, { name: "web", server });
+    await network.advance(60_000);
+    server.listen(0);
+    await announced;
+    await network.advance(60_000);
+
+    expect(warned.mock.calls).toEqual([[expect.any(String), { code: "SERVER_NOT_LISTENING" }]]);
+    expect(instancesOf(serf.localMember)).toMatchObject([{ service: "web", state: "passing" }]);
+  });
 
   it.each<[object, string]>([
     [{ check: { http: "/health" } }, "check is of type Object: give a function"],

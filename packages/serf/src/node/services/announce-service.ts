@@ -50,7 +50,7 @@ export async function announceService(
   const { name, id, address, tags, meta, weight, state } = options;
   const { drainMs = DEFAULT_DRAIN_MS, finishMs = DEFAULT_FINISH_MS } = options;
   const server = options.server && new OwnServer(options.server);
-  if (server !== undefined) await server.listening();
+  if (server !== undefined) await server.listening(serf.clock);
   const port = options.port ?? server?.port;
   const check = checkOf(serf, options);
   const first = { state, check: check && (await check.runOnce()) };

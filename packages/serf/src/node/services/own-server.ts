@@ -6,6 +6,8 @@ import type { Clock } from "@x/swim/node";
 
 /** How often idle connections are closed while a server finishes its requests. */
 const IDLE_CHECK_MS = 100;
+/** A server that does not listen after this time was never told to, or has failed before we knew it. */
+const SLOW_LISTEN_MS = 5_000;
 /** A server at `localhost` may listen at both addresses and show only one, as Fastify does. */
 const LOCALHOST = ["127.0.0.1", "::1", "localhost"];
 
@@ -23,8 +25,15 @@ export class OwnServer {
   }
 
   /** @throws the error of a server that cannot listen. */
-  async listening(): Promise<void> {
-    if (this.#server.listening === false) await once(this.#server, "listening");
+  async listening(clock: Clock): Promise<void> {
+    if (this.#server.listening !== false) return;
+    const warn = (): void =>
+      process.emitWarning(
+        "announceService waits for a server that does not listen: call its listen, or find out why that has failed",
+        { code: "SERVER_NOT_LISTENING" },
+      );
+    const timer = clock.startTimer(warn, SLOW_LISTEN_MS);
+    await once(this.#server, "listening").finally(() => timer.cancel());
   }
 
   /** @throws {TypeError} for a socket file. */
