@@ -31,7 +31,7 @@ export function instanceCells(instance: InstanceJson): readonly string[] {
       .filter(Boolean)
       .join(" "),
     heldUntil === undefined || output?.startsWith("held until") ? "" : `held until ${heldUntil}`,
-    output ?? (isUnanswered ? "(no answer from its check)" : ""),
+    output ?? (isUnanswered ? "(no reason from its member)" : ""),
   ];
   const note = notes.filter((each) => each !== "").join("; ");
   return [name, address, shownState(instance), ...(note === "" ? [] : [note])].map(lineText);

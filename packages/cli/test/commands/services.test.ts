@@ -28,7 +28,7 @@ describe("serf services", () => {
     expect((await agent.serf(["services", "WEB"])).stdout.split("\n")).toEqual([
       "a    127.0.0.1:80  passing",
       "b c  127.0.0.1:80  critical  one two\\x1b[2J",
-      "d    127.0.0.1:80  critical  (no answer from its check)",
+      "d    127.0.0.1:80  critical  (no reason from its member)",
       "e    127.0.0.1:80  failed",
       "",
     ]);
