@@ -32,8 +32,8 @@ function filtered(
 }
 
 export const agentRoutes: readonly ConsulRoute[] = [
-  read("/v1/agent/self", async ({ agent, ownServices, datacenter }) => {
-    const member = await ownServices.member();
+  read("/v1/agent/self", async ({ agent, localState, datacenter }) => {
+    const member = await localState.member();
     const { name } = member;
     return {
       Config: {
@@ -53,14 +53,14 @@ export const agentRoutes: readonly ConsulRoute[] = [
   read("/v1/agent/members", async ({ agent, query }) =>
     query.get("wan") ? [] : (await agent.members()).map(memberJson),
   ),
-  filtered("/v1/agent/services", serviceShape, async ({ ownServices }, isWanted) =>
-    servicesJson(await ownServices.list(), isWanted),
+  filtered("/v1/agent/services", serviceShape, async ({ localState }, isWanted) =>
+    servicesJson(await localState.list(), isWanted),
   ),
-  read("/v1/agent/service/{name}", async ({ ownServices, name }) =>
-    serviceJson(await ownServices.find(name)),
+  read("/v1/agent/service/{name}", async ({ localState, name }) =>
+    serviceJson(await localState.find(name)),
   ),
-  filtered("/v1/agent/checks", checkShape, async ({ ownServices }, isWanted) => {
-    const checks = agentChecks(await ownServices.node()).filter(isWanted);
+  filtered("/v1/agent/checks", checkShape, async ({ localState }, isWanted) => {
+    const checks = agentChecks(await localState.node()).filter(isWanted);
     return Object.fromEntries(checks.map((check) => [check.CheckID, check]));
   }),
   {
@@ -77,17 +77,17 @@ export const agentRoutes: readonly ConsulRoute[] = [
   read("/v1/status/peers", async (call) => [await ownAddress(call)]),
 ];
 
-async function ownAddress({ ownServices }: ConsulCall): Promise<string> {
-  const { address, port } = await ownServices.member();
+async function ownAddress({ localState }: ConsulCall): Promise<string> {
+  const { address, port } = await localState.member();
   return joinHostPort(address, port);
 }
 
 /** The worst state of one instance, or of all of a name. The checks of the member count too. */
 async function ownHealth(
-  { ownServices, name, query, accept }: ConsulCall,
+  { localState, name, query, accept }: ConsulCall,
   by: "id" | "name",
 ): Promise<Answer> {
-  const node = await ownServices.node();
+  const node = await localState.node();
   const isMeant = ({ id, service }: OwnService): boolean =>
     by === "id" ? id === name : isSameService(service, name);
   const items = node.instances.filter(isMeant).map((instance) => {

@@ -119,7 +119,7 @@ function read(
         unshown: unshown && (() => unshown(catalogue)),
         async answer() {
           const needsChecks = path.startsWith("/v1/health/") && scope.hasOwnChecks();
-          const ownChecks = needsChecks ? await call.ownServices.checks() : undefined;
+          const ownChecks = needsChecks ? await call.localState.checks() : undefined;
           const reading = new CatalogueReading({ catalogue, selection, ownChecks });
           const body = await text({ reading, newFilter, listText, name, datacenter });
           if (body === "[]" || body === "null") requireTrust(kept, agent);

@@ -3,13 +3,13 @@ import type { CatalogueChange } from "@x/serf/services";
 import type { GatewayAgent, KeptCatalogue } from "../agent/gateway-agent.ts";
 import { type Answer, jsonHeaders } from "../http/exchange.ts";
 import type { Question } from "./blocking-reads.ts";
-import type { OwnServices } from "./own-services.ts";
+import type { LocalState } from "./local-state.ts";
 
 /** A request that has passed the gate. */
 export interface ConsulCall {
   /** The agent, as far as this client may see it. */
   readonly agent: GatewayAgent;
-  readonly ownServices: OwnServices;
+  readonly localState: LocalState;
   readonly datacenter: string;
   /** The part of the path that the route has in braces. */
   readonly name: string;

@@ -33,7 +33,7 @@ import { agentRoutes } from "./agent-routes.ts";
 import { BlockingReads, type Question } from "./blocking-reads.ts";
 import { catalogueRoutes } from "./catalogue-routes.ts";
 import type { ConsulCall } from "./consul-route.ts";
-import { OwnServices } from "./own-services.ts";
+import { LocalState } from "./local-state.ts";
 import { checkScope, readWait } from "./parameters.ts";
 import { writeRoutes } from "./write-routes.ts";
 
@@ -72,14 +72,14 @@ class ConsulApp implements ServedApp {
     unknownPath,
   );
   readonly #reads = new BlockingReads<CatalogueChange>(() => this.gate.takeTurn());
-  readonly #ownServices: OwnServices;
+  readonly #localState: LocalState;
   #waitingCount = 0;
   #unsubscribe: (() => void) | undefined;
 
   constructor(options: HttpServerOptions, datacenter: string) {
     this.gate = new HttpGate({ ...options, limits: { ...LIMITS, ...options.limits } });
     this.#datacenter = datacenter;
-    this.#ownServices = new OwnServices(options.agent);
+    this.#localState = new LocalState(options.agent);
   }
 
   /** Consul's clients show the body of an error as it is, so it is plain text. */
@@ -116,7 +116,7 @@ class ConsulApp implements ServedApp {
     await gate.takeTurn();
     const call: ConsulCall = {
       agent,
-      ownServices: this.#ownServices,
+      localState: this.#localState,
       datacenter: this.#datacenter,
       name: params["name"] ?? "",
       query,
@@ -129,7 +129,7 @@ class ConsulApp implements ServedApp {
     };
     if (route.method === "get") return route.answer(call);
     // The catalogue has only the state of each instance, and does not notice other changes of checks.
-    const { answer, change } = await this.#ownServices.watchChecks(
+    const { answer, change } = await this.#localState.watchChecks(
       () => route.answer(call),
       () => this.#reads.hasReaders,
     );

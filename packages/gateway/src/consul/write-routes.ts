@@ -17,35 +17,35 @@ function write(path: string, change: (call: ConsulCall) => Promise<unknown>): Co
 
 export const writeRoutes: readonly ConsulRoute[] = [
   // The cast is safe: the agent checks every entry, and reads Consul's form as it does in files.
-  write("/v1/agent/service/register", async ({ ownServices, body, query }) =>
-    ownServices.calls.register([{ service: (await body()) as InstanceEntry }], {
+  write("/v1/agent/service/register", async ({ localState, body, query }) =>
+    localState.calls.register([{ service: (await body()) as InstanceEntry }], {
       replacesChecks: readSwitch(query, "replace-existing-checks"),
     }),
   ),
-  write("/v1/agent/service/deregister/{name}", ({ ownServices, name, warn }) =>
-    ownServices.deregister(name, warn),
+  write("/v1/agent/service/deregister/{name}", ({ localState, name, warn }) =>
+    localState.deregister(name, warn),
   ),
-  write("/v1/agent/check/register", async ({ ownServices, body }) =>
-    ownServices.calls.register([{ check: await body() }]),
+  write("/v1/agent/check/register", async ({ localState, body }) =>
+    localState.calls.register([{ check: await body() }]),
   ),
-  write("/v1/agent/check/deregister/{name}", ({ ownServices, name, warn }) =>
-    ownServices.deregisterCheck(name, warn),
+  write("/v1/agent/check/deregister/{name}", ({ localState, name, warn }) =>
+    localState.deregisterCheck(name, warn),
   ),
-  write("/v1/agent/service/maintenance/{name}", async ({ ownServices, name, query }) => {
+  write("/v1/agent/service/maintenance/{name}", async ({ localState, name, query }) => {
     const { isOn, reason } = readMaintenance(query);
-    await (isOn ? ownServices.drain(name, reason) : ownServices.endDrain(name));
+    await (isOn ? localState.drain(name, reason) : localState.endDrain(name));
   }),
-  write("/v1/agent/maintenance", async ({ ownServices, query }) => {
+  write("/v1/agent/maintenance", async ({ localState, query }) => {
     const { isOn, reason } = readMaintenance(query);
-    await (isOn ? ownServices.calls.drain({ reason }) : ownServices.calls.endDrain({}));
+    await (isOn ? localState.calls.drain({ reason }) : localState.calls.endDrain({}));
   }),
   ...Object.entries(REPORTS).map(([word, state]) =>
-    write(`/v1/agent/check/${word}/{name}`, ({ ownServices, name, query }) =>
-      ownServices.calls.heartbeat({ check: name, state, output: query.get("note") ?? "" }),
+    write(`/v1/agent/check/${word}/{name}`, ({ localState, name, query }) =>
+      localState.calls.heartbeat({ check: name, state, output: query.get("note") ?? "" }),
     ),
   ),
-  write("/v1/agent/check/update/{name}", async ({ ownServices, name, body }) =>
-    ownServices.calls.heartbeat({ check: name, ...readUpdate(await body()) }),
+  write("/v1/agent/check/update/{name}", async ({ localState, name, body }) =>
+    localState.calls.heartbeat({ check: name, ...readUpdate(await body()) }),
   ),
 ];
 

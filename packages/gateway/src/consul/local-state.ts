@@ -15,7 +15,7 @@ import { MAINTENANCE_IDS, type OwnNode, type OwnService, summary } from "./healt
 
 type Listing = Awaited<ReturnType<ServiceCalls["list"]>>;
 
-export class OwnServices {
+export class LocalState {
   readonly #agent: GatewayAgent;
   readonly #lastListing = new LastAnswers<Listing>(() => 1);
 
