@@ -1,7 +1,6 @@
 /** The start of a member, from its configuration and from what it has saved. */
 import { nameByteLength } from "@x/swim/wire/internal";
-import type { Declarations, InstanceDefinition } from "../definitions/instance-definition.ts";
-import { type LoneCheck, readLoneCheck } from "../definitions/lone-check.ts";
+import type { InstanceDefinition } from "../definitions/instance-definition.ts";
 import {
   isSameService,
   serviceTagName,
@@ -9,19 +8,20 @@ import {
   type Tags,
   tagsWhere,
 } from "../instance/service-tags.ts";
-import { hidingWarnings, readConfigured, readRegistered, refuseScripts } from "./declared.ts";
+import { hidingWarnings, readConfigured } from "./declared.ts";
 import { type KeptDrains, shorterForms, withoutDrainTags } from "./kept-drains.ts";
 import { requireTagRoom } from "./limits.ts";
 import type { AcceptedChange, MemberStart } from "./member-change.ts";
 import type { MemberState } from "./member-state.ts";
 import type { MemberNote } from "./notes.ts";
 import { keptTags } from "./other-tags.ts";
-import { NOTHING_SAVED, type SavedCheck, type SavedServices } from "./saved-services.ts";
+import { type Restored, restoreRegistered } from "./restore-registered.ts";
+import { NOTHING_SAVED, type SavedServices } from "./saved-services.ts";
 import { type Circumstances, settle } from "./settle.ts";
 
 /**
- * A saved entry that is refused is skipped with an error in the notes. The operator could not
- * deregister it from an agent that is down. Saved drains are shortened before it comes to that.
+ * A saved entry that is refused is skipped with an error in the notes. Saved drains are shortened before
+ * it comes to that: the entries are chosen beside their shortest form, and they get the room that is left.
  *
  * @throws for a fault of the configuration.
  */
@@ -34,65 +34,35 @@ export function started(
   const draft = { ...empty, configuredTags: tags, ...readConfigured(services) };
   const whole = { tags: start.keptTags ?? drainTags(saved), drains: saved.drains, warnings: [] };
   const shorter = shorterForms(whole);
-  const notes: MemberNote[] = [];
-  // In the first files a report names only its check. That of a skipped entry must count for no other.
-  const skippedChecks = new Set<string>();
-  const savedReport: Circumstances["savedReport"] = (id, check) =>
-    saved.reports.find(
+  const stateWith = (restored: Restored, kept: KeptDrains): MemberState => {
+    const { instances: registered, loneChecks: registeredChecks, skippedChecks } = restored;
+    const heirs = saved.heirs.filter((id) => registered.some(({ fields }) => fields.id === id));
+    const otherTags = { ...tags, ...kept.tags };
+    return settle(
+      empty,
+      { ...draft, registered, registeredChecks, heirs, drains: kept.drains, otherTags },
+      { ...given, savedReport: reportFinder(saved, skippedChecks) },
+    );
+  };
+  const restored = restoreRegistered(saved, (tried) => stateWith(tried, shorter.at(-1) ?? whole));
+  const { state, warnings } = longestForm(whole, shorter, (kept) => stateWith(restored, kept));
+  const warned = [...warnings, ...hidingWarnings(state.configured, state.registered)].map(
+    (text): MemberNote => ({ topic: "setup", level: "WARN", text }),
+  );
+  return { state, notes: [...restored.notes, ...warned], warnings };
+}
+
+/** In the first files a report names only its check. That of a skipped entry must count for no other. */
+function reportFinder(
+  { reports }: SavedServices,
+  skippedChecks: ReadonlySet<string>,
+): NonNullable<Circumstances["savedReport"]> {
+  return (id, check) =>
+    reports.find(
       (each) =>
         each.check === check &&
         (each.id === undefined ? !skippedChecks.has(check) : each.id === id),
     );
-  const having = (
-    { instances: registered, loneChecks }: Declarations,
-    kept: KeptDrains = shorter.at(-1) ?? whole,
-  ): MemberState => {
-    const heirs = saved.heirs.filter((id) => registered.some(({ fields }) => fields.id === id));
-    const added = { registered, registeredChecks: loneChecks, heirs, drains: kept.drains };
-    const otherTags = { ...tags, ...kept.tags };
-    return settle(empty, { ...draft, ...added, otherTags }, { ...given, savedReport });
-  };
-  const skip = (what: string, error: unknown): void => {
-    if (!isRefusal(error)) throw error;
-    const text = `The registered ${what} is skipped: ${error.message.replaceAll("\n", " ")}`;
-    notes.push({ topic: "setup", level: "ERR", text });
-  };
-  const oneByOne = (): Declarations => {
-    let state = having({ instances: [], loneChecks: [] });
-    for (const entry of saved.registered) {
-      let read: Declarations["instances"] = [];
-      try {
-        read = readSavedInstance(entry);
-        state = having({ instances: uniqueIds([...state.registered, ...read]), loneChecks: [] });
-      } catch (error) {
-        for (const { id } of read.flatMap(({ checks }) => checks)) skippedChecks.add(id);
-        skip(`instance${read.map(({ fields }) => ` ${JSON.stringify(fields.id)}`).join()}`, error);
-      }
-    }
-    for (const check of saved.checks) {
-      try {
-        const loneChecks = [...state.registeredChecks, readSavedCheck(check)];
-        state = having({ instances: state.registered, loneChecks });
-      } catch (error) {
-        skip("check", error);
-      }
-    }
-    return { instances: state.registered, loneChecks: state.registeredChecks };
-  };
-  let declared: Declarations;
-  try {
-    const instances = uniqueIds(saved.registered.flatMap(readSavedInstance));
-    declared = { instances, loneChecks: saved.checks.map(readSavedCheck) };
-    having(declared);
-  } catch (error) {
-    if (!isRefusal(error)) throw error;
-    declared = oneByOne();
-  }
-  const { state, warnings } = longestForm(whole, shorter, (kept) => having(declared, kept));
-  for (const text of [...warnings, ...hidingWarnings(state.configured, state.registered)]) {
-    notes.push({ topic: "setup", level: "WARN", text });
-  }
-  return { state, notes, warnings };
 }
 
 /** @throws {RangeError} if not even the shortest drain fits. Only a member without instances keeps no room for one. */
@@ -149,30 +119,7 @@ export function checkNextStart(state: MemberState, given: Circumstances): void {
   }
 }
 
-/** Each is read alone: two that were registered in turn may have ids that differ only in capitals. */
-function readSavedInstance(entry: unknown): readonly InstanceDefinition[] {
-  return readRegistered([entry]).instances;
-}
-
-/** Of two with one id, the later one counts. */
-function uniqueIds(list: readonly InstanceDefinition[]): readonly InstanceDefinition[] {
-  return [...new Map(list.map((each) => [each.fields.id, each])).values()];
-}
-
-/** @throws {RangeError} with its faults. */
-function readSavedCheck({ entry, form }: SavedCheck): LoneCheck {
-  const faults: string[] = [];
-  const lone = readLoneCheck(entry, form, faults);
-  if (lone === undefined || faults.length > 0) throw new RangeError(faults.join("; "));
-  refuseScripts(lone.check.id, [lone.check]);
-  return lone;
-}
-
 function drainTags({ drains }: SavedServices): Tags {
   const tagged = drains.filter(({ id }) => id === undefined);
   return Object.fromEntries(tagged.flatMap((drain) => Object.entries(startDrain(drain).set)));
-}
-
-function isRefusal(error: unknown): error is Error {
-  return error instanceof RangeError || error instanceof AggregateError;
 }
