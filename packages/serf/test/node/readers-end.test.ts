@@ -76,6 +76,37 @@ describe("a member with a snapshot", () => {
 
     expect(await got).toEqual([..."ab"]);
   });
+
+  it.each(starts)("gives a late reader of $title the events of its downtime", async ({ start }) => {
+    const folder = mkdtempSync(join(tmpdir(), "late-reader-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const shared = { bind: "[::1]:0", encryptKey: "6TT/jqsMbQKNl8nFsBPLfA==" };
+    await using seed = await startSerf({ name: "seed", ...shared });
+    const options = {
+      ...shared,
+      name: "ip-10-0-1-185.eu-west-1.compute.internal",
+      join: `[::1]:${seed.localMember.endpoint.port}`,
+      snapshotPath: join(folder, "snapshot"),
+    };
+    const first = await start(options);
+    seed.userEvent("before");
+    for await (const { kind } of first.events()) if (kind === "user") break;
+    await first.close();
+    for (const name of "ab") seed.userEvent(name);
+
+    await using serf = await start({
+      ...options,
+      bind: `[::1]:${first.localMember.endpoint.port}`,
+    });
+    seed.userEvent("c");
+    await vi.waitFor(() => expect(serf.stats()["event_time"]).toBe(seed.stats()["event_time"]));
+    const got: string[] = [];
+    for await (const event of serf.events()) {
+      if (event.kind === "user" && got.push(event.name) === 3) break;
+    }
+
+    expect(got).toEqual([..."abc"]);
+  });
 });
 
 it("close() tells of the events that were sent after leave()", async () => {
