@@ -5,6 +5,7 @@
  */
 import { WireError } from "@x/swim/wire";
 import type { Joins } from "../joining/joins.ts";
+import type { RegistryEntry } from "../members/member-registry.ts";
 import type { Membership } from "../members/membership.ts";
 import type { Clocks, SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
@@ -55,7 +56,7 @@ export class PushPullState {
     const statusTimes = new Map<string, LamportTime>();
     const leftMembers: string[] = [];
     for (const entry of registry.entries()) {
-      statusTimes.set(entry.name, entry.statusTime);
+      statusTimes.set(entry.name, listedTime(entry));
       if (entry.status === "left") leftMembers.push(entry.name);
     }
     const bytes = encodeSerfMessage({
@@ -169,6 +170,15 @@ export class PushPullState {
     }
     this.#context.timers.set(nowMs, (dueMs) => this.#mergeJoins(joins, dueMs));
   }
+}
+
+/**
+ * A state cannot say that a member is leaving: its reader takes the time for that of a join, and then ignores
+ * the leave intent with the same time. HashiCorp's agent reports a failure after that. So the time is the one
+ * before the leave. Deviation: the reference lists the time of the leave.
+ */
+function listedTime({ status, statusTime }: RegistryEntry): LamportTime {
+  return status === "leaving" && statusTime > 0n ? statusTime - 1n : statusTime;
 }
 
 /** When each of these members left; 0 if the state has no time for it. */

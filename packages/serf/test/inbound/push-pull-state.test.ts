@@ -40,6 +40,18 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(told.events).toHaveLength(512);
   });
 
+  it.each(["self", "bar"])("does not hide the leave intent of %s, if it overtakes that", (node) => {
+    const teller = new SerfParts().joined("bar");
+    teller.context.state = "leaving";
+    teller.leaveIntent(node, 4n);
+    const reader = new SerfParts({ options: { name: "reader" } }).joined(node);
+
+    reader.pushPull.merge(teller.pushPull.encode(), false, reader.nowMs);
+    reader.leaveIntent(node, 4n);
+
+    expect(reader.context.registry.find(node)?.status).toBe("leaving");
+  });
+
   it("merges the reference's artificial state to the same clocks, intents and event", () => {
     const parts = new SerfParts();
 
