@@ -34,9 +34,8 @@ function changedAtMs(folder) {
 const { words, env } = turboCommand(
   [
     "test",
-    "typecheck",
-    "lint",
-    "lint:root",
+    "typecheck:all",
+    "lint:all",
     "--continue=dependencies-successful",
     "--log-order=grouped",
     // The long tests measure time between real processes, so they get the processors alone.

@@ -15,7 +15,8 @@ interface Task {
   readonly inputs: Readonly<Record<string, string>>;
 }
 
-const turbo = ["node_modules/turbo/bin/turbo", "run", "test", "lint", "typecheck", "--dry=json"];
+const wholeChecks = ["lint:all", "typecheck:all"];
+const turbo = ["node_modules/turbo/bin/turbo", "run", "test", ...wholeChecks, "--dry=json"];
 const { tasks } = JSON.parse(
   execFileSync(process.execPath, turbo, {
     cwd: root,
@@ -52,29 +53,40 @@ function importsOf(path: string): string[] {
 }
 
 describe("the tasks of turbo", () => {
-  const checks = tasks.filter(({ task }) => ["test", "lint", "typecheck"].includes(task));
+  const tests = tasks.filter(({ task }) => task === "test");
 
   it("exist in every package; only tools that run from their sources have no build", () => {
     const missing = tasks
       .filter(({ command, directory }) => command === "<NONEXISTENT>" && directory !== "")
       .filter(({ task, directory }) => !(task === "build" && directory.startsWith("tools/")));
 
-    expect(checks.length).toBeGreaterThan(60);
+    expect(tests.length).toBeGreaterThan(20);
     expect(missing.map(({ taskId }) => taskId)).toEqual([]);
   });
 
   it("run again when any file that they import has changed", () => {
-    const unwatched = checks
-      .filter(({ task }) => task === "test")
-      .flatMap((task) => {
-        const watched = new Set([...withDependencies(task)].flatMap(ownInputs));
-        const read = new Set(ownInputs(task).filter((path) => path.startsWith(task.directory)));
-        for (const path of read) for (const imported of importsOf(path)) read.add(imported);
-        const missed = [...read].filter((path) => !watched.has(path) && !path.includes("/dist/"));
-        return missed.map((path) => `${task.taskId} reads ${path}`);
-      });
+    const unwatched = tests.flatMap((task) => {
+      const watched = new Set([...withDependencies(task)].flatMap(ownInputs));
+      const read = new Set(ownInputs(task).filter((path) => path.startsWith(task.directory)));
+      for (const path of read) for (const imported of importsOf(path)) read.add(imported);
+      const missed = [...read].filter((path) => !watched.has(path) && !path.includes("/dist/"));
+      return missed.map((path) => `${task.taskId} reads ${path}`);
+    });
 
     expect(unwatched).toEqual([]);
+  });
+
+  it.each(wholeChecks)("run %s after every build, and again after any change", (name) => {
+    const check = tasks.find(({ task }) => task === name) as Task;
+    const before = withDependencies(check);
+    const builds = tasks.filter(
+      ({ task, command }) => task === "build" && command !== "<NONEXISTENT>",
+    );
+
+    expect(builds.filter((build) => !before.has(build)).map(({ taskId }) => taskId)).toEqual([]);
+    expect(ownInputs(check)).toEqual(
+      expect.arrayContaining([".oxlintrc.json", "tools/run/test/tasks.test.ts"]),
+    );
   });
 
   it("use the pnpm that has installed the project", () => {
