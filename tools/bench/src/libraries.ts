@@ -1,5 +1,5 @@
 /**
- * `npm run bench:libraries`: runs our libraries' benchmarks and the reference's one after the other,
+ * `npm run bench:libraries`: runs our libraries' benchmarks and the reference's in turns,
  * and writes the table of `docs/bench/libraries.md`.
  *
  * The reference's benchmarks need `golang-go` and `golang-github-hashicorp-serf-dev` from Debian.
@@ -96,10 +96,10 @@ function measureOurs(): BenchReport {
   return JSON.parse(text) as BenchReport;
 }
 
-/** Benchmark → nanoseconds in each round. */
+/** Benchmark → nanoseconds in each run. */
 function measureGo(): Map<string, number[]> {
   const rounds = new Map<string, number[]>();
-  const words = ["test", "-bench=.", "-benchtime=0.2s", "-count=7", "."];
+  const words = ["test", "-bench=.", "-benchtime=0.2s", "-count=3", "."];
   const environment = { ...process.env, GO111MODULE: "off", GOPATH: "/usr/share/gocode" };
   const folder = join(root, "tools", "bench", "go");
   const output = execFileSync("go", words, { cwd: folder, env: environment, encoding: "utf8" });
@@ -123,15 +123,18 @@ function ourMicroseconds(report: BenchReport, { ours, batch = 1 }: Comparison): 
   return (found.mean * 1_000) / batch;
 }
 
-const report = measureOurs();
-const go = measureGo();
+const ROUND_COUNT = 3;
+const rounds = Array.from({ length: ROUND_COUNT }, () => ({
+  ours: measureOurs(),
+  go: measureGo(),
+}));
 const goVersion = execFileSync("go", ["env", "GOVERSION"], { encoding: "utf8" }).trim();
 const rows = comparisons.map((comparison) => {
-  const ours = ourMicroseconds(report, comparison);
-  const theirs = summarize(go.get(comparison.go) ?? []).median / 1_000;
+  const ours = summarize(rounds.map((round) => ourMicroseconds(round.ours, comparison))).median;
+  const theirs = summarize(rounds.flatMap(({ go }) => go.get(comparison.go) ?? [])).median / 1_000;
   return [comparison.what, shown(ours), shown(theirs), (ours / theirs).toFixed(2)];
 });
 const head = ["operation", "this project, µs", "HashiCorp's, µs", "our time ÷ theirs"];
-const libraries = `${table([head, ...rows])}\n\nMeasured on ${today()} on ${machine()}, ${goVersion}.`;
+const libraries = `${table([head, ...rows])}\n\nMeasured on ${today()} on ${machine()}, ${goVersion}: medians of ${ROUND_COUNT} rounds in turns.`;
 console.log(libraries);
 await writeBlocks("docs/bench/libraries.md", { libraries });
