@@ -52,6 +52,15 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(reader.context.registry.find(node)?.status).toBe("leaving");
   });
 
+  it("lists a member whose leave has the time 0", () => {
+    const parts = new SerfParts().leaveIntent("bar", 0n).joined("bar");
+
+    const told = decodeMessageOf("push-pull", parts.pushPull.encode());
+
+    expect(parts.context.registry.find("bar")?.status).toBe("leaving");
+    expect(new Map(told.statusTimes).get("bar")).toBe(0n);
+  });
+
   it("merges the reference's artificial state to the same clocks, intents and event", () => {
     const parts = new SerfParts();
 
