@@ -24,7 +24,7 @@ import { StreamExchange, type ExchangeFailure } from "../streams/stream-exchange
 import type { StreamTable } from "../streams/stream-table.ts";
 import type { Timer } from "../core/timer-table.ts";
 import { Repair } from "./repair.ts";
-import { recordsToSend } from "./sent-records.ts";
+import { recordsToAnswer, recordsToSend } from "./sent-records.ts";
 import { UnknownPingers } from "./unknown-pingers.ts";
 import { agreeOnVersions, type VersionAgreement } from "../claims/version-agreement.ts";
 import type { PushPullMessage, StreamMessage } from "../wire/index.ts";
@@ -152,7 +152,10 @@ export class PushPull {
     }
     const request = {
       target: endpoint,
-      message: () => this.#localState(isJoin, name, purpose === "catch-up" ? "self" : "everybody"),
+      message: () => {
+        const nodes = recordsToSend(this.#context, purpose === "catch-up" ? "self" : "everybody");
+        return this.#localState(isJoin, nodes, name);
+      },
       timeoutMs: options.streamTimeoutMs,
       expectsReply: true,
       failed,
@@ -201,7 +204,9 @@ export class PushPull {
     const checked = this.#check(request, remote);
     if (checked.kind === "refused") return { kind: "error", error: checked.message };
     adoptAddressForm(this.#context, this.#membership, request.nodes, nowMs);
-    const reply = isStateAlone(request) ? this.#briefState() : this.#localState(request.isJoin);
+    const reply = isStateAlone(request)
+      ? this.#briefState()
+      : this.#localState(request.isJoin, recordsToAnswer(this.#context, request));
     this.#merges.add({ message: request, endpoint: remote, ...checked, merged: () => {} }, nowMs);
     return reply;
   }
@@ -258,13 +263,13 @@ export class PushPull {
 
   #localState(
     isJoin: boolean,
+    nodes: PushPullMessage["nodes"],
     partnerName?: string,
-    scope: "everybody" | "self" = "everybody",
   ): PushPullMessage {
     const { measure, table } = this.#context;
     for (const state of WIRE_STATES) measure(`${state}-members`, table.count(state));
     const userState = this.#context.delegate.localState?.(isJoin, partnerName) ?? NO_STATE;
-    return { kind: "push-pull", isJoin, nodes: recordsToSend(this.#context, scope), userState };
+    return { kind: "push-pull", isJoin, nodes, userState };
   }
 
   /** A short answer, for a member that only wanted to send something. */

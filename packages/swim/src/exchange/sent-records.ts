@@ -4,7 +4,7 @@
  * Source: behaviour specification §8; wire specification §11.2.
  */
 import type { CoreContext } from "../core-context.ts";
-import { WireState, type PushPullNode } from "../wire/index.ts";
+import { WireState, type PushPullMessage, type PushPullNode } from "../wire/index.ts";
 
 /** Collects the records of all rows, or only that of this member. O(n). */
 export function recordsToSend(
@@ -19,4 +19,12 @@ export function recordsToSend(
     nodes.push(table.record(row).node(table.incarnation(row), WireState[table.state(row)]));
   }
   return nodes;
+}
+
+/** The records of the answer to a push/pull that another member began. O(n). */
+export function recordsToAnswer(
+  context: CoreContext,
+  _request: PushPullMessage,
+): readonly PushPullNode[] {
+  return recordsToSend(context, "everybody");
 }
