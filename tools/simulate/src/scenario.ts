@@ -59,6 +59,7 @@ const network = z.strictObject({
   bandwidthBytesPerSecond: z.number().min(1).exactOptional(),
   linkQueueBytes: size.exactOptional(),
   socketBufferBytes: size.exactOptional(),
+  inputMs: ms.exactOptional(),
 });
 
 /** Times count from the moment when the cluster has formed. */

@@ -2,9 +2,9 @@
  * The driver of one core on a simulated machine.
  *
  * It does the same as a driver with real sockets, in the same order: it passes one input to the core,
- * carries out the directives, and sets one timer. The process may be paused (its kernel still receives
- * data, and its timers are late), or slow (each input takes some time, and others wait). Its clock may run
- * at another rate.
+ * carries out the directives, and sets one timer. Each input takes some time, in which the next ones wait
+ * in the socket. The process may be paused (its kernel still receives data, and its timers are late), or
+ * slow (inputs and timers take longer). Its clock may run at another rate.
  */
 import { LocalClock } from "./local-clock.ts";
 import type { Undo } from "./link-rules.ts";
@@ -17,6 +17,7 @@ import type {
   StreamEvent,
 } from "./protocol-core.ts";
 import type { SeededRandom } from "./seeded-random.ts";
+import { chargedBytes } from "./socket-buffer.ts";
 import { Traffic } from "./traffic.ts";
 import { TimedEvent, type VirtualClock } from "./virtual-clock.ts";
 
@@ -62,6 +63,7 @@ export class SimulatedMember<
   readonly #around: MemberSurroundings<Event, Report>;
   readonly #localClock: LocalClock;
   readonly #receiveBufferBytes: number;
+  readonly #inputMs: number;
   #inbox: WaitingInput[] = [];
   #inboxHead = 0;
   #bufferedBytes = 0;
@@ -88,6 +90,7 @@ export class SimulatedMember<
     surroundings: MemberSurroundings<Event, Report>;
     clockOffsetMs: number;
     receiveBufferBytes: number;
+    inputMs: number;
   }) {
     this.index = options.index;
     this.name = options.name;
@@ -97,6 +100,7 @@ export class SimulatedMember<
     this.#around = options.surroundings;
     this.#localClock = new LocalClock(options.clockOffsetMs);
     this.#receiveBufferBytes = options.receiveBufferBytes;
+    this.#inputMs = options.inputMs;
   }
 
   /** The time on this member's clock. */
@@ -116,8 +120,12 @@ export class SimulatedMember<
       this.#step({ kind: "datagram", bytes, source });
       return true;
     }
-    if (this.#bufferedBytes + bytes.length > this.#receiveBufferBytes) return false;
-    this.#bufferedBytes += bytes.length;
+    const bufferedBytes = this.#bufferedBytes + chargedBytes(bytes.length);
+    if (bufferedBytes > this.#receiveBufferBytes) {
+      this.traffic.datagramsOverflowed += 1;
+      return false;
+    }
+    this.#bufferedBytes = bufferedBytes;
     this.#wait({ kind: "datagram", bytes, source });
     return true;
   }
@@ -223,7 +231,7 @@ export class SimulatedMember<
 
   #dequeue({ input }: WaitingInput): void {
     this.#inboxHead += 1;
-    if (input.kind === "datagram") this.#bufferedBytes -= input.bytes.length;
+    if (input.kind === "datagram") this.#bufferedBytes -= chargedBytes(input.bytes.length);
     if (this.#inboxHead < this.#inbox.length && this.#inboxHead < 1024) return;
     this.#inbox = this.#inbox.slice(this.#inboxHead);
     this.#inboxHead = 0;
@@ -281,8 +289,9 @@ export class SimulatedMember<
       this.#isPerforming = false;
     }
     const { nowMs } = this.#around.clock;
-    if (this.#serviceMs > 0 && cause !== "call") {
-      this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + this.#serviceMs;
+    const busyMs = this.#serviceMs + (input === undefined ? 0 : this.#inputMs);
+    if (busyMs > 0 && cause !== "call") {
+      this.#busyUntilMs = Math.max(this.#busyUntilMs, nowMs) + busyMs;
     }
     const deadlineLocalMs = this.core.nextDeadlineMs();
     if (deadlineLocalMs !== this.#deadlineLocalMs) {

@@ -12,8 +12,13 @@ export interface NetworkOptions
   extends PacketNetworkOptions, StreamNetworkOptions, Omit<LinkRule, "from" | "to"> {
   /** The travel time in one direction; default 1 ms. */
   readonly latency?: LatencyModel;
-  /** How many bytes of datagrams a kernel keeps while the core does not read; default 2 MiB. */
+  /**
+   * The memory of a kernel for datagrams that a core has not read yet; default 416 KiB. Each takes more
+   * than its length (`socket-buffer.ts`).
+   */
   readonly socketBufferBytes?: number;
+  /** How long a member is busy with each datagram, and each event of a stream; default 0.1. */
+  readonly inputMs?: number;
 }
 
 /** One call of a core. It is the same object each time, so do not keep it. */

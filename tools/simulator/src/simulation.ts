@@ -14,11 +14,15 @@ import { SeededRandom } from "./seeded-random.ts";
 import { SimulatedMember, type Input, type StepCause } from "./simulated-member.ts";
 import { SimulationError, type SimulationErrorCode } from "./simulation-error.ts";
 import type { Checker, MemberOptions, SimulationOptions, Step } from "./simulation-options.ts";
+import { USUAL_SOCKET_BYTES } from "./socket-buffer.ts";
 import { StreamNetwork } from "./stream-network.ts";
 import { Timeline } from "./timeline.ts";
 import { Traffic } from "./traffic.ts";
 import { textOf } from "./value-text.ts";
 import { VirtualClock } from "./virtual-clock.ts";
+
+/** An agent handles about ten small datagrams in a millisecond. */
+const USUAL_INPUT_MS = 0.1;
 
 /**
  * A simulated cluster.
@@ -97,7 +101,8 @@ export class Simulation<Core extends SimulatedCore<Event, Report>, Event, Report
         stepped: (port, cause, input) => this.#stepped(port, cause, input),
       },
       clockOffsetMs: options.clockOffsetMs ?? 0,
-      receiveBufferBytes: this.#options.network?.socketBufferBytes ?? 2 * 1024 * 1024,
+      receiveBufferBytes: this.#options.network?.socketBufferBytes ?? USUAL_SOCKET_BYTES,
+      inputMs: this.#options.network?.inputMs ?? USUAL_INPUT_MS,
     });
     this.#addresses.attach(options.endpoint, member);
     this.#nextIndex += 1;

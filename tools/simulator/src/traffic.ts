@@ -19,6 +19,8 @@ export class Traffic {
   datagramBytesSent = 0;
   datagramsReceived = 0;
   datagramBytesReceived = 0;
+  /** Datagrams for this member that found its socket full. Their senders count them as `buffer-full`. */
+  datagramsOverflowed = 0;
   streamsDialled = 0;
   streamsAccepted = 0;
   streamBytesSent = 0;

@@ -69,7 +69,7 @@ describe("a paused member", () => {
   });
 
   it("loses datagrams once its socket buffer is full", () => {
-    const cluster = new ToyCluster(2, { network: { socketBufferBytes: 10 } });
+    const cluster = new ToyCluster(2, { network: { socketBufferBytes: 3_000 } });
 
     cluster.simulation.pause("b").forMs(100);
     for (let mark = 1; mark <= 4; mark += 1) cluster.send("a", "b", mark, 0, 0);
@@ -88,6 +88,40 @@ describe("a paused member", () => {
     cluster.simulation.runFor(200);
 
     expect(cluster.heard("b")).toEqual(["100 datagram 1 from 7946"]);
+  });
+});
+
+describe("a member with the usual machine", () => {
+  function flooded(count: number, lengthBytes: number, everyMs: number): ToyCluster {
+    const cluster = new ToyCluster(2, { network: { inputMs: 0.1 } });
+    for (let sent = 0; sent < count; sent += 1) {
+      cluster.simulation.after(sent * everyMs, () =>
+        cluster.sendBytes("a", "b", new Uint8Array(lengthBytes)),
+      );
+    }
+    cluster.simulation.runFor(1_000);
+    return cluster;
+  }
+
+  it.each([
+    [197, 512],
+    [198, 332],
+    [646, 184],
+    [1_400, 184],
+    [1_670, 97],
+    [9_000, 25],
+    [60_000, 7],
+  ])("keeps as many datagrams of %i bytes as Linux does: %i", (lengthBytes, keptCount) => {
+    const { simulation } = flooded(600, lengthBytes, 0);
+
+    // The first one is read at once, and takes no room.
+    expect(simulation.traffic("b").datagramsReceived).toBe(1 + keptCount);
+    expect(simulation.traffic("b").datagramsOverflowed).toBe(599 - keptCount);
+  });
+
+  it("keeps up with 5,000 datagrams a second, but not with 20,000", () => {
+    expect(flooded(2_000, 50, 0.2).simulation.traffic("b").datagramsOverflowed).toBe(0);
+    expect(flooded(2_000, 50, 0.05).simulation.traffic("b").datagramsOverflowed).toBeGreaterThan(0);
   });
 });
 

@@ -8,12 +8,13 @@ export function endpointOf(index: number): Endpoint {
   return { address: `10.0.0.${index + 1}`, port: 7946 + index };
 }
 
-/** A few scripted members named a, b, c, … */
+/** A few scripted members named a, b, c, … They need no time for an input, unless the options say so. */
 export class ToyCluster {
   readonly simulation: Simulation<ScriptedCore, ToyEvent, ToyReport>;
 
   constructor(memberCount: number, options: ToyOptions = {}) {
-    this.simulation = new Simulation({ seed: 1, ...options });
+    const network = { inputMs: 0, ...options.network };
+    this.simulation = new Simulation({ seed: 1, ...options, network });
     for (let index = 0; index < memberCount; index += 1) {
       this.simulation.addMember(String.fromCharCode(97 + index), new ScriptedCore(), {
         endpoint: endpointOf(index),
