@@ -28,6 +28,13 @@ export interface SwimDelegate {
    */
   judgeUserMessage?(payload: Uint8Array, nowMs: number): NewsVerdict;
   /**
+   * Called first for a user message that has come over TCP (`Swim.askReliable`).
+   *
+   * @returns the reply, which goes back on the same connection; `undefined` to have the message handled as any other.
+   * @internal
+   */
+  replyToUserMessage?(payload: Uint8Array, nowMs: number): Uint8Array | undefined;
+  /**
    * Called for each user message of a compound packet, which lies in `packet` from `start` to before `end`.
    *
    * @returns true if it repeats an earlier one. Then it is neither handled, forwarded nor emitted.

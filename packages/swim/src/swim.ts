@@ -163,6 +163,14 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#direct.sendReliable(...message);
   }
 
+  /** Sends over TCP. A reply on the same connection is handled like any user message. @internal */
+  askReliable(target: Recipient, payload: Uint8Array, nowMs: number): void {
+    this.#requireRunning();
+    this.#direct.askReliable(target, payload, nowMs, (reply, repliedMs) =>
+      this.#inbound.handleUserMessage(reply, repliedMs),
+    );
+  }
+
   /** Sends state of the layer above to one member at once. @throws {SwimError} `name-required`. */
   sendState(...message: Parameters<DirectMessages["sendState"]>): void {
     this.#requireRunning();

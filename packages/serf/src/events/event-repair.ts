@@ -6,21 +6,26 @@
  *     a ◄─ answer: the runs of which b knows more; the missing events ── b
  *
  * A member with a gap asks in every round, without a summary. So does one that has events of a run but no beginning:
- * it asks their sender and other members in turn. No message needs state from an earlier one.
+ * it asks their sender and other members in turn. No message needs state from an earlier one. A question that stays
+ * unanswered is asked again over TCP (`open-questions.ts`).
  *
  * Source: anti-entropy with checksums, Demers et al. (1987) §1.3; Scuttlebutt, van Renesse et al. (2008).
  */
 import type { Member as SwimMember } from "@x/swim";
 import { TokenBucket } from "@x/swim/core/internal";
+import { WireError } from "@x/swim/wire";
 import { ByteBudget } from "../core/byte-budget.ts";
 import { setBounded } from "../core/bounded-map.ts";
 import { MEETING_MS } from "../core/first-meeting.ts";
 import type { Meeting } from "../core/lineage.ts";
 import { nameHash, randomId } from "../core/random-id.ts";
 import type { SerfContext } from "../serf-context.ts";
+import { attempt } from "../wire/message-codec.ts";
 import {
   ANSWER_BYTES,
+  decodeRepairMessage,
   encodeRepairMessage,
+  isQuestion,
   RANGE_LIMIT,
   REPAIR_EVENT_LIMIT,
   type AnswerMessage,
@@ -32,6 +37,7 @@ import { ID_SPAN, type LineageReport, type SummaryMessage } from "../wire/run-co
 import type { Acquaintance, Arrival } from "./arrival.ts";
 import { HISTORY_MS, messageOf } from "./event-log.ts";
 import type { EventOrder } from "./event-order.ts";
+import { OpenQuestions } from "./open-questions.ts";
 import type { OwnRun } from "./own-run.ts";
 import type { RunReports } from "./run-reports.ts";
 import type { Run } from "./run.ts";
@@ -67,6 +73,8 @@ interface Wish {
   readonly gaps?: readonly NumberRange[];
   /** Runs without a beginning. */
   readonly unknown?: readonly Run[];
+  /** Whether a summary goes before it, so that the partner fetches what it lacks. */
+  readonly isOffer?: boolean;
 }
 
 /** Asks other members for the user events that this one lacks, and answers their questions. */
@@ -79,6 +87,9 @@ export class EventRepair {
   readonly #reports: RunReports;
   /** The members of ours that have spoken to us lately, the latest last. */
   readonly #partners = new Map<string, true>();
+  readonly #open: OpenQuestions;
+  /** The buckets of unanswered questions. A summary may not come again before the next push/pull. */
+  #unansweredBuckets = 0;
   readonly #budget = new ByteBudget();
   readonly #writeTokens = new TokenBucket(COMPARISONS_PER_SECOND);
   readonly #readTokens = new TokenBucket(COMPARISONS_PER_SECOND);
@@ -95,6 +106,7 @@ export class EventRepair {
     this.#own = own;
     this.#arrival = arrival;
     this.#reports = reports;
+    this.#open = new OpenQuestions(context);
   }
 
   summary(nowMs: number): SummaryMessage {
@@ -122,6 +134,25 @@ export class EventRepair {
 
   /** Only living members are answered, and only at the address that we know. */
   handle(message: RepairMessage, nowMs: number): void {
+    const partner = this.#admit(message, nowMs);
+    if (partner === undefined) return;
+    if (message.kind === "summary") return this.#compare(message, partner, nowMs);
+    if (message.kind === "answer") return this.#takeReports(message, nowMs);
+    const answer = this.#answerTo(message, nowMs);
+    if (answer !== undefined) this.#send(partner, answer, nowMs);
+  }
+
+  /** @returns the answer to a question whose sender waits on its connection; `undefined` for any other message. */
+  replyTo(encoded: Uint8Array, nowMs: number): Uint8Array | undefined {
+    if (!this.#context.isNumbering || !isQuestion(encoded)) return undefined;
+    const message = attempt(() => decodeRepairMessage(encoded));
+    if (message instanceof WireError || message?.kind !== "question") return undefined;
+    if (message.wantsReply !== true) return undefined;
+    return (this.#admit(message, nowMs) && this.#answerTo(message, nowMs)) ?? new Uint8Array(0);
+  }
+
+  /** Notes the sender of a message, and takes its lineage. @returns the sender, unless the message is ignored. */
+  #admit(message: RepairMessage, nowMs: number): SwimMember | undefined {
     const partner = this.#living(message.from);
     const { cluster } = message.kind === "summary" ? message : message.lineage;
     if (partner === undefined || cluster === 0) return;
@@ -130,16 +161,14 @@ export class EventRepair {
     if (message.kind !== "answer" && !this.#readTokens.take(nowMs)) return;
     this.#partners.delete(partner.name);
     setBounded(this.#partners, partner.name, true, PARTNER_LIMIT);
-    if (message.kind === "summary") return this.#compare(message, partner, nowMs);
+    if (message.kind === "summary") return partner;
     const sinceMs = this.#context.registry.find(partner.name)?.metMs ?? nowMs;
     this.meet(message.lineage, { name: partner.name, sinceMs, namesRuns: false }, nowMs);
-    if (message.kind === "answer") return this.#takeReports(message, nowMs);
-    if (nowMs < this.#budget.paidMs(partner.name)) return;
-    const bytes = this.#send(partner, this.#answerTo(message, nowMs), nowMs);
-    this.#budget.charge(partner.name, bytes, nowMs);
+    return partner;
   }
 
-  #takeReports({ runs, stamp }: AnswerMessage, nowMs: number): void {
+  #takeReports({ from, runs, stamp }: AnswerMessage, nowMs: number): void {
+    this.#open.noteAnswer(from, stamp);
     const isFresh = stamp === 0 || (this.#stamp(nowMs) - stamp + ID_SPAN) % ID_SPAN <= FRESH_MS;
     for (const report of runs) {
       // This member may have learned an earlier date since it asked. Then it asks again.
@@ -169,8 +198,8 @@ export class EventRepair {
 
   /** Makes a member fetch what it lacks, and asks how many of our own events it has. */
   offer(partner: SwimMember, nowMs: number): void {
-    this.#send(partner, this.summary(nowMs), nowMs);
-    this.#ask(partner, {}, nowMs);
+    this.#send(partner, encodeRepairMessage(this.summary(nowMs)), nowMs);
+    this.#ask(partner, { isOffer: true }, nowMs);
   }
 
   /** Call it after gaps may have opened. */
@@ -245,6 +274,32 @@ export class EventRepair {
   }
 
   #ask(partner: SwimMember, wish: Wish, nowMs: number): void {
+    const question = this.#question(wish, nowMs);
+    this.#send(partner, encodeRepairMessage(question), nowMs);
+    const unanswered = (dueMs: number): void => this.#askAgain(partner.name, wish, dueMs);
+    this.#open.add({ partner: partner.name, stamp: question.stamp, unanswered }, nowMs);
+  }
+
+  /** Asks over TCP for what other answers have not brought meanwhile. */
+  #askAgain(name: string, wish: Wish, nowMs: number): void {
+    const { swim } = this.#context;
+    const buckets = (this.#unansweredBuckets |= wish.buckets ?? 0);
+    const gaps = (wish.gaps ?? []).filter(
+      ({ end, run }) => (this.#runs.find(run)?.next ?? end) < end,
+    );
+    const unknown = (wish.unknown ?? []).filter(({ state }) => state === "asking");
+    const isWanted = buckets !== 0 || gaps.length + unknown.length + this.#own.unconfirmedCount > 0;
+    const partner = this.#living(name);
+    if (!isWanted || partner === undefined || !this.#open.takeConnection(nowMs)) return;
+    this.#unansweredBuckets = 0;
+    if (wish.isOffer === true) {
+      swim.sendReliable(partner, encodeRepairMessage(this.summary(nowMs)), nowMs, () => {});
+    }
+    const question = { ...this.#question({ buckets, gaps, unknown }, nowMs), wantsReply: true };
+    swim.askReliable(partner, encodeRepairMessage(question), nowMs);
+  }
+
+  #question(wish: Wish, nowMs: number): QuestionMessage {
     const { lineage, name: from } = this.#context;
     const { gaps = [], unknown = [] } = wish;
     const { run } = this.#own;
@@ -254,7 +309,7 @@ export class EventRepair {
       (all, { id }) => all | (1 << (id % BUCKET_COUNT)),
       wish.buckets ?? 0,
     );
-    const question: QuestionMessage = {
+    return {
       kind: "question",
       from,
       lineage: lineage.report("request", nowMs),
@@ -265,19 +320,22 @@ export class EventRepair {
       unknown: unknown.slice(0, RANGE_LIMIT).map(({ id }) => id),
       stamp: this.#stamp(nowMs),
     };
-    this.#send(partner, question, nowMs);
   }
 
-  #answerTo(question: QuestionMessage, nowMs: number): AnswerMessage {
+  /** @returns nothing if the asker has used up its budget. */
+  #answerTo(question: QuestionMessage, nowMs: number): Uint8Array | undefined {
     const { lineage, name: from } = this.#context;
-    return {
+    if (nowMs < this.#budget.paidMs(question.from)) return undefined;
+    const answer = encodeRepairMessage({
       kind: "answer",
       from,
       lineage: lineage.report("answer", nowMs),
       stamp: question.stamp,
       runs: this.#reports.forQuestion(question, nowMs),
       events: this.#eventsIn(question.wanted, nowMs),
-    };
+    });
+    this.#budget.charge(question.from, answer.length, nowMs);
+    return answer;
   }
 
   /** The asker asks again for those that do not fit. */
@@ -306,13 +364,10 @@ export class EventRepair {
     return isLiving && name !== this.#context.name ? member : undefined;
   }
 
-  /** @returns the bytes of the message. */
-  #send(partner: SwimMember, message: RepairMessage, nowMs: number): number {
+  #send(partner: SwimMember, encoded: Uint8Array, nowMs: number): void {
     const { queues, swim } = this.#context;
-    const encoded = encodeRepairMessage(message);
     if (encoded.length <= queues.payloadBytesLimit) swim.sendBestEffort(partner, encoded, nowMs);
     // SWIM reports a failure, and the next question makes up for it.
     else swim.sendReliable(partner, encoded, nowMs, () => {});
-    return encoded.length;
   }
 }

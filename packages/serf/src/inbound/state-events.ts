@@ -1,6 +1,7 @@
 /**
  * The user events in a push/pull: those of the last 512 Lamport times, and among our members the *standing*, which
- * tells a newcomer where it begins in each run.
+ * tells a newcomer where it begins in each run. A numbered event counts like one from gossip or from a repair: its
+ * serial decides whether it is delivered. Where no datagram gets through, this is how events come.
  *
  * Deviation: the reference gives its last 512 events to everybody, however old they are. Here only the answer to a
  * join has them all, since the member that joins may want a replay. Any other state has those that came while this
@@ -12,13 +13,14 @@ import { eventBytes } from "../core/event-bytes.ts";
 import { MEETING_MS } from "../core/first-meeting.ts";
 import type { Meeting } from "../core/lineage.ts";
 import { endedBefore } from "../events/beginning.ts";
-import { messageOf } from "../events/event-log.ts";
+import { messageOf, type LoggedEvent } from "../events/event-log.ts";
+import { FETCHED_MS } from "../events/run.ts";
 import type { EventWay, UserEvents } from "../events/user-event.ts";
 import type { OldEvents } from "../joining/joins.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { PushPullStateMessage, RecentUserEvent, UserEventMessage } from "../wire/message.ts";
-import type { RunReport, Standing } from "../wire/run-codec.ts";
+import { ID_SPAN, type RunReport, type Standing } from "../wire/run-codec.ts";
 
 /** The most bytes of events (`eventBytes`) in a state that we write, and of received ones that wait. The latest stay. */
 export const STATE_BYTES_LIMIT: number = 8 * 1_048_576;
@@ -26,6 +28,7 @@ export const STATE_BYTES_LIMIT: number = 8 * 1_048_576;
 export const SLICE_BYTES = 262_144;
 
 type EventPart = Pick<PushPullStateMessage, "events" | "standing">;
+type StateEvent = UserEventMessage & Pick<RecentUserEvent, "ageMs">;
 type Slot = { readonly lamportTime: LamportTime; readonly events: RecentUserEvent[] };
 
 /** What is known about a received state. */
@@ -99,9 +102,14 @@ export class StateEvents {
       this.#queueAs({ way: "fetched", ageMs: Infinity }, messages, nowMs);
     } else {
       if (runs !== undefined && meeting === "adopted") this.#takeBeginnings(runs, [], nowMs);
-      // A state does not say which numbered events are meant for this member, or how old they are. A repair does.
-      const plain = messages.filter(({ serial }) => serial === undefined);
-      this.#queue(oldEvents === "skip-listed" ? messages : plain, oldEvents, nowMs);
+      // The answer to a join has events of any age. A repair tells which numbered ones are meant for this member.
+      const isTaken = ({ ageMs = 0, serial }: StateEvent): boolean =>
+        serial === undefined || (circumstances.oldEvents === undefined && ageMs <= FETCHED_MS);
+      this.#queue(
+        oldEvents === "skip-listed" ? messages : messages.filter(isTaken),
+        oldEvents,
+        nowMs,
+      );
     }
     const missed = standing.retired.filter((run) => this.#isMissed(run, nowMs));
     for (const run of missed) events.order.learn(run, nowMs);
@@ -173,7 +181,7 @@ export class StateEvents {
   }
 
   /** Old events are remembered, so that their copies are known as old. They are given to nobody else. */
-  #queue(messages: readonly UserEventMessage[], oldEvents: OldEvents, nowMs: number): void {
+  #queue(messages: readonly StateEvent[], oldEvents: OldEvents, nowMs: number): void {
     if (oldEvents === "leave-out") return;
     const isOld = oldEvents === "skip-all" || oldEvents === "skip-listed";
     this.#queueAs(
@@ -183,13 +191,13 @@ export class StateEvents {
     );
   }
 
-  #queueAs(way: EventWay, messages: readonly UserEventMessage[], nowMs: number): void {
+  #queueAs({ ageMs, way }: EventWay, messages: readonly StateEvent[], nowMs: number): void {
     const isIdle = this.#waiting.size === 0;
     const taken = latestWithin(messages, STATE_BYTES_LIMIT - this.#waitingBytes, eventBytes);
     const droppedCount = messages.length - taken.length;
     if (droppedCount > 0) this.#context.report({ kind: "state-events-dropped", droppedCount });
     for (const message of taken) {
-      this.#waiting.set(message, way);
+      this.#waiting.set(message, { way, ageMs: Math.max(ageMs, message.ageMs ?? 0) });
       this.#waitingBytes += eventBytes(message);
     }
     if (isIdle) this.#mergeSlice(nowMs);
@@ -217,21 +225,33 @@ export class StateEvents {
     );
     const slots = Array<Slot | undefined>(slotCount).fill(undefined);
     for (const event of latestWithin(recent, STATE_BYTES_LIMIT, ({ bytes }) => bytes)) {
-      const { lamportTime, name, payload, serial } = messageOf(event);
+      const { lamportTime } = event;
       const slot = (slots[Number(lamportTime % BigInt(slotCount))] ??= { lamportTime, events: [] });
-      slot.events.push({ name, payload, serial });
+      slot.events.push(listed(event, this.#context.nowMs));
     }
     return slots;
   }
 }
 
-/** The events of a state, oldest first. A state does not say whether they may be coalesced. */
-function messagesOf(slots: EventPart["events"] = []): readonly UserEventMessage[] {
+function listed(event: LoggedEvent, nowMs: number): RecentUserEvent {
+  const { coalesce, name, payload, serial } = messageOf(event);
+  if (serial === undefined) return { name, payload };
+  const ageMs = Math.min(Math.max(0, Math.round(nowMs - event.receivedMs)), ID_SPAN);
+  return { name, payload, serial, ageMs, ...(coalesce && { coalesce }) };
+}
+
+/** The events of a state, oldest first. The reference does not say whether they may be coalesced. */
+function messagesOf(slots: EventPart["events"] = []): readonly StateEvent[] {
   return slots
     .filter((slot) => slot !== undefined)
     .sort((a, b) => Number(a.lamportTime - b.lamportTime))
     .flatMap(({ events = [], lamportTime }) =>
-      events.map((event) => ({ kind: "user-event", lamportTime, coalesce: false, ...event })),
+      events.map(({ coalesce = false, ...event }) => ({
+        kind: "user-event",
+        lamportTime,
+        coalesce,
+        ...event,
+      })),
     );
 }
 

@@ -50,6 +50,7 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
       entered?.context.measure("message-received-bytes", payload.length);
       return entered?.intake.handle(payload, nowMs) ?? NOT_FORWARDED;
     },
+    replyToUserMessage: (payload, nowMs) => enter(nowMs)?.userEvents.repair.replyTo(payload, nowMs),
     messageForPromptMember: (nowMs) => enter(nowMs)?.userEvents.repair.summaryForAck(nowMs),
     takeBroadcasts: (overheadBytes, limitBytes) =>
       measured(parts().context.queues.take(overheadBytes, limitBytes)),

@@ -6,15 +6,17 @@
 import {
   bytes,
   checkedCount,
+  flag,
   type Format,
   list,
   optional,
   record,
   text,
+  unsigned,
   unsigned64,
 } from "@x/swim/wire/internal";
 import type { RecentUserEvent, RecentUserEvents } from "./message.ts";
-import { serial } from "./run-codec.ts";
+import { extra, ID_SPAN, serial } from "./run-codec.ts";
 
 /** Positions of the event window that are accepted. The reference sends 512 by default. */
 export const SLOT_LIMIT = 65_536;
@@ -27,6 +29,8 @@ const event = record<RecentUserEvent>({
   name: ["Name", text],
   payload: ["Payload", optional(bytes)],
   serial: ["S", serial],
+  coalesce: ["CC", extra(flag)],
+  ageMs: ["A", extra(unsigned(ID_SPAN))],
 });
 const slot = record<RecentUserEvents>({
   lamportTime: ["LTime", unsigned64],

@@ -30,11 +30,14 @@ export interface JoinIntentMessage {
   readonly node: string;
 }
 
-/** A user event in the window of recent ones, without its coalesce flag. */
+/** A user event in the window of recent ones. */
 export interface RecentUserEvent {
   readonly name: string;
   readonly payload: Uint8Array | undefined;
+  /** These come only from our members, and earlier releases send only the serial. */
   readonly serial?: Serial | undefined;
+  readonly coalesce?: boolean | undefined;
+  readonly ageMs?: number | undefined;
 }
 
 /** All user events of one Lamport time. */

@@ -8,6 +8,7 @@
  */
 import { WireError } from "@x/swim/wire";
 import {
+  flag,
   type Format,
   list,
   MsgpackReader,
@@ -21,6 +22,7 @@ import { userEventFormat } from "./message-codec.ts";
 import {
   age,
   eventNumber,
+  extra,
   id,
   lineage,
   row,
@@ -63,6 +65,8 @@ export interface QuestionMessage {
   readonly unknown: readonly number[];
   /** The answer repeats it, so that the sender can tell a late or recorded answer from a fresh one. */
   readonly stamp: number;
+  /** The sender has opened a connection for it, and reads the answer there. Earlier releases ignore this. */
+  readonly wantsReply?: boolean | undefined;
 }
 
 /** The answer to a question. */
@@ -97,6 +101,7 @@ const FORMATS = {
     ],
     unknown: ["U", list(id, RANGE_LIMIT, "runs")],
     stamp: ["T", id],
+    wantsReply: ["C", extra(flag)],
   }),
   answer: record<AnswerMessage>({
     kind: "answer",
@@ -119,6 +124,11 @@ export function encodeRepairMessage(message: RepairMessage): Uint8Array {
   writer.writeByte(TYPES[message.kind]);
   (FORMATS[message.kind] as Format<RepairMessage>).write(writer, message);
   return writer.finish();
+}
+
+/** Whether a user message has the type of a question. */
+export function isQuestion(encoded: Uint8Array): boolean {
+  return encoded[0] === TYPES.question;
 }
 
 /** @returns `undefined` for a message of another type. @throws {WireError} `too-large`, or an error of the record. */

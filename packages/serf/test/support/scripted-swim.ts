@@ -55,6 +55,8 @@ export function swimMember(name: string, overrides: Partial<Member> = {}): Membe
 
 export class ScriptedSwim {
   readonly sent: SentMessage[] = [];
+  /** Messages whose reply is read on their connection. */
+  readonly asked: SentMessage[] = [];
   readonly joins: PendingJoin[] = [];
   /** State handed to single members, waiting for their answers. */
   readonly states: HandedState[] = [];
@@ -115,6 +117,10 @@ export class ScriptedSwim {
   ): void {
     this.sent.push({ recipient, payload, isReliable: true });
     settled(this.streamFailure === undefined ? {} : { failure: this.streamFailure });
+  }
+
+  askReliable(recipient: Recipient, payload: Uint8Array): void {
+    this.asked.push({ recipient, payload, isReliable: true });
   }
 
   sendState(

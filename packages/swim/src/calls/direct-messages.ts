@@ -118,6 +118,34 @@ export class DirectMessages {
     });
   }
 
+  /**
+   * Sends a user message over TCP at once, and reads a reply on the same connection. A member of the reference or of
+   * an earlier release handles the message, and closes the connection.
+   *
+   * @param replied - called only if a reply has come. @throws {SwimError} `name-required`.
+   */
+  askReliable(
+    target: Recipient,
+    payload: Uint8Array,
+    nowMs: number,
+    replied: (reply: Uint8Array, nowMs: number) => void,
+  ): void {
+    this.#requireName(target);
+    const { endpoint } = target;
+    const request = {
+      target: endpoint,
+      message: () => ({ kind: "user", payload }) as const,
+      timeoutMs: this.#context.options.streamTimeoutMs,
+      expectsReply: true,
+      completed: (reply: StreamMessage | undefined, repliedMs: number) => {
+        if (reply?.kind === "user" && reply.payload.length > 0) replied(reply.payload, repliedMs);
+      },
+      // The member may be dead. Probes and exchanges of state report what is wrong with it or with the network.
+      failed: () => {},
+    };
+    void new StreamExchange(this.#context, this.#streams, request, nowMs);
+  }
+
   /** This member shuts down: messages that wait for their turn fail. */
   abandon(): void {
     this.#reliable.abandon();

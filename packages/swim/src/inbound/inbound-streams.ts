@@ -91,16 +91,21 @@ export class InboundStream implements AcceptedSession {
         this.#replyTimer = this.#context.timers.set(nowMs, () => this.#reply(state));
         return;
       }
-      case "user": {
-        this.#close();
-        // Source: behaviour specification §11: a user message of length 0 is not delivered.
-        if (message.payload.length > 0) this.#parts.handleUserMessage(message.payload, nowMs);
-        return;
-      }
+      case "user":
+        return this.#takeUserMessage(message.payload, nowMs);
       case "ack":
       case "error":
         return this.#drop("misplaced-type", `${message.kind} is no request at ${options.name}`);
     }
+  }
+
+  #takeUserMessage(payload: Uint8Array, nowMs: number): void {
+    // Source: behaviour specification §11: a user message of length 0 is not delivered.
+    if (payload.length === 0) return this.#close();
+    const reply = this.#context.delegate.replyToUserMessage?.(payload, nowMs);
+    if (reply !== undefined) return this.#reply({ kind: "user", payload: reply });
+    this.#close();
+    this.#parts.handleUserMessage(payload, nowMs);
   }
 
   #answerPing(message: PingMessage): void {

@@ -175,9 +175,10 @@ const REQUEST_PHASES: ReadonlyMap<number, Phase> = new Map([
   [MessageType.user, "user"],
 ]);
 
-/** The types of replies. Source: wire specification §1. */
+/** The types of replies. Only our members reply with a user message. Source: wire specification §1. */
 const REPLY_PHASES: ReadonlyMap<number, Phase> = new Map([
   [MessageType.ack, "ack"],
   [MessageType.pushPull, "push-pull"],
   [MessageType.error, "error"],
+  [MessageType.user, "user"],
 ]);

@@ -73,9 +73,7 @@ describe("StreamReader", () => {
     expect(outcome(ack)).toBe("misplaced-type");
     expect(outcome("0d81a54572726f72a4626f6f6d")).toBe("misplaced-type");
     expect(outcome(ping, packetSettings(), "dialler")).toBe("misplaced-type");
-    expect(outcome("0881aa557365724d73674c656e00", packetSettings(), "dialler")).toBe(
-      "misplaced-type",
-    );
+    expect(outcome("0881aa557365724d73674c656e00", packetSettings(), "dialler")).toBe("user");
     expect(outcome("f40161", packetSettings(), "dialler")).toBe("unknown-type");
     for (const type of ["01", "03", "04", "05", "07", "0b", "0c", "63"]) {
       expect(outcome(`${type}80`)).toBe("unknown-type");
