@@ -85,6 +85,7 @@ function eventOf({ message, payload, reply }: DeliveredQuery, nowMs: number): Qu
     payload,
     sourceNode,
     ...direct,
+    ...(message.relayFactor > 0 && { wantsRelays: true }),
     timeoutMs,
     respond,
   };

@@ -39,6 +39,8 @@ export interface QueryEvent {
   readonly sourceNode: string;
   /** `true` if the query names a few members and came straight to this one. Its answer may have 96 KiB. */
   readonly isDirect?: boolean;
+  /** @internal `true` if copies of the answer go through other members. These take only a short one. */
+  readonly wantsRelays?: boolean;
   /** Milliseconds from delivery until answers are refused. */
   readonly timeoutMs: number;
   /** Answers once. @throws {SerfError} `response-already-sent` or `-too-large`, `past-deadline`. */

@@ -66,6 +66,8 @@ export interface QueryOptions extends Cancellable {
   readonly probe?: PathProbe;
   /** @internal A typed handler's failure counts as its response. For typed queries, which can read it. */
   readonly wantsFailures?: boolean;
+  /** @internal A `relayFactor` does not make it a gossiped query. For documents, which every member may ask for. */
+  readonly staysDirect?: boolean;
 }
 
 /**

@@ -7,7 +7,7 @@
  * askers that are no members.
  *
  * Deviation: the reference relays any bytes to any address, and also relays within relays. Here
- * only answers are relayed, and only to known members. The reference also answers any address
+ * only answers and direct queries are relayed, and only to known members. The reference also answers any address
  * without limit.
  *
  * Deviation: an answer that is longer than a datagram goes over a stream, which the reference
@@ -22,26 +22,16 @@ import { addressText, sameAddress } from "@x/swim/wire/internal";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { QueryMessage, QueryResponseMessage, RelayMessage } from "../wire/message.ts";
-import {
-  attempt,
-  decodeMessageOf,
-  decodeSerfMessage,
-  encodeSerfMessage,
-} from "../wire/message-codec.ts";
+import { attempt, decodeMessageOf, decodeSerfMessage } from "../wire/message-codec.ts";
+import { isDirect } from "./direct-query.ts";
+import { drawRelays, relayMessage, type RelayTarget } from "./relays.ts";
 import { fitsDatagram, sendToMember, type Sending } from "./send-to-member.ts";
-
-/** Members with this SWIM version understand relays. Source: Serf specification §10.4. */
-const RELAY_SWIM_MIN = 5;
 
 /** Handles an answer that is for this member itself. */
 export type SelfDelivery = (message: QueryResponseMessage, nowMs: number) => void;
 
 /** The asker of a query, as named in the message. */
-export interface Asker {
-  readonly name: string;
-  readonly address: Uint8Array;
-  readonly endpoint: Endpoint;
-}
+export type Asker = RelayTarget;
 
 /** @returns `undefined` if the message contains no valid address for the answer. */
 export function askerOf(message: QueryMessage): Asker | undefined {
@@ -74,7 +64,7 @@ export class AnswerCourier {
     }
     if (!this.#mayAnswer(asker, nowMs)) return this.#refuse("rate-limited");
     this.#transmit(recipientOf(asker.name, asker.endpoint), encoded, { nowMs });
-    this.#relay(asker, encoded, relayFactor, nowMs);
+    this.relay(asker, encoded, relayFactor, nowMs);
   }
 
   /**
@@ -97,43 +87,29 @@ export class AnswerCourier {
     );
   }
 
-  /** Another member asks this one to relay an answer. */
+  /** Another member asks this one to relay an answer or a direct query. */
   passOn(message: RelayMessage, nowMs: number): void {
     // The budget is checked first, so that a flood costs little: finding a target without a name
     // searches the whole table.
     if (!this.#budget.take(nowMs)) return this.#refuse("rate-limited");
     const target = this.#relayTarget(message);
     if (target === undefined) return this.#refuse("unknown-member");
-    if (!isAnswer(message.inner)) return this.#refuse("not-an-answer");
+    if (!mayBeRelayed(message.inner)) return this.#refuse("not-an-answer");
     const { zone } = message;
     const { address, port } = target.swimMember.endpoint;
     const endpoint = zone === "" ? { address, port } : { address: `${address}%${zone}`, port };
     this.#transmit({ name: target.name, endpoint }, message.inner.slice(), { nowMs });
   }
 
-  #relay(asker: Asker, inner: Uint8Array, relayFactor: number, nowMs: number): void {
-    const { registry, options, name } = this.#context;
+  /** Sends copies of an ack or an answer through other members. */
+  relay(asker: Asker, inner: Uint8Array, relayFactor: number, nowMs: number): void {
+    const { registry, options } = this.#context;
     if (relayFactor === 0 || registry.size < relayFactor + 1) return;
-    const relay = encodeSerfMessage({
-      kind: "relay",
-      address: asker.address,
-      port: asker.endpoint.port,
-      zone: "",
-      node: asker.name,
-      inner,
-    });
+    const relay = relayMessage(asker, inner);
     if (relay.length > options.queryResponseSizeLimit) return this.#refuse("too-long");
-    const couriers = registry.draw(
-      relayFactor,
-      () => this.#context.random(),
-      (entry) =>
-        entry.status === "alive" &&
-        entry.name !== name &&
-        entry.swimMember.versions.protocolMax >= RELAY_SWIM_MIN,
-    );
-    for (const { name: courier, swimMember } of couriers) {
+    for (const courier of drawRelays(this.#context, asker.name, relayFactor)) {
       if (!this.#budget.take(nowMs)) return this.#refuse("rate-limited");
-      this.#transmit(recipientOf(courier, swimMember.endpoint), relay, { nowMs });
+      this.#transmit(courier, relay, { nowMs });
     }
   }
 
@@ -193,7 +169,9 @@ function recipientOf(name: string, endpoint: Endpoint): Recipient {
   return name === "" ? { endpoint } : { name, endpoint };
 }
 
-function isAnswer(bytes: Uint8Array): boolean {
+/** The receiver passes neither on, so a relayed message causes no gossip. */
+function mayBeRelayed(bytes: Uint8Array): boolean {
   const message = attempt(() => decodeSerfMessage(bytes));
-  return !(message instanceof WireError) && message.kind === "query-response";
+  if (message instanceof WireError) return false;
+  return message.kind === "query-response" || (message.kind === "query" && isDirect(message));
 }

@@ -5,6 +5,9 @@
  * else's queries for too old. So it carries the next Lamport time without using it up, and our members
  * tell direct queries apart by their serial (`direct-window.ts`).
  *
+ * Gossip finds a way around a broken path, and so must this query. If the first datagrams bring no answer, it also
+ * goes over TCP, and through other members.
+ *
  * Members of the reference answer it like any query that is not to be passed on.
  *
  * Deviation: the reference gossips every query to all members.
@@ -16,8 +19,10 @@ import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 import { NUMBER_SPAN, type Serial } from "../wire/run-codec.ts";
+import { encodeSerfMessage } from "../wire/message-codec.ts";
 import { hasDone, type OutstandingQuery } from "./outstanding-query.ts";
 import type { QueryParameters } from "./query-parameters.ts";
+import { drawRelays, relayMessage } from "./relays.ts";
 import { fitsDatagram, type Sending, sendToMember } from "./send-to-member.ts";
 
 /** A query that names more members is gossiped. */
@@ -26,8 +31,12 @@ export const DIRECT_MEMBER_LIMIT = 8;
 /** Both bits of a direct query. */
 export const DIRECT_FLAGS: number = QueryFlag.noBroadcast | QueryFlag.direct;
 
-/** The repeat after this many gossip intervals goes over TCP as well, in case datagrams do not get through. */
-const STREAM_STEP = 4;
+/** After this many gossip intervals the repeats also go over TCP and through relays. */
+const DETOUR_STEP = 4;
+/** How many members pass on each such repeat: as many as a probe asks. They are drawn anew each time. */
+const RELAY_COUNT = 3;
+/** How many members pass on its answer. */
+export const ANSWER_RELAY_COUNT = 2;
 /** Repeats are never further apart, so that a member which has restarted gets the query soon. */
 const LONGEST_WAIT_STEPS = 16;
 
@@ -44,9 +53,10 @@ export function namesFewMembers({
   filterNodes = [],
   relayFactor = 0,
   probe,
+  staysDirect = false,
 }: QueryParameters): boolean {
   const isFew = filterNodes.length > 0 && filterNodes.length <= DIRECT_MEMBER_LIMIT;
-  return isFew && relayFactor === 0 && probe === undefined;
+  return isFew && (relayFactor === 0 || staysDirect) && probe === undefined;
 }
 
 /** Whether this member is in the cluster, and so can answer. */
@@ -112,8 +122,9 @@ export class DirectQueries {
       const isDue = Number.isInteger(Math.log2(steps)) || steps % LONGEST_WAIT_STEPS === 0;
       if (!isDue || options.reaskMemberLimit === 0) return;
       this.#transmit(silent, encoded, { path: "any", nowMs: atMs, isWanted });
-      if (steps === STREAM_STEP && fitsDatagram(context, encoded)) {
+      if (steps >= DETOUR_STEP && fitsDatagram(context, encoded)) {
         this.#transmit(silent, encoded, { path: "stream", nowMs: atMs, isWanted });
+        this.#relay(silent, query.message, atMs);
       }
       context.report({
         kind: "query-reasked",
@@ -135,6 +146,23 @@ export class DirectQueries {
       clocks.query.increment();
       this.#nextStepMs = atMs + CLOCK_STEP_MS;
     });
+  }
+
+  /** The copy has the serial of the query, so it does not run twice. */
+  #relay(names: readonly string[], message: QueryMessage, nowMs: number): void {
+    const context = this.#context;
+    const copy = encodeSerfMessage({ ...message, relayFactor: ANSWER_RELAY_COUNT });
+    for (const name of names) {
+      const member = context.registry.find(name)?.swimMember;
+      if (member === undefined || name === context.name) continue;
+      const relay = relayMessage(
+        { name, address: member.addressBytes, endpoint: member.endpoint },
+        copy,
+      );
+      for (const courier of drawRelays(context, name, RELAY_COUNT)) {
+        sendToMember(context, courier, relay, { path: "any", nowMs, failed: () => {} });
+      }
+    }
   }
 
   #transmit(

@@ -21,6 +21,8 @@ export interface QueryParameters {
   readonly probe?: PathProbe;
   /** @internal A typed handler's failure counts as its response. For typed queries, which can read it. */
   readonly wantsFailures?: boolean;
+  /** @internal A `relayFactor` does not make it a gossiped query. For documents, which every member may ask for. */
+  readonly staysDirect?: boolean;
 }
 
 const { flag, number, texts, unchecked } = argumentKinds;
@@ -34,6 +36,7 @@ const PARAMETER_KINDS: Readonly<Record<keyof QueryParameters, ArgumentKind>> = {
   endEarly: flag,
   probe: unchecked,
   wantsFailures: flag,
+  staysDirect: flag,
 };
 
 /** The field is a signed 64-bit number. Source: Serf specification §3.5. */

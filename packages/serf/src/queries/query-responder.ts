@@ -16,7 +16,7 @@ import { DedupWindow, type DedupVerdict } from "../core/dedup-window.ts";
 import { ownedBytes } from "../core/owned-bytes.ts";
 import { NAME_BYTES_LIMIT } from "../members/name-rules.ts";
 import { DeadlineMap } from "./deadline-map.ts";
-import { isDirect } from "./direct-query.ts";
+import { ANSWER_RELAY_COUNT, isDirect } from "./direct-query.ts";
 import { DirectWindow } from "./direct-window.ts";
 import { FILTER_WORK_PER_SECOND, FilterBudgetSpent, payFrom } from "./filter-budget.ts";
 import { LongAnswers } from "./long-answers.ts";
@@ -30,8 +30,9 @@ import type { LamportTime } from "../serf-event.ts";
 import { decodeTags } from "../wire/tag-codec.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 
-/** How often the answer to one query is sent again. */
+/** How often the answer to one query is sent again: directly, and through relays. */
 export const REPEAT_LIMIT = 3;
+export const RELAYED_REPEAT_LIMIT = 6;
 
 /** The most bytes of answers that are kept for this. */
 const RECENT_BYTES_LIMIT = 8 * 1_048_576;
@@ -59,7 +60,7 @@ interface RecentAnswer {
   readonly call: Call;
   ack: Uint8Array | undefined;
   answer: Uint8Array | undefined;
-  repeatsLeft: number;
+  readonly repeatsLeft: { direct: number; relayed: number };
 }
 
 /** A query that this member received and that passed its filters. */
@@ -180,7 +181,8 @@ export class QueryResponder {
     const deadlineMs = nowMs + timeoutMsOf(message);
     const asker = this.#keptAsker(message);
     const call = asker && { asker, deadlineMs, isBuiltIn: BUILT_IN.test(name) };
-    const kept = call && { call, ack: undefined, answer: undefined, repeatsLeft: REPEAT_LIMIT };
+    const repeatsLeft = { direct: REPEAT_LIMIT, relayed: RELAYED_REPEAT_LIMIT };
+    const kept = call && { call, ack: undefined, answer: undefined, repeatsLeft };
     if (kept !== undefined) this.#recent.add(key, kept, deadlineMs, nowMs);
     const send = this.#sender(key, call, relayFactor);
     const reply = new Reply(this.#context, message, deadlineMs, send);
@@ -275,17 +277,22 @@ export class QueryResponder {
 
   #repeat(message: QueryMessage, key: string, nowMs: number): void {
     const kept = this.#recent.find(key, nowMs);
-    if (kept === undefined || kept.repeatsLeft === 0) return;
+    // The asker of a direct query asks for relays when the direct path has brought no answer.
+    const way = isDirect(message) && message.relayFactor > 0 ? "relayed" : "direct";
+    if (kept === undefined || kept.repeatsLeft[way] === 0) return;
+    const { asker } = kept.call;
     const ack = (message.flags & QueryFlag.ack) === 0 ? undefined : kept.ack;
     // The answer goes to the asker of the first copy, whatever address this copy contains.
     let isSent = false;
     for (const encoded of [ack, kept.answer]) {
       if (encoded === undefined) continue;
-      const send = (atMs: number): void => this.#courier.sendAgain(kept.call.asker, encoded, atMs);
-      if (this.#sendWithinLimits(kept.call, encoded, send, nowMs)) isSent = true;
+      const send = (atMs: number): void => this.#courier.sendAgain(asker, encoded, atMs);
+      if (way === "relayed") this.#courier.relay(asker, encoded, ANSWER_RELAY_COUNT, nowMs);
+      if (way === "relayed" || this.#sendWithinLimits(kept.call, encoded, send, nowMs))
+        isSent = true;
     }
     if (!isSent) return;
-    kept.repeatsLeft -= 1;
+    kept.repeatsLeft[way] -= 1;
     this.#context.report({ kind: "answer-repeated", id: message.id });
   }
 }

@@ -4,47 +4,78 @@
  * A member that has received the query before ignores the copy (same time, same number), or sends its lost
  * answer again (`query-responder.ts`).
  */
+import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { QueryFlag } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
+import { INTERNAL_QUERY_PREFIX } from "./query-parameters.ts";
 import { hasDone, type OutstandingQuery, wantsAcks } from "./outstanding-query.ts";
+
+/** How many members are asked again, to learn whether a query has no handlers or its answers are lost. */
+const SAMPLE_COUNT = 4;
 
 /** Sets the timers for a query that is sent now. */
 export function planReasks(context: SerfContext, query: OutstandingQuery, nowMs: number): void {
   const { options, timers } = context;
   if (options.reaskMemberLimit === 0) return;
+  const sampled: string[] = [];
   for (const part of options.reaskAt) {
     const dueMs = nowMs + part * (query.deadlineMs - nowMs);
-    query.timers.push(timers.set(dueMs, (atMs) => reask(context, query, atMs)));
+    const timer = timers.set(dueMs, (atMs) => {
+      const isLoss = !mayBeUnhandled(query) || sampled.some((name) => query.answered.has(name));
+      const silent = silentMembers(context, query);
+      const asked = isLoss ? silent : sample(context, silent);
+      if (!isLoss) sampled.push(...asked.map(({ name }) => name));
+      reask(context, query, asked.slice(0, options.reaskMemberLimit), atMs);
+    });
+    query.timers.push(timer);
   }
-}
-
-/** Members that have acked may only lack a handler. They come last, and are not asked for another ack. */
-function reask(context: SerfContext, query: OutstandingQuery, nowMs: number): void {
-  const { swim, options, name, registry } = context;
-  if (isProbablyUnhandled(query)) return;
-  const { acked, expected, message } = query;
-  const silent = [...expected]
-    .filter((candidate) => candidate !== name && !hasDone(query, candidate))
-    .flatMap((candidate) => registry.find(candidate) ?? [])
-    .filter(({ status }) => status === "alive")
-    .toSorted((a, b) => Number(acked.has(a.name)) - Number(acked.has(b.name)))
-    .slice(0, options.reaskMemberLimit);
-  if (silent.length === 0) return;
-  const copy = encodeSerfMessage({ ...message, flags: message.flags | QueryFlag.noBroadcast });
-  const withoutAck = encodeSerfMessage({ ...message, flags: QueryFlag.noBroadcast });
-  for (const { name: target, swimMember } of silent) {
-    const recipient = { name: target, endpoint: swimMember.endpoint };
-    swim.sendBestEffort(recipient, acked.has(target) ? withoutAck : copy, nowMs);
-  }
-  context.report({ kind: "query-reasked", name: message.name, memberCount: silent.length });
 }
 
 /**
- * Without acks, a lost answer looks like a member that has no answer. If most of many members are
- * silent, they have no handler for this query, and asking them all again would double the traffic.
+ * Without acks, a lost answer looks like a member that has no answer. If most of many members are silent, they may
+ * have no handler for this query, and asking them all again would double the traffic. So only a few are asked, until
+ * one of these answers. Every member answers an internal query, such as a key operation.
  */
-function isProbablyUnhandled(query: OutstandingQuery): boolean {
-  const { expected, answered } = query;
-  return !wantsAcks(query) && expected.size > 8 && answered.size * 2 < expected.size;
+function mayBeUnhandled(query: OutstandingQuery): boolean {
+  const { expected, answered, message } = query;
+  if (wantsAcks(query) || message.name.startsWith(INTERNAL_QUERY_PREFIX)) return false;
+  return expected.size > 2 * SAMPLE_COUNT && answered.size * 2 < expected.size;
+}
+
+/** Members that have acked may only lack a handler, so they come last. */
+function silentMembers(
+  { name, registry }: SerfContext,
+  query: OutstandingQuery,
+): readonly RegistryEntry[] {
+  const { acked, expected } = query;
+  return [...expected]
+    .filter((candidate) => candidate !== name && !hasDone(query, candidate))
+    .flatMap((candidate) => registry.find(candidate) ?? [])
+    .filter(({ status }) => status === "alive")
+    .toSorted((a, b) => Number(acked.has(a.name)) - Number(acked.has(b.name)));
+}
+
+function sample(context: SerfContext, silent: readonly RegistryEntry[]): readonly RegistryEntry[] {
+  const left = [...silent];
+  const take = (): RegistryEntry[] => left.splice(Math.floor(context.random() * left.length), 1);
+  return Array.from({ length: SAMPLE_COUNT }, take).flat();
+}
+
+/** Members that have acked are not asked for another ack. */
+function reask(
+  context: SerfContext,
+  query: OutstandingQuery,
+  members: readonly RegistryEntry[],
+  nowMs: number,
+): void {
+  if (members.length === 0) return;
+  const { acked, message } = query;
+  const copy = encodeSerfMessage({ ...message, flags: message.flags | QueryFlag.noBroadcast });
+  const withoutAck = encodeSerfMessage({ ...message, flags: QueryFlag.noBroadcast });
+  for (const { name, swimMember } of members) {
+    const recipient = { name, endpoint: swimMember.endpoint };
+    context.swim.sendBestEffort(recipient, acked.has(name) ? withoutAck : copy, nowMs);
+  }
+  context.report({ kind: "query-reasked", name: message.name, memberCount: members.length });
 }

@@ -7,6 +7,8 @@ import type { QueryEvent } from "../serf-event.ts";
 const DIRECT_ANSWER_BYTES = 96_000;
 /** The default limit of any other answer, less its fields other than sender and payload. */
 const ANSWER_BYTES = 1024 - 64;
+/** A relay message needs this much, and the name of the asker. */
+const RELAY_BYTES = 64;
 
 /**
  * The longest answer that every agent passes on. The name of its sender takes a part of its room.
@@ -31,7 +33,10 @@ export function respondWithin(
   answerWithin: (byteLimit: number) => Uint8Array | undefined,
   onFailure?: (error: SerfError) => void,
 ): boolean {
-  for (const byteLimit of [DIRECT_ANSWER_BYTES, answerBytes(memberName)]) {
+  const shortBytes = answerBytes(memberName);
+  const relayedBytes = shortBytes - RELAY_BYTES - encodeName(query.sourceNode).length;
+  const isRelayed = query.wantsRelays === true && relayedBytes >= ANSWER_BYTES / 2;
+  for (const byteLimit of isRelayed ? [relayedBytes] : [DIRECT_ANSWER_BYTES, shortBytes]) {
     const answer = answerWithin(byteLimit);
     if (answer === undefined) return false;
     try {

@@ -501,10 +501,10 @@ describe("Queries, expectation", () => {
       return parts.advance(400).takeSent().length;
     };
 
-    expect([asked(8, 0), asked(9, 0), asked(10, 4), asked(10, 5)]).toEqual([8, 0, 0, 5]);
+    expect([asked(8, 0), asked(9, 0), asked(10, 4), asked(10, 5)]).toEqual([8, 4, 4, 5]);
   });
 
-  it("does not ask many members again that may have no handler, unless acks tell", () => {
+  it("asks only a few of many members again that may have no handler, unless acks tell", () => {
     const asked = (parameters: QueryParameters, answers: number): number => {
       const parts = new SerfParts();
       for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
@@ -514,7 +514,29 @@ describe("Queries, expectation", () => {
       return parts.advance(400).takeSent().length;
     };
 
-    expect([asked({}, 5), asked({}, 15), asked({ ack: true }, 0)]).toEqual([0, 5, 20]);
+    expect([asked({}, 5), asked({}, 15), asked({ ack: true }, 0)]).toEqual([4, 5, 20]);
+  });
+
+  it("asks all silent members again once one of a few has answered", () => {
+    const parts = new SerfParts();
+    for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
+    const question = new Question(parts, { timeoutMs: 1_000 });
+    parts.takeSent();
+    const [first] = parts.advance(400).swim.sent.splice(0);
+    const whileSilent = parts.advance(200).takeSent().length;
+
+    question.respond(first?.recipient.name ?? "", "answer");
+
+    expect([whileSilent, parts.advance(200).takeSent().length]).toEqual([4, 19]);
+  });
+
+  it("never takes the silence after a key operation for a missing handler", () => {
+    const parts = new SerfParts();
+    for (let index = 0; index < 20; index += 1) parts.joined(`m${index}`);
+    parts.queries.ask("_serf_list-keys", undefined, { timeoutMs: 1_000 }, {}, parts.nowMs);
+    parts.takeSent();
+
+    expect(parts.advance(400).takeSent()).toHaveLength(20);
   });
 
   it("asks no more members again than the limit, and none if it is 0", () => {

@@ -69,7 +69,9 @@ export class RpcFollower {
     this.kept = new AgentCatalogue({
       clock: systemClock,
       // An agent answers a query's request at once, and sends the members' answers between others.
-      ask: async (query) => this.remote.client?.query(query),
+      // RPC cannot keep a query with relays direct, so that one is gossiped.
+      ask: async ({ name, payload, filterNodes, timeoutMs, relayFactor = 0 }) =>
+        this.remote.client?.query({ name, payload, filterNodes, timeoutMs, relayFactor }),
       isDirect: () => this.#isDirect(),
       tryConnection: makesTries ? tryTcp : undefined,
       warn,

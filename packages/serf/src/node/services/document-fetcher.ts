@@ -8,6 +8,7 @@ import { TokenBucket } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
 import { encodeName } from "@x/swim/wire/internal";
 import type { Catalogue, MissingDocument, TaggedMember } from "@x/services/internal";
+import { ANSWER_RELAY_COUNT } from "../../queries/direct-query.ts";
 import { Alarm } from "./alarm.ts";
 import { type AskMember, type DocumentFetch, fetchDocument } from "./fetch-document.ts";
 
@@ -27,6 +28,9 @@ const LONGEST_PAUSE_MS = 8_000;
 const REFUSED_PAUSE_MS = 60_000;
 /** One lost answer is no reason for a warning. */
 const SILENCE_LIMIT = 2;
+
+/** After a silence, every other attempt asks for short pages through relays: a long answer needs a direct path. */
+const THROUGH_RELAYS = { relayFactor: ANSWER_RELAY_COUNT, staysDirect: true };
 
 /** How documents are asked for. */
 export interface DocumentSource {
@@ -148,8 +152,10 @@ export class DocumentFetcher<Member extends TaggedMember> {
   ): Promise<{ bytes?: Uint8Array | undefined; refusal?: string }> {
     const { clock, isDirect, onProgress } = this.#options;
     const { hash, members } = missing;
-    const ask: DocumentFetch["ask"] = async (query, { isLater }) => {
-      const tokens = isDirect() && !isLater ? this.#direct : this.#gossiped;
+    const usesRelays = members.has(member) && this.#attemptsOf(missing).failureCount % 2 === 1;
+    const ask: DocumentFetch["ask"] = async (page, { isLater }) => {
+      const query = usesRelays ? { ...page, ...THROUGH_RELAYS } : page;
+      const tokens = isDirect() && !isLater && !usesRelays ? this.#direct : this.#gossiped;
       const isWanted = (): boolean => !this.#isClosed && members.size > 0;
       while (isWanted() && !tokens.take(clock.nowMs())) {
         await new Promise<void>((resolve) =>

@@ -27,6 +27,9 @@ export interface MemberQuery {
   readonly payload: Uint8Array;
   readonly filterNodes: readonly string[];
   readonly timeoutMs: number;
+  /** Both are set if the answer should also come through other members. */
+  readonly relayFactor?: number;
+  readonly staysDirect?: boolean;
 }
 
 /** Answers until the query's deadline, or until `close`. */
