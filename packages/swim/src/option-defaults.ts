@@ -12,7 +12,7 @@ const PROFILES: readonly SwimProfile[] = ["lan", "wan", "local"];
 const DAY_MS = 86_400_000;
 
 type NumericOption = {
-  [Name in keyof SwimOptions]-?: ResolvedSwimOptions[Name] extends number ? Name : never;
+  [Name in keyof SwimOptions]-?: Required<SwimOptions>[Name] extends number ? Name : never;
 }[keyof SwimOptions];
 
 /** Options with every field that has a default. A program that lists all fields may leave out newer ones. */
@@ -48,6 +48,7 @@ const NUMBERS: Readonly<
   joinParallelism: [8, 1, 255],
   lostMemberLimit: [256, 0, 65_536],
   lostMemberRetryMs: [30_000, 0, DAY_MS],
+  deathMemoryMs: [DAY_MS, 0, Infinity],
   deadReclaimMs: [0, 0, 365 * DAY_MS],
   datagramBytes: [1_400, 512, 65_507],
   inboundQueueLimit: [1_024, 1, 1_048_576],
@@ -131,7 +132,7 @@ export function resolveSwimOptions(input: SwimOptionsInput): ResolvedSwimOptions
 
 function checkNumbers(options: ResolvedSwimOptions): void {
   for (const [name, [, least, greatest]] of Object.entries(NUMBERS)) {
-    const value = options[name as NumericOption];
+    const value = options[name as NumericOption] ?? Number.NaN;
     const hasFractions = name.endsWith("Ms") || name === "userBroadcastShare";
     if (!hasFractions && !Number.isInteger(value)) {
       throw new RangeError(`${name} is ${value}: give a whole number`);

@@ -108,6 +108,11 @@ export interface SwimOptions {
   /** Time before such a member is contacted first; it doubles each time, up to 64 times this. 0 = never. */
   readonly lostMemberRetryMs: number;
 
+  /**
+   * How long the incarnation of a reaped member is remembered, so that old claims cannot bring it back. Default
+   * a day. With 0, and in options that were not resolved, any claim does, as in the reference.
+   */
+  readonly deathMemoryMs?: number;
   /** A dead member's name may be taken by another address after this time; 0 = never. */
   readonly deadReclaimMs: number;
   /**

@@ -25,6 +25,7 @@ import { ProbeOrder } from "./members/probe-order.ts";
 import type { Datagram, DatagramFailure, ProtocolCore, StreamEvent } from "./core/protocol-core.ts";
 import { PushPull } from "./exchange/push-pull.ts";
 import { Reaper } from "./exchange/reaper.ts";
+import { ReturnCalls } from "./exchange/return-calls.ts";
 import { StreamTable } from "./streams/stream-table.ts";
 import type { SwimDelegate } from "./swim-delegate.ts";
 import type { SwimEvent } from "./swim-event.ts";
@@ -59,13 +60,11 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     const answers = new PingAnswers(context, this.#dissemination, this.#acks, (pinger, nowMs) =>
       this.#pushPull.unknownPingers.note(pinger, nowMs),
     );
-    this.#membership = new Membership(
-      context,
-      this.#dissemination,
-      order,
-      () => this.#prober,
-      (nowMs) => this.#pushPull.repairSoon(nowMs),
-    );
+    this.#membership = new Membership(context, this.#dissemination, order, {
+      checks: () => this.#prober,
+      refuted: (nowMs) => this.#pushPull.repairSoon(nowMs),
+      call: (member, heardIn, nowMs) => returnCalls.plan(member, heardIn, nowMs),
+    });
     this.#streams = new StreamTable(context, (streamId, remote, nowMs) => {
       const parts = {
         streams: this.#streams,
@@ -75,6 +74,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
       return new InboundStream(context, parts, streamId, remote, nowMs);
     });
     this.#pushPull = new PushPull(context, this.#membership, this.#streams, spread);
+    const returnCalls = new ReturnCalls(context, this.#pushPull);
     this.#prober = new Prober(context, {
       membership: this.#membership,
       dissemination: this.#dissemination,

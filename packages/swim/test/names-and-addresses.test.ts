@@ -37,7 +37,7 @@ describe("a name (behaviour specification §3.1)", () => {
     core.receive([aliveOf("a", 2)]);
     core.receive(left);
 
-    core.receive(aliveOf("a", 2, { port: 7947 }));
+    core.receive(aliveOf("a", 2, { port: 7947, incarnation: 2 }));
 
     const current = { address: "10.0.0.2", port: 7947 };
     expect(core.swim.member("a")).toMatchObject({ state: "alive", endpoint: current });

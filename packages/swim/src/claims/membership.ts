@@ -8,6 +8,7 @@
  */
 import { Admission, hasAllVersions, type Refusal } from "./admission.ts";
 import type { CoreContext } from "../core-context.ts";
+import { wasCutOff } from "./cut-off.ts";
 import type { Dissemination } from "../gossip/dissemination.ts";
 import type { Topic } from "../gossip/news-queue.ts";
 import type { MemberDescription, NameKey } from "../members/member-record.ts";
@@ -15,9 +16,9 @@ import { judgeAlive, judgeDead, judgeSuspect, type Standing } from "./override-r
 import type { ProbeOrder } from "../members/probe-order.ts";
 import type { Endpoint } from "../endpoint.ts";
 import { Incarnation } from "./incarnation.ts";
+import { RefusedReturns, type CallMember, type HeardIn } from "./refused-returns.ts";
 import { Reminders } from "./reminders.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
-import { Successors } from "./successors.ts";
 import { SuspicionTable, type SuspectChecks } from "./suspicion-table.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import { topicOfAlive } from "./topic.ts";
@@ -44,6 +45,15 @@ interface Announcing {
   readonly finished?: (() => void) | undefined;
 }
 
+/** What the other parts of a core do for `Membership`. */
+export interface MembershipHooks {
+  /** Returns the part that checks suspects; not called before the first suspicion. */
+  checks(): SuspectChecks;
+  /** This member has refuted an accusation. */
+  refuted(nowMs: number): void;
+  readonly call: CallMember;
+}
+
 /** The member table with its rules. */
 export class Membership {
   readonly #context: CoreContext;
@@ -52,31 +62,25 @@ export class Membership {
   readonly #admission: Admission;
   readonly #incarnation = new Incarnation();
   readonly #suspicions: SuspicionTable;
-  readonly #checks: () => SuspectChecks;
-  readonly #refuted: (nowMs: number) => void;
+  readonly #hooks: MembershipHooks;
   readonly #reminders: Reminders;
-  readonly #successors: Successors;
+  readonly #returns: RefusedReturns;
   #isLeaving = false;
 
-  /**
-   * @param checks - returns the part that checks suspects; not called before the first suspicion.
-   * @param refuted - called when this member has refuted an accusation.
-   */
   constructor(
     context: CoreContext,
     dissemination: Dissemination,
     order: ProbeOrder,
-    checks: () => SuspectChecks,
-    refuted: (nowMs: number) => void,
+    hooks: MembershipHooks,
   ) {
-    this.#refuted = refuted;
-    this.#checks = checks;
+    this.#hooks = hooks;
     this.#context = context;
     this.#dissemination = dissemination;
     this.#reminders = new Reminders(context, dissemination);
-    this.#successors = new Successors(context, this.#reminders);
+    this.#returns = new RefusedReturns(context, this.#reminders, hooks.call);
     this.#order = order;
     this.#admission = new Admission(context.options);
+    const checks = (): SuspectChecks => hooks.checks();
     this.#suspicions = new SuspicionTable(context, checks, (row, isUnconfirmed, nowMs) => {
       const claim = { ...this.accusation(row), kind: "dead" } as const;
       // If nobody confirmed, the fault may be ours. Others would accept the death without a check.
@@ -126,17 +130,21 @@ export class Membership {
     if (isSelf && this.#isLeaving) return;
     const known = table.find(claim.node);
     if (known !== undefined && this.#isOldOrRepeated(known, claim)) {
-      return this.#remind(known, nowMs);
+      return this.#returns.handleOld(known, claim, heardIn(origin), nowMs);
     }
     const refusal =
       this.#admission.refuseAlive(claim) ??
       this.#admission.refuseForTable(this.#context, known, claim) ??
       refuseByVeto(delegate.vetoAlive?.(claimedMember(claim)));
     if (refusal !== undefined) return this.#reportRefusal(claim.node, refusal, origin);
-    if (known === undefined) {
-      return this.#accept(this.#add(claim.node, claim), claim, origin, nowMs);
-    }
-    this.#judgeKnown(known, claim, origin, nowMs);
+    if (known !== undefined) return this.#judgeKnown(known, claim, origin, nowMs);
+    const row = this.#add(claim.node, claim);
+    const lastIncarnation = table.reaped.incarnation(claim.node);
+    if (claim.incarnation > lastIncarnation) return this.#accept(row, claim, origin, nowMs);
+    // The row is dead until it is reaped again. Meanwhile our states and acks tell of the death.
+    table.setIncarnation(row, lastIncarnation);
+    table.setState(row, "dead", nowMs);
+    this.#returns.handleOld(row, claim, heardIn(origin), nowMs);
   }
 
   handleSuspect(claim: SuspectMessage, origin: ClaimOrigin, nowMs: number): void {
@@ -164,7 +172,7 @@ export class Membership {
       this.#suspicions.start(key, claim.from, nowMs);
       const member = table.member(row);
       this.#publish({ kind: "member-suspected", member, accuser: claim.from }, nowMs);
-      if (claim.from !== options.name) this.#checks().checkSuspect(row, claim.from, nowMs);
+      if (claim.from !== options.name) this.#hooks.checks().checkSuspect(row, claim.from, nowMs);
     }
   }
 
@@ -182,6 +190,9 @@ export class Membership {
       this.#refuteAgain(row, claim, nowMs);
       return finished?.();
     }
+    if (verdict === "dead" && wasCutOff(this.#context, claim.from, nowMs)) {
+      return this.handleSuspect({ ...claim, kind: "suspect" }, {}, nowMs);
+    }
     this.#forgetSuspicion(row);
     if (verdict === "refute") {
       this.#refute(row, claim.incarnation, { claim: "dead", from: claim.from }, nowMs);
@@ -194,7 +205,7 @@ export class Membership {
       const topic = claim.from === claim.node ? "change" : "failure";
       this.#announce(row, claim, topic, { encoded: origin.encoded, finished }, nowMs);
     }
-    this.#successors.handleDeparture(claim.node, nowMs);
+    this.#returns.successors.handleDeparture(claim.node, nowMs);
     this.#publish({ kind: "member-left", member: table.member(row) }, nowMs);
   }
 
@@ -230,13 +241,15 @@ export class Membership {
       isReclaimable:
         (options.deadReclaimMs > 0 && deadMs > options.deadReclaimMs) ||
         (options.acceptNewAddress !== false && claim.incarnation > table.incarnation(row)),
+      keepsDeaths: (options.deathMemoryMs ?? 0) > 0,
     });
     switch (verdict) {
       case "stale":
+        return this.#returns.handleOld(row, claim, heardIn(origin), nowMs);
       case "echo":
         return;
       case "conflict":
-        return this.#handleConflict(row, claim, nowMs);
+        return this.#returns.handleConflict(row, claim, heardIn(origin), nowMs);
       case "refute":
         this.#forgetSuspicion(row);
         return this.#refute(row, claim.incarnation, { claim: "alive", from: "" }, nowMs);
@@ -289,7 +302,10 @@ export class Membership {
     table.setIncarnation(row, claim.incarnation);
     if (previous?.state !== "alive") table.setState(row, "alive", nowMs);
     this.#context.measure("alive-accepted", 1);
-    const topic = topicOfAlive(previous?.state, isMetaChanged);
+    const topic = table.reaped.has(claim.node)
+      ? "join"
+      : topicOfAlive(previous?.state, isMetaChanged);
+    table.reaped.forget(claim.node);
     this.#announce(row, told, topic, hasVersions ? origin : {}, nowMs);
 
     const member = table.member(row);
@@ -322,7 +338,7 @@ export class Membership {
     const topic = about.claim === "alive" ? "change" : topicOfAlive(about.claim, false);
     this.#announce(row, refutation, topic, {}, nowMs);
     this.#reminders.refute(about.from, refutation);
-    if (about.claim !== "alive") this.#refuted(nowMs);
+    if (about.claim !== "alive") this.#hooks.refuted(nowMs);
   }
 
   /** An old accusation of ourselves: its sender has missed our refutation. */
@@ -336,11 +352,6 @@ export class Membership {
     const { options, table } = this.#context;
     const self = describeSelf(options, table.record(row).meta, table.record(row).address);
     return { kind: "alive", incarnation: table.incarnation(row), node: options.name, ...self };
-  }
-
-  /** A member that is dead for us says that it is alive, but with an old incarnation: it has restarted. */
-  #remind(row: number, nowMs: number): void {
-    if (!this.#context.table.isLive(row)) this.#reminders.remind(row, nowMs);
   }
 
   #forgetSuspicion(row: number): void {
@@ -370,24 +381,14 @@ export class Membership {
     this.#context.outbox.report({ kind: "claim-refused", name, source: origin.source, ...refusal });
   }
 
-  #handleConflict(row: number, claim: AliveMessage, nowMs: number): void {
-    const { delegate, options, outbox, table } = this.#context;
-    const existing = table.member(row);
-    const other = claimedMember(claim);
-    if (options.acceptNewAddress !== false && claim.node !== options.name) {
-      // The record is dead, and only a greater incarnation is missing.
-      if (!table.isLive(row)) return this.#reminders.remind(row, nowMs, other.endpoint);
-      this.#successors.note(claim.node, other.endpoint);
-    }
-    const ends = { existing: existing.endpoint, other: other.endpoint };
-    outbox.report({ kind: "name-conflict", name: claim.node, state: existing.state, ...ends });
-    delegate.handleConflict?.(existing, other, nowMs);
-  }
-
   #standing(row: number): Standing {
     const { table } = this.#context;
     return { state: table.state(row), incarnation: table.incarnation(row) };
   }
+}
+
+function heardIn({ encoded }: ClaimOrigin): HeardIn {
+  return encoded === undefined ? "state" : "gossip";
 }
 
 function refuseByVeto(reason: string | undefined): Refusal | undefined {

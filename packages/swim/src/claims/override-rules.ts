@@ -26,6 +26,8 @@ export interface AliveCircumstances {
   readonly isSameAddress: boolean;
   /** If the member is dead, the claim may move it to another address. */
   readonly isReclaimable: boolean;
+  /** If the member has left, another address needs a greater incarnation too. The reference needs none. */
+  readonly keepsDeaths: boolean;
 }
 
 export type AliveVerdict =
@@ -44,7 +46,7 @@ export type AliveVerdict =
 export function judgeAlive(standing: Standing, claim: AliveCircumstances): AliveVerdict {
   const mayMove = standing.state === "left" || (standing.state === "dead" && claim.isReclaimable);
   if (!claim.isSameAddress && !mayMove) return "conflict";
-  const isReplacement = !claim.isSameAddress;
+  const isReplacement = !claim.isSameAddress && !(standing.state === "left" && claim.keepsDeaths);
   if (claim.isSelf) {
     if (claim.incarnation < standing.incarnation) return "stale";
     if (claim.isBootstrap) return "accept";

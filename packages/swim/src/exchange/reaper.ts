@@ -1,7 +1,7 @@
 /**
  * Reaps members: removes those that died or left long ago from the table.
  *
- * A member that was reaped after it died is called *lost*. We contact lost members from time to time: if the
+ * Only the incarnation stays (`reaped-members.ts`). A member that was reaped after it died is called *lost*. We contact lost members from time to time: if the
  * network was split, this is how the two halves find each other again.
  *
  * Deviation: the reference reaps at the end of a probe round. So it never reaps if it does not probe, and
@@ -62,6 +62,7 @@ export class Reaper {
 
   #reap(nowMs: number): void {
     const { options, outbox, table } = this.#context;
+    table.reaped.expire(nowMs);
     if (table.liveCount === table.size) return;
     // Go backwards, because removing a row moves the last one, which was checked already, into its place.
     for (let row = table.size - 1; row >= 0; row -= 1) {
@@ -69,10 +70,21 @@ export class Reaper {
       if (table.isLive(row) || name === options.name) continue;
       if (nowMs - table.changedMs(row) <= options.gossipToTheDeadMs) continue;
       const hasDied = table.state(row) === "dead";
+      const incarnation = table.incarnation(row);
       this.#membership.remove(row);
       outbox.report({ kind: "member-reaped", name });
+      // An old claim had brought the row back. That is no second death.
+      if (table.reaped.has(name)) continue;
+      this.#rememberDeath(name, incarnation, nowMs);
       if (hasDied) this.#addLost({ name, endpoint }, nowMs);
     }
+  }
+
+  #rememberDeath(name: string, incarnation: number, nowMs: number): void {
+    const { deathMemoryMs = 0, incarnationJumpLimit } = this.#context.options;
+    // A new process would refuse to hear of such an incarnation, so one forged claim would lock its name out.
+    if (deathMemoryMs === 0 || incarnation > incarnationJumpLimit) return;
+    this.#context.table.reaped.remember(name, { incarnation, untilMs: nowMs + deathMemoryMs });
   }
 
   #addLost(partner: ExchangePartner, nowMs: number): void {
@@ -90,7 +102,7 @@ export class Reaper {
   #contactLostMember(nowMs: number): void {
     const { options, outbox, random, table } = this.#context;
     for (const [name, lost] of this.#lost) {
-      if (table.find(name) !== undefined) {
+      if (!table.reaped.has(name) && table.find(name) !== undefined) {
         this.#lost.delete(name);
         continue;
       }

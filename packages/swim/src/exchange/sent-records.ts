@@ -21,10 +21,25 @@ export function recordsToSend(
   return nodes;
 }
 
-/** The records of the answer to a push/pull that another member began. O(n). */
+/**
+ * The records of the answer to a push/pull that another member began. O(n).
+ *
+ * Besides the table it has a record of each reaped member that the request wrongly calls alive. A member that has
+ * restarted finds its own death there, and refutes it. The record says "dead" also of a member that left: others
+ * only suspect it then, which does no harm if it has just come back.
+ */
 export function recordsToAnswer(
   context: CoreContext,
-  _request: PushPullMessage,
+  request: PushPullMessage,
 ): readonly PushPullNode[] {
-  return recordsToSend(context, "everybody");
+  const { table } = context;
+  const records = recordsToSend(context, "everybody");
+  if (table.reaped.size === 0) return records;
+  const deaths = request.nodes.flatMap((node) => {
+    const incarnation = table.reaped.incarnation(node.name);
+    const isOld = node.state === WireState.alive && node.incarnation <= incarnation;
+    const isMissing = isOld && table.find(node.name) === undefined;
+    return isMissing ? { ...node, incarnation, state: WireState.dead } : [];
+  });
+  return deaths.length === 0 ? records : [...records, ...deaths];
 }

@@ -18,6 +18,7 @@ import type {
   NameKey,
 } from "./member-record.ts";
 import { InvariantError } from "../errors.ts";
+import { ReapedMembers } from "./reaped-members.ts";
 
 /** The states in the order of their numbers on the wire. Source: behaviour specification §1. */
 const STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"];
@@ -37,6 +38,8 @@ const FIRST_CAPACITY = 16;
 
 /** The member table; the specification calls it node table. */
 export class MemberTable {
+  /** What is left of the rows that were reaped. */
+  readonly reaped: ReapedMembers = new ReapedMembers();
   readonly #pool: MemberRecordPool;
   readonly #records: MemberRecord[] = [];
   /** All cells. `#times` is a second view of the same memory. */

@@ -104,8 +104,8 @@ describe("an alive claim (behaviour specification §3.1, §18)", () => {
     expect(rumours(core)).toEqual([]);
   });
 
-  it("from another address takes the name over once its member has left", () => {
-    const core = new LoneCore();
+  it("from another address takes the name over once its member has left, if no deaths are remembered", () => {
+    const core = new LoneCore({ deathMemoryMs: 0 });
     core.receive(aliveOf("a", 2, { incarnation: 5 }));
     core.receive({ kind: "dead", incarnation: 5, node: "a", from: "a" });
 

@@ -28,6 +28,7 @@ function alive(
         isSameDescription: true,
         isSameAddress: true,
         isReclaimable: false,
+        keepsDeaths: false,
         ...circumstances,
       },
     ),
@@ -72,6 +73,11 @@ describe("judgeAlive (behaviour specification §3.4)", () => {
     ["left", ["accept", "accept", "accept"]],
   ])("from another address meets %s", (state, verdicts) => {
     expect(alive(state, { isSameAddress: false })).toEqual(verdicts);
+  });
+
+  it("from another address needs a greater incarnation after a leave, if deaths are kept", () => {
+    const moved = { isSameAddress: false, keepsDeaths: true };
+    expect(alive("left", moved)).toEqual(["stale", "stale", "accept"]);
   });
 
   it("from another address takes over a name that has been dead for long enough, at any incarnation", () => {
