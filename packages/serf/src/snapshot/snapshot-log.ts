@@ -79,19 +79,18 @@ export class SnapshotLog {
   }
 
   /**
-   * Whether delivered events and queries are recorded. Deviation: the reference stops at the leave,
+   * Whether delivered user events are recorded. Deviation: the reference stops at the leave,
    * also if the next start ignores it. Those of the last moment then come twice.
    */
   get #recordsDeliveries(): boolean {
     return !this.#hasLeft || this.#state.hasIgnoredLeave;
   }
 
-  /** Records an event until the leave. `memberTime` is the current member clock. */
+  /** Records an event until the leave, and a query also after it. `memberTime` is the current member clock. */
   record(event: SnapshotEvent, memberTime: LamportTime, nowMs: number): void {
-    if ("members" in event ? this.#hasLeft : !this.#recordsDeliveries) return;
     switch (event.kind) {
       case "user":
-        if (replaces(event.lamportTime, this.#state.eventLamportTime)) {
+        if (this.#recordsDeliveries && replaces(event.lamportTime, this.#state.eventLamportTime)) {
           this.#vouchFor(event.lamportTime, nowMs);
           this.#append({ kind: "event-clock", lamportTime: event.lamportTime }, nowMs);
         }
@@ -102,6 +101,7 @@ export class SnapshotLog {
         }
         return;
       default:
+        if (this.#hasLeft) return;
         for (const member of event.members) this.#recordMember(event.kind, member, nowMs);
         this.recordClock(memberTime, nowMs);
     }

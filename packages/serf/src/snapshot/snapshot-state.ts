@@ -210,7 +210,7 @@ export class SnapshotState implements RecoveredSnapshot {
     this.#clearPositions();
     this.lamportTime = 0n;
     this.eventLamportTime = 0n;
-    this.queryLamportTime = 0n;
+    // Deviation: the reference resets the query clock too. A recorded query would then run again.
   }
 }
 

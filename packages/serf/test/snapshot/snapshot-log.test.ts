@@ -93,6 +93,14 @@ describe("SnapshotLog", () => {
     expect(taken()).toBe("alive: a 127.0.0.1:1\nleave\nclock: 7\n");
   });
 
+  it("records a query that runs during the leave, so that it cannot run again", () => {
+    const { log, taken } = create();
+    log.recordLeave(0);
+    log.record(query(4n), 0n, 0);
+
+    expect(taken()).toBe("leave\nquery-clock: 4\n");
+  });
+
   it("wants to flush 500 ms after the first line, or at once when there are many (§14)", () => {
     const { log } = create();
     expect(log.nextFlushMs()).toBe(Infinity);
@@ -225,7 +233,7 @@ describe("SnapshotState", () => {
     expect(replayed).toEqual({ ...all, hasIgnoredLeave: false });
   });
 
-  it("keeps a coordinate and forgets everything else at a leave that is obeyed", () => {
+  it("keeps the coordinate and the query clock, and forgets everything else at a leave that is obeyed", () => {
     const state = new SnapshotState({ rejoinAfterLeave: false });
     for (const line of full().compactedText().split("\n").slice(0, -1)) {
       const parsed = parseSnapshotLine(line);
@@ -239,7 +247,6 @@ describe("SnapshotState", () => {
       failed: new Map(),
       lamportTime: 0n,
       eventLamportTime: 0n,
-      queryLamportTime: 0n,
       hasIgnoredLeave: false,
     });
   });
