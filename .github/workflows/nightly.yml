@@ -37,6 +37,8 @@ jobs:
             run: npx vitest run event-promise.sim.nightly
           - what: whole histories of events from 500 seeds
             run: npx vitest run random-history.sim.nightly
+          - what: whole histories of members from 500 seeds
+            run: npx vitest run member-history.sim.nightly
           - what: every earlier release replaced by this one, and back
             run: apt-get update -qq && apt-get install -y -qq serf iproute2 dnsmasq-base && npx vitest run replacement.nightly
           - what: Vault, Nomad and random histories beside Consul

@@ -60,8 +60,8 @@ describe("Reaper (Serf specification §15)", () => {
 
     new Reaper(parts.context, parts.membership, parts.intents).reap(300_001);
 
-    expect(parts.intents.recent("old")).toBeUndefined();
-    expect(parts.intents.recent("young")).toBeDefined();
+    expect(parts.intents.timeOf("old")).toBe(0n);
+    expect(parts.intents.timeOf("young")).toBeGreaterThan(0n);
   });
 });
 
@@ -670,6 +670,6 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
     parts.advance(5_000);
 
     expect(outcomes).toEqual([true]);
-    expect(parts.intents.recent("unknown")).toMatchObject({ kind: "leave" });
+    expect(parts.intents.timeOf("unknown")).toBe(1n);
   });
 });

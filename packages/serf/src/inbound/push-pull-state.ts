@@ -64,6 +64,7 @@ export class PushPullState {
       lamportTime: clocks.member.time,
       statusTimes,
       leftMembers,
+      prunedMembers: this.#membership.pruned.times(),
       eventLamportTime: clocks.event.time,
       ...this.#events.write(isJoin, partnerName),
       queryLamportTime: clocks.query.time,
@@ -140,22 +141,18 @@ export class PushPullState {
   }
 
   #mergeIntents(state: PushPullStateMessage, nowMs: number): void {
-    const { registry, name } = this.#context;
     const left = new Set(state.leftMembers ?? []);
-    // Leaves come before joins, so that a member that left and came back ends up as present.
-    for (const [node, time] of timesOf(left, state)) {
-      // Deviation: the reference adds one every time. There the times of members that left long ago
-      // grow with every exchange, and the clock grows with them.
-      const isKnown = registry.find(node)?.status === "left";
-      const lamportTime = isKnown ? time : time + 1n;
-      this.#membership.handleLeaveIntent({ kind: "leave", lamportTime, node, prune: false }, nowMs);
+    for (const [node, lamportTime] of timesOf(left, state)) {
+      this.#membership.handleListedLeave({ kind: "leave", lamportTime, node, prune: false }, nowMs);
+    }
+    for (const [node, lamportTime] of state.prunedMembers ?? []) {
+      this.#membership.handleListedLeave({ kind: "leave", lamportTime, node, prune: true }, nowMs);
     }
     const { statusTimes } = state;
     if (statusTimes !== undefined) {
       this.#waitingIntents += statusTimes.size;
       this.#mergeJoins({ entries: statusTimes[Symbol.iterator](), left }, nowMs);
     }
-    if (left.has(name)) this.#membership.reannounce(nowMs);
   }
 
   #mergeJoins(joins: WaitingJoins, nowMs: number): void {

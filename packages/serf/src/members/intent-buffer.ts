@@ -1,9 +1,9 @@
 /**
- * Remembers intents about members that are not known yet.
+ * Remembers the times of intents about members that are not known yet, or not back yet.
  *
- * Gossip may deliver an intent before SWIM reports the member it is about. The intent is kept here
- * and decides the member's status when the member appears. Only a newer intent is `stored`, so an
- * intent about an unknown member is passed on once and does not circulate for ever.
+ * Gossip may deliver an intent before SWIM reports the member it is about. Its time is kept here,
+ * and becomes that of the member when it appears. Only a newer intent is `stored`, so such an
+ * intent is passed on once and does not circulate for ever.
  *
  * Deviation: the reference has no limit, and an attacker can choose the names. Here a new name is
  * refused when the buffer is full. Older names are not removed for it: the next copy of a removed
@@ -14,8 +14,7 @@
 import type { LamportTime } from "../serf-event.ts";
 
 /** The newest intent about one member. */
-export interface BufferedIntent {
-  readonly kind: "join" | "leave";
+interface BufferedIntent {
   readonly lamportTime: LamportTime;
   /** When it arrived, in monotonic milliseconds. */
   readonly receivedMs: number;
@@ -37,21 +36,17 @@ export class IntentBuffer {
   }
 
   /** Keeps an intent if it is newer. @returns only a `stored` one may be passed on. */
-  upsert(
-    name: string,
-    { kind, lamportTime }: Omit<BufferedIntent, "receivedMs">,
-    nowMs: number,
-  ): "stored" | "stale" | "full" {
+  upsert(name: string, lamportTime: LamportTime, nowMs: number): "stored" | "stale" | "full" {
     const known = this.#intents.get(name);
     if (known !== undefined && lamportTime <= known.lamportTime) return "stale";
     if (known === undefined && this.#intents.size >= this.#nameLimit) return "full";
-    this.#intents.set(name, { kind, lamportTime, receivedMs: nowMs });
+    this.#intents.set(name, { lamportTime, receivedMs: nowMs });
     return "stored";
   }
 
-  /** The newest intent about a name. Reading does not remove it. */
-  recent(name: string): BufferedIntent | undefined {
-    return this.#intents.get(name);
+  /** The time of the newest intent about a name; 0 without one. Reading does not remove it. */
+  timeOf(name: string): LamportTime {
+    return this.#intents.get(name)?.lamportTime ?? 0n;
   }
 
   /** Removes intents that came more than `timeoutMs` ago. */

@@ -11,7 +11,6 @@
 import type { Member as SwimMember } from "@x/swim";
 import type { Member, MemberStatus } from "../member.ts";
 import type { LamportTime } from "../serf-event.ts";
-import type { BufferedIntent } from "./intent-buffer.ts";
 import { decodeTags } from "../wire/tag-codec.ts";
 
 /** The result for a member's status; `ignored` and `time-only` leave it unchanged. */
@@ -37,6 +36,8 @@ export class RegistryEntry {
   metMs: number = 0;
   /** Erase it as soon as it has left. */
   isPrunePending: boolean = false;
+  /** Others have said during the running suspicion that it has left. If it dies now, that is no failure. */
+  isSaidToHaveLeft: boolean = false;
   /** Position in the registry's list. */
   index: number = -1;
 
@@ -136,31 +137,36 @@ export class MemberRegistry {
   /** Any other change of the member ends a suspicion too. */
   setSuspected(entry: RegistryEntry, isSuspected: boolean): void {
     const { name, status } = entry;
+    if (!isSuspected) entry.isSaidToHaveLeft = false;
     if (isSuspected && status !== "failed") this.#suspects.add(name);
     else if (!this.#suspects.delete(name)) return;
     this.#tell(name);
   }
 
-  /** SWIM sees the member alive. `early`: the buffered intent, used for an unknown member. */
-  joined(
-    member: SwimMember,
-    early: Omit<BufferedIntent, "receivedMs"> | undefined,
-    nowMs: number,
-  ): RegistryEntry {
+  /**
+   * SWIM sees the member alive.
+   *
+   * Deviation: after a buffered leave the reference lists a new member as leaving. But that leave is mostly one of
+   * an earlier life, and nobody tells the member of it. If it does leave, SWIM says so.
+   *
+   * @param intentTime - that of the buffered intent, so that later copies of it are old; 0 without one.
+   */
+  joined(member: SwimMember, intentTime: LamportTime, nowMs: number): RegistryEntry {
     const known = this.#byName.get(member.name);
     if (known !== undefined) {
+      if (intentTime > known.statusTime) known.statusTime = intentTime;
       known.swimMember = member;
       this.#noteChange(known);
       this.#move(known, "alive", nowMs);
       return known;
     }
-    const entry = new RegistryEntry(member, "none", early?.lamportTime ?? 0n);
+    const entry = new RegistryEntry(member, "none", intentTime);
     entry.index = this.#list.length;
     entry.metMs = nowMs;
     this.#lastMetMs = nowMs;
     this.#list.push(entry);
     this.#byName.set(member.name, entry);
-    this.#move(entry, early?.kind === "leave" ? "leaving" : "alive", nowMs);
+    this.#move(entry, "alive", nowMs);
     return entry;
   }
 
@@ -182,7 +188,9 @@ export class MemberRegistry {
       entry.changedAtMs = nowMs;
       return "ignored";
     }
-    const transition = entry.status === "leaving" || hasSigned ? "left" : "failed";
+    const hasLeft = hasSigned || entry.status === "leaving" || entry.isSaidToHaveLeft;
+    const transition = hasLeft ? "left" : "failed";
+    entry.isSaidToHaveLeft = false;
     entry.swimMember = member;
     this.#noteChange(entry);
     this.#move(entry, transition, nowMs);

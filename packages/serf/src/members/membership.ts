@@ -15,6 +15,7 @@ import type { IntentBuffer } from "./intent-buffer.ts";
 import type { RegistryEntry } from "./member-registry.ts";
 import { MissingMembers } from "./missing-members.ts";
 import { PartitionWatch } from "./partition-watch.ts";
+import { PrunedMembers } from "./pruned-members.ts";
 import type { Member } from "../member.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime, MemberEventKind } from "../serf-event.ts";
@@ -44,6 +45,7 @@ export class Membership {
   readonly #damping: FlapDamping;
   readonly #partition: PartitionWatch;
   readonly missing: MissingMembers;
+  readonly pruned: PrunedMembers = new PrunedMembers();
   #lastReannouncedMs = -Infinity;
   #joiningAgainCount = 0;
 
@@ -101,7 +103,7 @@ export class Membership {
     const entry = registry.find(message.node);
     if (entry === undefined) {
       this.missing.giveUp(message.node);
-      const isNews = this.#buffer("leave", message, nowMs);
+      const isNews = this.#buffer(message, nowMs);
       if (isNews) this.#context.report({ kind: "stranger-left", name: message.node });
       return isNews;
     }
@@ -114,18 +116,46 @@ export class Membership {
       return false;
     }
     if (message.lamportTime === entry.statusTime) return false;
-    const transition = registry.acceptLeave(entry, message.lamportTime, nowMs);
-    if (transition === "left") this.#raise("member-leave", entry, nowMs, true);
-    if (message.prune) this.#prune(entry, nowMs);
+    this.#acceptLeave(entry, message, nowMs);
     return true;
+  }
+
+  /**
+   * Another member's state lists a member as left or pruned. That may be about an earlier life, so it never changes
+   * a member that is alive here. Deviation: the reference takes it for a leave intent, with the next Lamport time.
+   */
+  handleListedLeave(listed: LeaveIntentMessage, nowMs: number): void {
+    const { name, registry, swim } = this.#context;
+    const { lamportTime, node, prune } = listed;
+    if (node === name) return this.#announceReturn(lamportTime, nowMs);
+    const entry = registry.find(node);
+    if (entry === undefined) {
+      if (!this.pruned.has(node)) this.handleLeaveIntent(listed, nowMs);
+      return;
+    }
+    // An equal time is that of the last join: the lister has heard of the departure from SWIM alone.
+    if (lamportTime < entry.statusTime || (entry.status === "left" && !prune)) return;
+    const state = swim.member(node)?.state;
+    if (state === "suspect") entry.isSaidToHaveLeft = true;
+    if (state === "suspect" || state === "alive") return;
+    if (this.#context.witness("member", lamportTime)) this.#acceptLeave(entry, listed, nowMs);
+  }
+
+  #acceptLeave(entry: RegistryEntry, leave: LeaveIntentMessage, nowMs: number): void {
+    const transition = this.#context.registry.acceptLeave(entry, leave.lamportTime, nowMs);
+    if (transition === "left") this.#raise("member-leave", entry, nowMs, true);
+    if (leave.prune) this.#prune(entry, nowMs);
   }
 
   /** @returns whether the intent is news to be passed on. */
   handleJoinIntent(message: JoinIntentMessage, nowMs: number): boolean {
     if (!this.#context.witness("member", message.lamportTime)) return false;
     const entry = this.#context.registry.find(message.node);
-    if (entry === undefined) return this.#buffer("join", message, nowMs);
+    if (entry === undefined) return this.#buffer(message, nowMs);
     if (message.lamportTime <= entry.statusTime) return false;
+    // Only SWIM ends `left`. Deviation: the reference takes the time. If it then misses that whole life, its state
+    // lists a leave after the join, and turns a crash into a leave everywhere.
+    if (this.#isGone(entry)) return this.#buffer(message, nowMs);
     const transition = this.#context.registry.acceptJoin(entry, message.lamportTime, nowMs);
     // Deviation: the reference raises no event, so a program that follows events keeps it as leaving.
     if (transition === "recovered") this.#raise("member-update", entry, nowMs, false);
@@ -176,12 +206,15 @@ export class Membership {
   }
 
   /**
-   * Another member's state lists this one as left, so it missed the return. At most one
-   * announcement per broadcast timeout. Deviation: the reference answers only if the listed time is
-   * newer than its own.
+   * Another member's state lists this one as left, so it missed the return. A listed time that is
+   * not newer than its own gets at most one announcement per broadcast timeout. Deviation: the
+   * reference does not answer it.
    */
-  reannounce(nowMs: number): void {
-    const { state, options, clocks } = this.#context;
+  #announceReturn(listedTime: LamportTime, nowMs: number): void {
+    const { name, state, options, clocks } = this.#context;
+    // HashiCorp's members take the entry for a leave with the next time, so the answer must be later than that.
+    const lamportTime = listedTime + 1n;
+    this.handleLeaveIntent({ kind: "leave", lamportTime, node: name, prune: false }, nowMs);
     if (state !== "alive" || nowMs - this.#lastReannouncedMs < options.broadcastTimeoutMs) return;
     this.#lastReannouncedMs = nowMs;
     this.announce(clocks.member.time, nowMs);
@@ -196,8 +229,9 @@ export class Membership {
     return encodeSerfMessage(message);
   }
 
-  /** Removes a member from the table and emits the event. */
+  /** Removes a member from the table and emits the event. @param isForced - by a prune. */
   erase(entry: RegistryEntry, nowMs: number, isForced: boolean): void {
+    if (isForced) this.pruned.add(entry.name, entry.statusTime, nowMs);
     this.#damping.forget(entry.name);
     this.#context.registry.erase(entry);
     this.#erased(entry.name);
@@ -240,6 +274,7 @@ export class Membership {
     const { registry, options } = this.#context;
     const known = registry.find(member.name);
     this.missing.noteFound(member.name);
+    this.pruned.delete(member.name);
     // At a new address it is a new process, and not one whose network comes and goes.
     if (
       known !== undefined &&
@@ -253,7 +288,7 @@ export class Membership {
     }
     const hasFlapped =
       known?.status === "failed" && nowMs - known.changedAtMs < options.flapTimeoutMs;
-    const entry = registry.joined(member, this.#intents.recent(member.name), nowMs);
+    const entry = registry.joined(member, this.#intents.timeOf(member.name), nowMs);
     if (hasFlapped) this.#context.report({ kind: "member-flapped", member: entry.member });
     this.#raise("member-join", entry, nowMs, false);
   }
@@ -278,7 +313,7 @@ export class Membership {
     const { registry, swim } = this.#context;
     const member = swim.member(name);
     if (member === undefined || member.state === "dead" || member.state === "left") return;
-    const entry = registry.joined(member, this.#intents.recent(name), nowMs);
+    const entry = registry.joined(member, this.#intents.timeOf(name), nowMs);
     this.#raise("member-join", entry, nowMs, false);
   }
 
@@ -296,17 +331,16 @@ export class Membership {
    */
   #prune(entry: RegistryEntry, nowMs: number): void {
     // For a failed member the intent itself has changed the status to `left`.
-    const isGone = entry.status === "left" && !this.#damping.isHeld(entry.name);
-    if (isGone) this.erase(entry, nowMs, true);
+    if (this.#isGone(entry)) this.erase(entry, nowMs, true);
     else entry.isPrunePending = true;
   }
 
-  #buffer(
-    kind: "join" | "leave",
-    message: JoinIntentMessage | LeaveIntentMessage,
-    nowMs: number,
-  ): boolean {
-    const { lamportTime, node } = message;
+  /** A held member may be shown as left after a force-leave, but SWIM sees it alive. */
+  #isGone({ name, status }: RegistryEntry): boolean {
+    return status === "left" && !this.#damping.isHeld(name);
+  }
+
+  #buffer({ lamportTime, node }: JoinIntentMessage | LeaveIntentMessage, nowMs: number): boolean {
     const { nameBytesLimit } = this.#context.options.swim;
     // SWIM accepts no member with a longer name. A string has at most as many UTF-16 units as UTF-8
     // bytes.
@@ -318,7 +352,7 @@ export class Membership {
       });
       return false;
     }
-    const outcome = this.#intents.upsert(node, { kind, lamportTime }, nowMs);
+    const outcome = this.#intents.upsert(node, lamportTime, nowMs);
     if (outcome === "full") this.#context.report({ kind: "intent-buffer-full", name: node });
     return outcome === "stored";
   }

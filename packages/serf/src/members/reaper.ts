@@ -27,6 +27,7 @@ export class Reaper {
     this.#reapList(registry.left, options.tombstoneTimeoutMs, nowMs);
     this.#membership.recoverStuckLeavers(nowMs);
     this.#membership.expireFlaps(nowMs);
+    this.#membership.pruned.expire(nowMs, options.tombstoneTimeoutMs);
     this.#intents.expire(nowMs, options.recentIntentTimeoutMs);
   }
 

@@ -59,6 +59,8 @@ export interface PushPullStateMessage {
   readonly queryLamportTime: LamportTime;
   /** Only from our members. */
   readonly standing?: Standing | undefined;
+  /** Only from our members: the names that the sender has pruned, with the time of each prune. */
+  readonly prunedMembers?: Entries<LamportTime> | undefined;
 }
 
 export interface UserEventMessage {

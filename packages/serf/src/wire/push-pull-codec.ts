@@ -20,7 +20,7 @@ import {
 import type { LamportTime } from "../serf-event.ts";
 import { EVENT_LIMIT, eventSlots, SLOT_LIMIT } from "./event-slots.ts";
 import type { PushPullStateMessage } from "./message.ts";
-import { standing } from "./run-codec.ts";
+import { extra, standing } from "./run-codec.ts";
 
 /**
  * The longest accepted lists of a received state. The reference has no limits. No real cluster
@@ -29,11 +29,13 @@ import { standing } from "./run-codec.ts";
 export const pushPullStateLimits = {
   /** Members with status times, and members that have left. */
   memberCount: 262_144,
+  /** Every state has them for a day, so a member keeps only so many. */
+  prunedCount: 1_024,
   slotCount: SLOT_LIMIT as number,
   eventCount: EVENT_LIMIT as number,
 } as const;
 
-const { memberCount } = pushPullStateLimits;
+const { memberCount, prunedCount } = pushPullStateLimits;
 
 /** Status times that were checked already. There is one for every member, so they are decoded late. */
 class UnreadStatusTimes implements Entries<LamportTime> {
@@ -76,4 +78,5 @@ export const pushPullState: Format<PushPullStateMessage> = record({
   events: ["Events", optional(eventSlots)],
   queryLamportTime: ["QueryLTime", unsigned64],
   standing: ["Standing", standing],
+  prunedMembers: ["PrunedLTimes", extra(mapOf(unsigned64, prunedCount, "pruned members"))],
 });

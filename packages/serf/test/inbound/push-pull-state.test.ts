@@ -52,15 +52,6 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     expect(reader.context.registry.find(node)?.status).toBe("leaving");
   });
 
-  it("lists a member whose leave has the time 0", () => {
-    const parts = new SerfParts().leaveIntent("bar", 0n).joined("bar");
-
-    const told = decodeMessageOf("push-pull", parts.pushPull.encode());
-
-    expect(parts.context.registry.find("bar")?.status).toBe("leaving");
-    expect(new Map(told.statusTimes).get("bar")).toBe(0n);
-  });
-
   it("merges the reference's artificial state to the same clocks, intents and event", () => {
     const parts = new SerfParts();
 
@@ -82,15 +73,15 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
 
     const { member, event, query } = parts.context.clocks;
     expect([member.time, event.time, query.time]).toEqual([42n, 50n, 100n]);
-    expect(parts.intents.recent("test")).toMatchObject({ kind: "join", lamportTime: 20n });
-    expect(parts.intents.recent("foo")).toMatchObject({ kind: "leave", lamportTime: 16n });
+    expect(parts.intents.timeOf("test")).toBe(20n);
+    expect(parts.intents.timeOf("foo")).toBe(15n);
     expect(parts.settle().story()).toEqual(["user test"]);
     expect(parts.events[0]).toMatchObject({ lamportTime: 45n, coalesce: false });
     expect(parts.packet()).toEqual([]);
   });
 
   it("treats missing parts of a state as empty", () => {
-    const parts = new SerfParts().joined("gone");
+    const parts = new SerfParts().joined("gone").departed("gone");
 
     parts.pushPull.merge(
       state({ statusTimes: undefined, leftMembers: ["gone"], events: undefined }),
@@ -99,10 +90,9 @@ describe("PushPullState (Serf specification §8.4, §8.5)", () => {
     );
     parts.pushPull.merge(state({ leftMembers: undefined }), false, 0);
 
-    expect(parts.status("gone")).toBe("leaving");
-    expect(parts.statusTime("gone")).toBe(1n);
+    expect(parts.status("gone")).toBe("left");
+    expect(parts.statusTime("gone")).toBe(0n);
     expect(parts.intents.size).toBe(0);
-    expect(parts.settle().story()).toEqual(["member-join gone"]);
   });
 
   it("delivers nothing for a time of which no events are told", () => {

@@ -9,7 +9,7 @@ function tableWith(status: "alive" | "leaving" | "failed" | "left"): {
   entry: RegistryEntry;
 } {
   const registry = new MemberRegistry();
-  const entry = registry.joined(swimMember("bar"), undefined, 0);
+  const entry = registry.joined(swimMember("bar"), 0n, 0);
   if (status === "leaving" || status === "left") registry.acceptLeave(entry, 1n, 1);
   if (status === "failed") registry.departed(swimMember("bar"), false, 1);
   if (status === "left") registry.departed(swimMember("bar"), false, 1);
@@ -71,11 +71,7 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
       const { registry, entry } = tableWith(status);
       const timeBefore = entry.statusTime;
 
-      registry.joined(
-        swimMember("bar", { incarnation: 2 }),
-        { kind: "leave", lamportTime: 99n },
-        7,
-      );
+      registry.joined(swimMember("bar", { incarnation: 2 }), 0n, 7);
 
       expect(entry.status).toBe("alive");
       expect(entry.statusTime).toBe(timeBefore);
@@ -83,13 +79,14 @@ describe("MemberRegistry, transitions (Serf specification §5.1)", () => {
     },
   );
 
-  it("takes a buffered leave for a member that appears: leaving, at the buffered time", () => {
+  it("takes the time of a buffered intent for a member that appears, or comes back", () => {
     const registry = new MemberRegistry();
 
-    const entry = registry.joined(swimMember("bar"), { kind: "leave", lamportTime: 12n }, 0);
+    const times = [12n, 11n, 13n].map(
+      (time) => registry.joined(swimMember("bar"), time, 0).statusTime,
+    );
 
-    expect(entry.status).toBe("leaving");
-    expect(entry.statusTime).toBe(12n);
+    expect(times).toEqual([12n, 12n, 13n]);
   });
 
   it("starts the tombstone's time anew when a failed member turns out to have left", () => {
@@ -109,7 +106,7 @@ describe("MemberRegistry, table", () => {
 
     registry.updated(swimMember("bar"));
     note();
-    registry.joined(swimMember("bar"), undefined, 9);
+    registry.joined(swimMember("bar"), 0n, 9);
     note();
     registry.acceptLeave(entry, 5n, 1);
     note();
@@ -128,7 +125,7 @@ describe("MemberRegistry, table", () => {
 
   it("counts as present who is neither failed nor left", () => {
     const registry = new MemberRegistry();
-    for (const name of ["a", "b", "c", "d", "e"]) registry.joined(swimMember(name), undefined, 0);
+    for (const name of ["a", "b", "c", "d", "e"]) registry.joined(swimMember(name), 0n, 0);
     registry.departed(swimMember("a"), false, 1);
     registry.departed(swimMember("b"), true, 1);
     const leaving = registry.find("c");
@@ -140,7 +137,7 @@ describe("MemberRegistry, table", () => {
   it("stores when a member's status changed", () => {
     const { registry, entry } = tableWith("alive");
     expect(entry.isPrunePending).toBe(false);
-    registry.joined(swimMember("bar"), undefined, 50);
+    registry.joined(swimMember("bar"), 0n, 50);
     expect(entry.changedAtMs).toBe(0);
     registry.acceptLeave(entry, 1n, 60);
 
@@ -152,7 +149,7 @@ describe("MemberRegistry, table", () => {
 
   it("erases the last in the list as well as the first", () => {
     const registry = new MemberRegistry();
-    for (const name of ["a", "b", "c"]) registry.joined(swimMember(name), undefined, 0);
+    for (const name of ["a", "b", "c"]) registry.joined(swimMember(name), 0n, 0);
     const left = (name: string): string[] => {
       const entry = registry.find(name);
       if (entry !== undefined) registry.erase(entry);
@@ -164,7 +161,7 @@ describe("MemberRegistry, table", () => {
 
   it("gives up after three draws per member where nobody is eligible", () => {
     const { registry } = tableWith("alive");
-    registry.joined(swimMember("baz"), undefined, 0);
+    registry.joined(swimMember("baz"), 0n, 0);
     let draws = 0;
     const random = (): number => {
       draws += 1;
@@ -188,7 +185,7 @@ describe("MemberRegistry, table", () => {
 
   it("erases from every list, and lets the others be drawn still", () => {
     const registry = new MemberRegistry();
-    for (const name of ["a", "b", "c"]) registry.joined(swimMember(name), undefined, 0);
+    for (const name of ["a", "b", "c"]) registry.joined(swimMember(name), 0n, 0);
     const a = registry.find("a");
     if (a === undefined) throw new Error("a is missing");
 
@@ -204,7 +201,7 @@ describe("MemberRegistry, table", () => {
   it("draws only eligible members, none twice, and different ones each time", () => {
     const registry = new MemberRegistry();
     for (let index = 0; index < 30; index += 1) {
-      registry.joined(swimMember(`m${index}`), undefined, 0);
+      registry.joined(swimMember(`m${index}`), 0n, 0);
     }
     const random = numbersFrom(5);
     const isEven = ({ name }: RegistryEntry): boolean => Number(name.slice(1)) % 2 === 0;
@@ -291,8 +288,8 @@ describe("MemberRegistry, the last new member", () => {
     const registry = new MemberRegistry();
     expect(registry.lastMetMs).toBe(-Infinity);
 
-    registry.joined(swimMember("bar"), undefined, 5);
-    registry.joined(swimMember("bar"), undefined, 9);
+    registry.joined(swimMember("bar"), 0n, 5);
+    registry.joined(swimMember("bar"), 0n, 9);
 
     expect(registry.lastMetMs).toBe(5);
   });

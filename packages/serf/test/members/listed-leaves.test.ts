@@ -1,0 +1,132 @@
+/** What the lists of left and pruned members in another member's state may change. */
+import { describe, expect, it } from "vitest";
+import { Reaper } from "../../src/members/reaper.ts";
+import { decodeMessageOf } from "../../src/wire/message-codec.ts";
+import { pushPullStateLimits } from "../../src/wire/push-pull-codec.ts";
+import { swimMember } from "../support/scripted-swim.ts";
+import { SerfParts } from "../support/serf-parts.ts";
+
+/** A member that has seen web fail, and a force-leave at time 5. */
+function teller(prune: boolean): SerfParts {
+  const parts = new SerfParts({ options: { name: "teller" } });
+  return parts.joined("web").departed("web").leaveIntent("web", 5n, prune);
+}
+
+function hear(reader: SerfParts, from: SerfParts): SerfParts {
+  reader.pushPull.merge(from.pushPull.encode(), false, reader.nowMs);
+  return reader.settle();
+}
+
+function setSuspected(parts: SerfParts, isSuspected: boolean): SerfParts {
+  const member = swimMember("web");
+  parts.swim.memberStates.set("web", isSuspected ? "suspect" : "alive");
+  parts.membership.handleSwimEvent(
+    isSuspected
+      ? { kind: "member-suspected", member, accuser: "teller" }
+      : { kind: "suspicion-refuted", member },
+    parts.nowMs,
+  );
+  return parts;
+}
+
+function prunedOf(parts: SerfParts): readonly string[] {
+  return [...new Map(decodeMessageOf("push-pull", parts.pushPull.encode()).prunedMembers).keys()];
+}
+
+describe.each([false, true])("a leave in another member's state (prune %s)", (prune) => {
+  it("does not change a member that is alive here", () => {
+    const reader = hear(new SerfParts().joined("web"), teller(prune));
+
+    expect([reader.status("web"), reader.statusTime("web")]).toEqual(["alive", 0n]);
+    expect(reader.departed("web").status("web")).toBe("failed");
+  });
+
+  it("does not change a member that comes later", () => {
+    expect(hear(new SerfParts(), teller(prune)).joined("web").status("web")).toBe("alive");
+  });
+
+  it("ends a failure, unless the member has joined since", () => {
+    const statusAfter = (joinTime: bigint): string | undefined => {
+      const reader = new SerfParts().joined("web").joinIntent("web", joinTime).departed("web");
+      return hear(reader, teller(prune)).status("web");
+    };
+
+    expect([statusAfter(5n), statusAfter(6n)]).toEqual([prune ? undefined : "left", "failed"]);
+  });
+
+  it("makes the death of a suspect a leave, unless the suspect refutes", () => {
+    const suspecting = (): SerfParts =>
+      hear(setSuspected(new SerfParts().joined("web"), true), teller(prune));
+
+    expect(suspecting().status("web")).toBe("alive");
+    expect(suspecting().departed("web").story()).toEqual(["member-join web", "member-leave web"]);
+    expect(setSuspected(suspecting(), false).departed("web").status("web")).toBe("failed");
+  });
+
+  it("makes the member itself announce a later time", () => {
+    const web = hear(
+      new SerfParts({ options: { name: "web" } }).joined("web").joined("teller"),
+      teller(prune),
+    );
+
+    expect(web.statusTime("web")).toBeGreaterThan(6n);
+    expect(web.packet()).toMatchObject([{ kind: "join", node: "web" }]);
+  });
+});
+
+describe("a member that has left here", () => {
+  it("keeps the time of its leave after a join intent, which is passed on once", () => {
+    const parts = teller(false).joined("other");
+    parts.context.queues.clear();
+
+    expect(parts.joinIntent("web", 6n).packet()).toMatchObject([{ kind: "join", node: "web" }]);
+    parts.context.queues.clear();
+
+    expect(parts.joinIntent("web", 6n).packet()).toEqual([]);
+    expect([parts.status("web"), parts.statusTime("web")]).toEqual(["left", 5n]);
+  });
+
+  it("takes the time of that join when SWIM sees it alive", () => {
+    expect(teller(false).joinIntent("web", 6n).joined("web").statusTime("web")).toBe(6n);
+  });
+});
+
+describe("a pruned member", () => {
+  it("is listed by those who erased it, and not by those who only read of it", () => {
+    const erasing = hear(new SerfParts().joined("web").departed("web", "left"), teller(true));
+
+    expect(erasing.story().at(-1)).toBe("member-reap web");
+    expect(prunedOf(erasing)).toEqual(["web"]);
+    expect(prunedOf(hear(new SerfParts(), teller(true)))).toEqual([]);
+  });
+
+  it("is no longer listed when it is back, or after the time of a tombstone", () => {
+    const old = teller(true);
+    const reaper = new Reaper(old.context, old.membership, old.intents);
+
+    reaper.reap(86_400_000);
+    expect(prunedOf(old)).toEqual(["web"]);
+    reaper.reap(86_400_001);
+
+    expect(prunedOf(old)).toEqual([]);
+    expect(prunedOf(teller(true).joined("web"))).toEqual([]);
+  });
+
+  it("makes room for later ones", () => {
+    const parts = teller(true);
+
+    for (let index = 0; index < pushPullStateLimits.prunedCount; index += 1) {
+      parts.joined(`m${index}`).departed(`m${index}`).leaveIntent(`m${index}`, 6n, true);
+    }
+
+    expect(prunedOf(parts)).toHaveLength(pushPullStateLimits.prunedCount);
+    expect(prunedOf(parts)).not.toContain("web");
+  });
+
+  it("is no longer missed by a member that was down during the prune", () => {
+    const reader = new SerfParts();
+    reader.membership.missing.start([{ name: "web", address: "10.0.0.2:7946" }], 0);
+
+    expect(hear(reader, teller(true)).membership.missing.list()).toEqual([]);
+  });
+});

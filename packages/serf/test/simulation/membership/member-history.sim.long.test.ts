@@ -1,0 +1,43 @@
+/** A share of the histories of `member-history.sim.nightly.test.ts`, and the proof that their judge can fail. */
+import { Campaign } from "@x/simulator";
+import { afterEach, expect, it, vi } from "vitest";
+import { PrunedMembers } from "../../../src/members/pruned-members.ts";
+import { tellMemberHistory } from "./member-history.ts";
+
+const campaign = new Campaign({
+  file: "packages/serf/test/simulation/membership/member-history.sim.nightly.test.ts",
+  seedCount: 20,
+});
+
+afterEach(() => vi.restoreAllMocks());
+
+it("the promise about members holds in random histories", { timeout: 300_000 }, () => {
+  for (const batch of campaign.batches) {
+    campaign.run(batch, (seed) => {
+      for (const [what, count] of tellMemberHistory(seed)) campaign.count(what, count);
+    });
+  }
+
+  for (const what of [
+    "looks at living members",
+    "leaves that were due",
+    "crashes that were due",
+    "prunes that were due",
+    "restarts",
+    "moves",
+    "suspends",
+    "cuts",
+    "UDP blocks",
+    "members like HashiCorp's",
+  ]) {
+    expect([what, campaign.counted(what) > 0]).toEqual([what, true]);
+  }
+});
+
+it("it is broken if a prune leaves no trace", { timeout: 300_000 }, () => {
+  vi.spyOn(PrunedMembers.prototype, "add").mockReturnValue();
+
+  expect(() => {
+    for (const batch of campaign.batches) campaign.run(batch, tellMemberHistory);
+  }).toThrow(/ ends with /);
+});

@@ -1,0 +1,15 @@
+import { Campaign } from "@x/simulator";
+import { it } from "vitest";
+import { tellMemberHistory } from "./member-history.ts";
+
+const campaign = new Campaign({
+  file: "packages/serf/test/simulation/membership/member-history.sim.nightly.test.ts",
+  seedCount: 500,
+  environment: process.env,
+});
+
+it.each(campaign.batches)(
+  "the promise about members holds in a random history ($title)",
+  (batch) => campaign.run(batch, tellMemberHistory),
+  600_000,
+);
