@@ -5,18 +5,19 @@
  * may have removed or replaced it, or the process may have no free file descriptor.
  */
 "use strict";
-const { closeSync, openSync, readdirSync, readFileSync, statfsSync } = require("node:fs");
-const Module = require("node:module");
-const { basename, dirname, join } = require("node:path");
-const { compileFunction } = require("node:vm");
-const { privateCache } = require("./private-cache.cjs");
+const { closeSync, openSync, readdirSync, readFileSync } = require("node:fs");
+const { basename, join } = require("node:path");
+const { closeCodeCache, compile } = require("./code-cache.cjs");
 
-/** More than the compiled code of all bundles needs. */
-const CACHE_BYTES = 8 * 1024 * 1024;
+/** They make a function of a bundle. The first has a line of its own, so that stack traces are right. */
+const BEFORE = Buffer.from("(function (module, exports, require) {\n");
+const AFTER = Buffer.from("\n})");
 
 /** The descriptor of each bundle that is not loaded yet, or on Windows its content. */
 const held = new Map();
 const loaded = new Map();
+/** The first bundle that was loaded. `serf validate` calls other functions of the agent's bundle than an agent. */
+let entry;
 
 for (const name of readdirSync(__dirname)) {
   if (!name.endsWith(".cjs") || name === basename(__filename)) continue;
@@ -29,53 +30,30 @@ function takeSource(name) {
   const found = held.get(name);
   if (found === undefined) throw new Error(`${join(__dirname, name)} is missing`);
   held.delete(name);
-  if (typeof found !== "number") return found.toString();
-  // With an encoding, `readFileSync` of Node 20 leaves the process 4 MiB larger.
-  const source = readFileSync(found).toString();
+  if (typeof found !== "number") return found;
+  const source = readFileSync(found);
   closeSync(found);
   return source;
 }
 
-/**
- * Turns on Node's compile cache, if Node has one (22.10 and later) and it can be private.
- *
- * Asked for each bundle, since an agent may load one after its folder was replaced.
- */
-function useCompileCache() {
-  if (!Module.flushCompileCache || process.env.NODE_DISABLE_COMPILE_CACHE) return false;
-  // These two imitate Node's functions, but Bun's `_compile` ignores our `require`.
-  if (process.versions.bun || process.versions.deno) return false;
-  const folder = privateCache("compiled");
-  if (folder === undefined || !hasRoom(dirname(folder))) return false;
-  Module.enableCompileCache(folder);
-  // Node keeps its first folder, such as one from `NODE_COMPILE_CACHE`.
-  return Module.getCompileCacheDir()?.startsWith(folder) === true;
-}
-
-/** On a full disk, Node would leave one more empty file at each start. */
-function hasRoom(folder) {
-  try {
-    const { bavail, bsize } = statfsSync(folder);
-    return bavail * bsize >= CACHE_BYTES;
-  } catch {
-    return false;
-  }
+/** The `require` of all bundles. */
+function requireInBundle(path) {
+  if (path.startsWith("./")) return loadBundle(basename(path));
+  if (path !== "node:v8") return require(path);
+  const v8 = require("node:v8");
+  const setFlagsFromString = (flags) => {
+    closeCodeCache();
+    v8.setFlagsFromString(flags);
+  };
+  return { ...v8, setFlagsFromString };
 }
 
 function runBundle(name) {
-  const filename = join(__dirname, name);
-  const source = takeSource(name);
-  const bundle = new Module(filename);
-  bundle.require = (path) => (path.startsWith("./") ? loadBundle(basename(path)) : require(path));
-  if (useCompileCache()) {
-    // The only way to compile a text that uses the cache.
-    bundle._compile(source, filename, "commonjs");
-    // Node would write the cache at the end of the process, which a killed agent does not reach.
-    Module.flushCompileCache();
-  } else {
-    const run = compileFunction(source, ["module", "exports", "require"], { filename });
-    run(bundle, bundle.exports, bundle.require);
-  }
+  entry ??= name;
+  const source = Buffer.concat([BEFORE, takeSource(name), AFTER]);
+  const script = compile(source, { filename: join(__dirname, name), lineOffset: -1 }, entry);
+  const bundle = { exports: {} };
+  script.runInThisContext()(bundle, bundle.exports, requireInBundle);
   return bundle.exports;
 }
 

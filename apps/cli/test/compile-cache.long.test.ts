@@ -1,6 +1,6 @@
-import { spawnSync } from "node:child_process";
+import { spawn, spawnSync } from "node:child_process";
+import { once } from "node:events";
 import fs from "node:fs";
-import module from "node:module";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { describe, expect, it, onTestFinished } from "vitest";
@@ -8,9 +8,10 @@ import { condaProgram } from "../../../tools/interop/src/conda-programs.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 
 const { words } = ourProgram();
-const node = "flushCompileCache" in module ? process.execPath : condaProgram("node");
 // The program as one file has no script, and no such cache.
-const hasCache = node !== undefined && words.length > 0;
+const hasCache = words.length > 0;
+const NODES = [process.execPath, condaProgram("node") ?? []].flat();
+const DAY_S = 86_400;
 const NOBODY = 65_534;
 
 function emptyHome(): string {
@@ -19,29 +20,144 @@ function emptyHome(): string {
   return home;
 }
 
-/** Runs a command, which must work in any case. @returns the files that are then in `home`. */
-function filesAfterCommand(home: string, more: NodeJS.ProcessEnv = {}): string[] {
-  const options = { env: { HOME: home, ...more }, encoding: "utf8", timeout: 60_000 } as const;
-  const { status, stdout, stderr } = spawnSync(node ?? "", [...words, "version"], options);
-  expect([status, stderr]).toEqual([0, ""]);
-  expect(stdout).toContain("Agent Protocol");
+function filesIn(home: string): string[] {
   return fs
     .readdirSync(home, { recursive: true, encoding: "utf8" })
     .map((name) => join(home, name))
     .filter((path) => fs.statSync(path).isFile());
 }
 
-describe.runIf(hasCache && process.platform !== "win32")("Node's compile cache", () => {
-  it("is in a folder that only its owner can enter, and is written again if it is damaged", () => {
+/** Runs a command, which must work in any case. @returns the files that are then in `home`. */
+function filesAfterCommand(home: string, more: NodeJS.ProcessEnv = {}): string[] {
+  const options = { env: { HOME: home, ...more }, encoding: "utf8", timeout: 60_000 } as const;
+  const { status, stdout, stderr } = spawnSync(process.execPath, [...words, "version"], options);
+  expect([status, stderr]).toEqual([0, ""]);
+  expect(stdout).toContain("Agent Protocol");
+  return filesIn(home);
+}
+
+/** Starts an agent, and ends it with this signal as soon as it has started and `isReady` holds. */
+async function runAgent(
+  { home, node }: { readonly home: string; readonly node: string },
+  signal: NodeJS.Signals,
+  isReady: () => boolean = () => true,
+): Promise<void> {
+  const flags = ["agent", "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];
+  const agent = spawn(node, [...words, ...flags], { env: { HOME: home } });
+  onTestFinished(() => void agent.kill("SIGKILL"));
+  let output = "";
+  agent.stdout.on("data", (text: Buffer) => (output += text.toString()));
+  await expect
+    .poll(() => output.includes("EventMemberJoin") && isReady(), { timeout: 30_000 })
+    .toBe(true);
+  agent.kill(signal);
+  await once(agent, "exit");
+}
+
+describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled code", () => {
+  it("is in a folder that only its owner can enter", () => {
     const home = emptyHome();
     const [file = ""] = filesAfterCommand(home);
+
     expect(file).toContain(join(home, ".cache", "serf-ts"));
     expect(fs.statSync(join(home, ".cache", "serf-ts")).mode & 0o777).toBe(0o700);
+  });
 
-    fs.truncateSync(file, 100);
+  // A file that is not written again was accepted by V8.
+  it.each(NODES)("serves the next start of an agent that was killed: %s", async (node) => {
+    const home = emptyHome();
+    const saved = (): string[] => filesIn(home).filter((path) => path.endsWith(".code"));
+    await runAgent({ home, node }, "SIGKILL", () => saved().length > 0);
+    const before = saved().map((path) => fs.statSync(path).ino);
+
+    await runAgent({ home, node }, "SIGINT");
+
+    expect(saved().map((path) => fs.statSync(path).ino)).toEqual(before);
+  });
+
+  it.each([
+    ["empty", () => Buffer.alloc(0)],
+    ["cut short", (bytes: Buffer) => bytes.subarray(0, 100)],
+    ["changed in its code", (bytes: Buffer) => Buffer.from(bytes).fill(255, 5_000, 9_000)],
+  ])("is written again if it is %s", (_, damage) => {
+    const home = emptyHome();
+    const [file = ""] = filesAfterCommand(home);
+    const damaged = damage(fs.readFileSync(file));
+    fs.writeFileSync(file, damaged);
 
     expect(filesAfterCommand(home)).toEqual([file]);
-    expect(fs.statSync(file).size).toBeGreaterThan(100);
+    expect(fs.readFileSync(file).equals(damaged)).toBe(false);
+  });
+
+  it("does not run the code of another build of the same length", () => {
+    const [home, program] = [emptyHome(), emptyHome()];
+    const built = join(words[0] ?? "", "..", "..");
+    for (const part of ["bin", "dist/bundle"]) {
+      fs.cpSync(join(built, part), join(program, part), { recursive: true });
+    }
+    const version = (): string =>
+      spawnSync(process.execPath, [join(program, "bin", "serf.js"), "version"], {
+        env: { HOME: home },
+        encoding: "utf8",
+      }).stdout;
+    expect(version()).toContain("Agent Protocol");
+    const bundle = join(program, "dist", "bundle", "serf.cjs");
+    const source = fs.readFileSync(bundle, "utf8");
+
+    fs.writeFileSync(bundle, source.replaceAll("Agent Protocol", "Other Protocol"));
+
+    expect(version()).toContain("Other Protocol");
+  });
+
+  it("replaces a folder in the place of its file", () => {
+    const home = emptyHome();
+    const [file = ""] = filesAfterCommand(home);
+    fs.rmSync(file);
+    fs.mkdirSync(file);
+
+    expect(filesAfterCommand(home)).toEqual([file]);
+  });
+
+  it("removes old files, those of Node's own cache, and the oldest of many", () => {
+    const home = emptyHome();
+    const folder = join(home, ".cache", "serf-ts", "compiled");
+    fs.mkdirSync(join(folder, "v22.20.0-x64"), { recursive: true, mode: 0o700 });
+    fs.writeFileSync(join(folder, "v22.20.0-x64", "of-node"), "");
+    const write = (name: string, ageS: number): void => {
+      const timeS = Date.now() / 1_000 - ageS;
+      fs.writeFileSync(join(folder, name), "");
+      fs.utimesSync(join(folder, name), timeS, timeS);
+    };
+    write("old", 31 * DAY_S);
+    write("recent", 29 * DAY_S);
+
+    const [own = "", ...others] = filesAfterCommand(home).filter(
+      (path) => !path.endsWith("recent"),
+    );
+    expect(others).toEqual([]);
+    expect(fs.existsSync(join(folder, "recent"))).toBe(true);
+
+    fs.rmSync(own);
+    for (let number = 0; number < 100; number += 1) write(`many-${number}`, number);
+    expect(filesAfterCommand(home)).toHaveLength(48);
+  });
+
+  it("is not saved by a command that fails", () => {
+    const home = emptyHome();
+
+    spawnSync(process.execPath, [...words, "no-such-command"], { env: { HOME: home } });
+
+    expect(filesIn(home)).toEqual([]);
+  });
+
+  it("is turned off by NODE_DISABLE_COMPILE_CACHE", () => {
+    expect(filesAfterCommand(emptyHome(), { NODE_DISABLE_COMPILE_CACHE: "1" })).toEqual([]);
+  });
+
+  it("is not needed by a user whose home does not exist", () => {
+    const home = emptyHome();
+
+    expect(filesAfterCommand(home, { XDG_CACHE_HOME: join(home, "no", "folder") })).toEqual([]);
   });
 
   it.each([".cache", ".cache/serf-ts", ".cache/serf-ts/compiled"])(
