@@ -21,6 +21,7 @@ import {
   type LossCause,
   type SerfReport,
 } from "./serf-report.ts";
+import { WaitingReplies } from "./waiting-replies.ts";
 
 /** The information that the snapshot keeps about a query. */
 export interface QuerySighting {
@@ -147,6 +148,7 @@ export class SerfContext {
   readonly registry: MemberRegistry = new MemberRegistry();
   readonly timers: TimerTable = new TimerTable();
   readonly firstMeeting: FirstMeeting = new FirstMeeting(this.timers);
+  readonly replies: WaitingReplies = new WaitingReplies(this.timers);
   readonly outbox: Outbox = new Outbox();
   readonly clocks: Clocks = {
     member: new LamportClock(),
@@ -159,7 +161,7 @@ export class SerfContext {
     provokedReports,
     serfReportLevel,
   );
-  state: InstanceState = "alive";
+  #state: InstanceState = "alive";
   /** Time of the last call to the core. */
   nowMs: number = 0;
 
@@ -186,6 +188,16 @@ export class SerfContext {
 
   get name(): string {
     return this.options.name;
+  }
+
+  get state(): InstanceState {
+    return this.#state;
+  }
+
+  /** A member that leaves or stops first sends the replies that wait. */
+  set state(state: InstanceState) {
+    if (state !== "alive") this.replies.close(this.nowMs);
+    this.#state = state;
   }
 
   get lineage(): Lineage {

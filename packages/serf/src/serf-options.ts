@@ -86,7 +86,7 @@ export interface SerfOptions {
   readonly outstandingQueryLimit: number;
   /** When missing members are asked again, as fractions of the timeout. Default [0.4, 0.6, 0.8]. */
   readonly reaskAt: readonly number[];
-  /** How many members are asked again at each of these times; 0 = none. Default 64. */
+  /** How many of every 256 members are asked again at each of these times; 0 = none. Default 64. */
   readonly reaskMemberLimit: number;
   /** Own answers kept in case the asker repeats its query, within 8 MiB. Default 16,384. */
   readonly recentAnswerLimit: number;

@@ -70,11 +70,14 @@ export class AnswerCourier {
   /**
    * Repeats a lost answer: as a datagram, which is fast, and over a stream, which is reliable. Only
    * members of this implementation ask again, and they accept both.
+   *
+   * @param ways - `one`: only as the first time, since a connection from each of many members is too much.
    */
-  sendAgain(asker: Asker, encoded: Uint8Array, nowMs: number): void {
+  sendAgain(asker: Asker, encoded: Uint8Array, nowMs: number, ways: "one" | "both" = "both"): void {
     if (this.#isSelf(asker)) return;
     if (!this.#mayAnswer(asker, nowMs)) return this.#refuse("rate-limited");
     const recipient = recipientOf(asker.name, asker.endpoint);
+    if (ways === "one") return this.#transmit(recipient, encoded, { nowMs });
     if (fitsDatagram(this.#context, encoded)) this.#transmit(recipient, encoded, { nowMs });
     this.#transmit(recipient, encoded, { path: "stream", nowMs });
   }

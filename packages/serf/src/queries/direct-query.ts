@@ -17,6 +17,7 @@ import { randomId } from "../core/random-id.ts";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
+import { sharedWaitMs } from "../shared-wait.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 import { NUMBER_SPAN, type Serial } from "../wire/run-codec.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
@@ -111,7 +112,9 @@ export class DirectQueries {
       (query.deadlineMs - nowMs) / 5,
     );
     let steps = 0;
-    const timer = timers.set(nowMs + stepMs, (atMs) => {
+    // Others may have asked the same member in the same moment. Their repeats must not come together too.
+    const earlierMs = sharedWaitMs(registry.presentCount, () => context.random(), stepMs / 2);
+    const timer = timers.set(nowMs + stepMs - earlierMs, (atMs) => {
       const silent = [...query.expected].filter(
         (name) => !hasDone(query, name) && isPresent(registry.find(name)),
       );

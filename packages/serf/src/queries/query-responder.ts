@@ -3,7 +3,8 @@
  *
  * Each query is handled once, even if several copies arrive. Its ack and answer are kept for a
  * while. If an answer was lost, the asker sends the query again, directly to this member, and gets
- * the same answer again, at most {@link REPEAT_LIMIT} times.
+ * the same answer again, at most {@link REPEAT_LIMIT} times. If many members reply, each waits a little
+ * (`shared-wait.ts`).
  *
  * Source: Serf specification §10.2, §10.3; its weakness 16.
  */
@@ -23,10 +24,12 @@ import { LongAnswers } from "./long-answers.ts";
 import { PauseWatch } from "./pause-watch.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
 import { timeoutMsOf } from "./query-parameters.ts";
+import { ReaskFlag } from "./reask.ts";
 import { Reply, type SendReply } from "./reply.ts";
 import { fitsDatagram } from "./send-to-member.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
+import { FEW_MEMBERS, sharedWaitMs } from "../shared-wait.ts";
 import { decodeTags } from "../wire/tag-codec.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 
@@ -46,7 +49,16 @@ const LATE_COPY_MS = 2_000;
 /** How many queries get another try, after a pause or when the budget for filters was spent. */
 const UNDECIDED_LIMIT = 256;
 
+/** A reply waits for at most this share of the time that its query has left. */
+const WAIT_SHARE = 1 / 5;
+
+/** The type byte of a filter that names members. Source: Serf specification §3.6. */
+const NAMES_FILTER = 0;
+
 const NO_PAYLOAD = new Uint8Array(0);
+
+/** How long a reply waits if it is ready at this time. */
+type Wait = (nowMs: number) => number;
 
 /** What an answer needs of its query. */
 interface Call {
@@ -176,7 +188,7 @@ export class QueryResponder {
   }
 
   #accept(message: QueryMessage, key: string, nowMs: number): void {
-    const { name, relayFactor, serial } = message;
+    const { name, serial } = message;
     if (serial && isDirect(message)) this.#context.environment.snapshot?.recordCall?.(serial);
     const deadlineMs = nowMs + timeoutMsOf(message);
     const asker = this.#keptAsker(message);
@@ -184,7 +196,7 @@ export class QueryResponder {
     const repeatsLeft = { direct: REPEAT_LIMIT, relayed: RELAYED_REPEAT_LIMIT };
     const kept = call && { call, ack: undefined, answer: undefined, repeatsLeft };
     if (kept !== undefined) this.#recent.add(key, kept, deadlineMs, nowMs);
-    const send = this.#sender(key, call, relayFactor);
+    const send = this.#sender(key, call, message.relayFactor, this.#drawWait(message, deadlineMs));
     const reply = new Reply(this.#context, message, deadlineMs, send);
     if ((message.flags & QueryFlag.ack) !== 0 && asker !== undefined) reply.ack(nowMs);
     const payload = message.payload === undefined ? NO_PAYLOAD : ownedBytes(message.payload);
@@ -200,7 +212,7 @@ export class QueryResponder {
     return { name, address: ownedBytes(asker.address), endpoint: asker.endpoint };
   }
 
-  #sender(key: string, call: Call | undefined, relayFactor: number): SendReply {
+  #sender(key: string, call: Call | undefined, relayFactor: number, waitMs: Wait): SendReply {
     return (kind, encoded, nowMs) => {
       if (call === undefined) {
         const message = "the query names no address to answer to";
@@ -218,8 +230,23 @@ export class QueryResponder {
       }
       const send = (atMs: number): void =>
         this.#courier.send(call.asker, encoded, relayFactor, atMs);
-      this.#sendWithinLimits(call, encoded, send, nowMs);
+      this.#sendWithinLimits(call, encoded, this.#delayed(send, waitMs), nowMs);
     };
+  }
+
+  /** An ack and its answer get the same random number, so that the ack leaves first. */
+  #drawWait(message: QueryMessage, deadlineMs: number): Wait {
+    const context = this.#context;
+    if (!reachesMany(message) || message.sourceNode === context.name) return () => 0;
+    const count = context.registry.presentCount;
+    const copyCount = count > FEW_MEMBERS ? count * (1 + message.relayFactor) : count;
+    let drawn: number | undefined;
+    const random = (): number => (drawn ??= context.random());
+    return (nowMs) => sharedWaitMs(copyCount, random, WAIT_SHARE * (deadlineMs - nowMs));
+  }
+
+  #delayed(send: (nowMs: number) => void, waitMs: Wait): (nowMs: number) => void {
+    return (nowMs) => this.#context.replies.add(send, waitMs(nowMs), nowMs);
   }
 
   /**
@@ -280,13 +307,18 @@ export class QueryResponder {
     // The asker of a direct query asks for relays when the direct path has brought no answer.
     const way = isDirect(message) && message.relayFactor > 0 ? "relayed" : "direct";
     if (kept === undefined || kept.repeatsLeft[way] === 0) return;
-    const { asker } = kept.call;
+    const { asker, deadlineMs } = kept.call;
+    const waitMs = this.#drawWait(message, deadlineMs);
+    const ways = (message.flags & ReaskFlag.notLast) === 0 ? "both" : "one";
     const ack = (message.flags & QueryFlag.ack) === 0 ? undefined : kept.ack;
     // The answer goes to the asker of the first copy, whatever address this copy contains.
     let isSent = false;
     for (const encoded of [ack, kept.answer]) {
       if (encoded === undefined) continue;
-      const send = (atMs: number): void => this.#courier.sendAgain(asker, encoded, atMs);
+      const send = this.#delayed(
+        (atMs) => this.#courier.sendAgain(asker, encoded, atMs, ways),
+        waitMs,
+      );
       if (way === "relayed") this.#courier.relay(asker, encoded, ANSWER_RELAY_COUNT, nowMs);
       if (way === "relayed" || this.#sendWithinLimits(kept.call, encoded, send, nowMs))
         isSent = true;
@@ -295,6 +327,12 @@ export class QueryResponder {
     kept.repeatsLeft[way] -= 1;
     this.#context.report({ kind: "answer-repeated", id: message.id });
   }
+}
+
+/** Whether many members may have this message. A query has room for the names of only a few. */
+function reachesMany({ filters = [], flags }: QueryMessage): boolean {
+  if ((flags & QueryFlag.noBroadcast) !== 0) return (flags & ReaskFlag.many) !== 0;
+  return filters.every((filter) => filter[0] !== NAMES_FILTER);
 }
 
 /** Each asker counts its direct queries for itself. */

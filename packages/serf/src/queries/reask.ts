@@ -2,10 +2,12 @@
  * Sends a gossiped query again, directly to the members whose ack or answer is missing.
  *
  * A member that has received the query before ignores the copy (same time, same number), or sends its lost
- * answer again (`query-responder.ts`).
+ * answer again (`query-responder.ts`). If many are asked, the copy says so. Their answers then wait, as the first
+ * ones did, and use TCP only the last time.
  */
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
+import { FEW_MEMBERS } from "../shared-wait.ts";
 import { QueryFlag } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 import { INTERNAL_QUERY_PREFIX } from "./query-parameters.ts";
@@ -14,19 +16,32 @@ import { hasDone, type OutstandingQuery, wantsAcks } from "./outstanding-query.t
 /** How many members are asked again, to learn whether a query has no handlers or its answers are lost. */
 const SAMPLE_COUNT = 4;
 
+/** `reaskMemberLimit` holds for every so many members that should answer. */
+const MEMBERS_PER_LIMIT = 256;
+
+/** Bits in the flags of a copy. The reference and our earlier releases ignore them. */
+export const ReaskFlag = {
+  /** Many members get this copy. */
+  many: 0x200,
+  /** They will be asked once more if their answer is lost again. */
+  notLast: 0x400,
+} as const;
+
 /** Sets the timers for a query that is sent now. */
 export function planReasks(context: SerfContext, query: OutstandingQuery, nowMs: number): void {
   const { options, timers } = context;
   if (options.reaskMemberLimit === 0) return;
   const sampled: string[] = [];
+  const limit = options.reaskMemberLimit * Math.ceil(query.expected.size / MEMBERS_PER_LIMIT);
   for (const part of options.reaskAt) {
+    const isLast = options.reaskAt.every((other) => other <= part);
     const dueMs = nowMs + part * (query.deadlineMs - nowMs);
     const timer = timers.set(dueMs, (atMs) => {
       const isLoss = !mayBeUnhandled(query) || sampled.some((name) => query.answered.has(name));
       const silent = silentMembers(context, query);
       const asked = isLoss ? silent : sample(context, silent);
       if (!isLoss) sampled.push(...asked.map(({ name }) => name));
-      reask(context, query, asked.slice(0, options.reaskMemberLimit), atMs);
+      reask(context, query, { members: asked.slice(0, limit), isLast }, atMs);
     });
     query.timers.push(timer);
   }
@@ -66,13 +81,15 @@ function sample(context: SerfContext, silent: readonly RegistryEntry[]): readonl
 function reask(
   context: SerfContext,
   query: OutstandingQuery,
-  members: readonly RegistryEntry[],
+  { isLast, members }: { readonly members: readonly RegistryEntry[]; readonly isLast: boolean },
   nowMs: number,
 ): void {
   if (members.length === 0) return;
   const { acked, message } = query;
-  const copy = encodeSerfMessage({ ...message, flags: message.flags | QueryFlag.noBroadcast });
-  const withoutAck = encodeSerfMessage({ ...message, flags: QueryFlag.noBroadcast });
+  const many = ReaskFlag.many | (isLast ? 0 : ReaskFlag.notLast);
+  const flags = QueryFlag.noBroadcast | (members.length > FEW_MEMBERS ? many : 0);
+  const copy = encodeSerfMessage({ ...message, flags: message.flags | flags });
+  const withoutAck = encodeSerfMessage({ ...message, flags });
   for (const { name, swimMember } of members) {
     const recipient = { name, endpoint: swimMember.endpoint };
     context.swim.sendBestEffort(recipient, acked.has(name) ? withoutAck : copy, nowMs);

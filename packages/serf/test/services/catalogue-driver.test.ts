@@ -46,6 +46,43 @@ function answerer(documents: readonly HashedDocument[], byteLimit = 96_000): Ans
 
 const blue = offering([{ service: "web", id: "blue", port: 80 }]);
 
+describe("40 readers that hear the same news in a cluster of 1,000", () => {
+  const others = Array.from({ length: 999 }, () => ({ tags: {} }));
+  const readers = Array.from({ length: 40 });
+  const busiest10Ms = (times: readonly number[]): number =>
+    Math.max(...times.map((from) => times.filter((at) => at >= from && at < from + 10).length));
+
+  it("do not ask for a document together, but all within 0.2 s", async () => {
+    const firstMs: number[] = [];
+    for (const _ of readers) {
+      const reader = start(answerer([blue.document]));
+      reader.enter([blue, ...others]);
+      await reader.network.advance(220);
+      expect(reader.ids("m0")).toEqual(["blue"]);
+      firstMs.push(...reader.askedMs);
+    }
+
+    expect(busiest10Ms(firstMs)).toBeLessThan(25);
+  });
+
+  it("do not try a failed instance together, but all within 0.2 s", async () => {
+    const web = { tags: offering([{ service: "web", port: 80 }]).tags };
+    const failed = { name: "m0", status: "failed", address: "10.0.1.185", ...web };
+    const firstMs: number[] = [];
+    for (const _ of readers) {
+      const reader = start(answerer([]));
+      reader.enter([web, ...others]);
+      reader.driver.update({ members: [{ ...failed, status: "alive" }] });
+      reader.driver.update({ members: [failed] });
+      await reader.network.advance(210);
+      firstMs.push(...reader.triedMs);
+    }
+
+    expect(firstMs).toHaveLength(readers.length);
+    expect(busiest10Ms(firstMs)).toBeLessThan(25);
+  });
+});
+
 describe("documents", () => {
   it("of 5,000 members, 50 different ones, are each fetched once, within 5 s", async () => {
     const kinds = Array.from({ length: 50 }, (_, id) =>

@@ -74,13 +74,19 @@ export class CatalogueDriver<Member extends TaggedMember> {
       sliceSize: SLICE_SIZE,
     });
     const onProgress = (): void => this.lookAgain();
+    const readers = { memberCount: () => core.members().length, random: Math.random };
     this.core = core;
     this.#options = options;
     this.#duties = duties;
-    this.#fetcher = new DocumentFetcher(core, { ...options, warn: this.#warn, onProgress });
+    this.#fetcher = new DocumentFetcher(core, {
+      ...options,
+      ...readers,
+      warn: this.#warn,
+      onProgress,
+    });
     this.#trier =
       tryConnection &&
-      new ConnectionTrier(core, { clock, tryConnection, onFirstSuccess: onProgress });
+      new ConnectionTrier(core, { ...readers, clock, tryConnection, onFirstSuccess: onProgress });
     this.#expiry = new Alarm(clock, () => {
       core.handleTimeout(clock.nowMs());
       this.lookAgain();

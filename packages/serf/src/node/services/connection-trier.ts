@@ -8,6 +8,7 @@ import {
   isReadersOwn,
   type TaggedMember,
 } from "@x/services/internal";
+import { sharedWaitMs } from "../../shared-wait.ts";
 import { Alarm } from "./alarm.ts";
 
 /** Long enough for the system to repeat one lost packet, which it does after a second. */
@@ -42,6 +43,10 @@ export function tryTcp(host: string, port: number, signal: AbortSignal): Promise
 /** What the trier needs. */
 export interface ConnectionTrierOptions {
   readonly clock: Clock;
+  /** How many members there are. Each may try the same instance. */
+  readonly memberCount: () => number;
+  /** Uniform in [0, 1). */
+  readonly random: () => number;
   readonly tryConnection: TryConnection;
   /** Called when the first try of an instance has succeeded. A failure changes the catalogue. */
   readonly onFirstSuccess: () => void;
@@ -76,7 +81,7 @@ export class ConnectionTrier<Member extends TaggedMember> {
   }
 
   #start(instance: Instance<Member>): void {
-    const { clock, tryConnection, onFirstSuccess } = this.#options;
+    const { clock, memberCount, random, tryConnection, onFirstSuccess } = this.#options;
     const stop = new AbortController();
     const startMs = clock.nowMs();
     const tryOnce = async (): Promise<void> => {
@@ -91,7 +96,10 @@ export class ConnectionTrier<Member extends TaggedMember> {
     stop.signal.addEventListener("abort", () => alarm.cancel());
     this.#running.set(instance, stop);
     this.#unproven.add(instance);
-    void tryOnce();
+    // All readers see the failure together. Later tries keep the distance that the first ones get here.
+    const waitMs = sharedWaitMs(memberCount(), random);
+    if (waitMs > 0) alarm.set(startMs + waitMs);
+    else void tryOnce();
   }
 
   #stop(instance: Instance<Member>): void {

@@ -1,14 +1,17 @@
 /**
  * Fetches the documents that a catalogue misses, each from one of the living members that announce it.
  *
- * A member is asked for one document at a time, so a slow one delays nobody else. The fetcher never gives up on a document that nobody sends, but asks less and less often. If all its members
- * have failed, it asks the own agent once, whose gateway may have kept the document.
+ * A member is asked for one document at a time, so a slow one delays nobody else. All readers hear of a new document
+ * together, so each waits a little before it asks (`shared-wait.ts`). The fetcher never gives up on a document that
+ * nobody sends, but asks less and less often. If all its members have failed, it asks the own agent once, whose
+ * gateway may have kept the document.
  */
 import { TokenBucket } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
 import { encodeName } from "@x/swim/wire/internal";
 import type { Catalogue, MissingDocument, TaggedMember } from "@x/services/internal";
 import { ANSWER_RELAY_COUNT } from "../../queries/direct-query.ts";
+import { sharedWaitMs } from "../../shared-wait.ts";
 import { Alarm } from "./alarm.ts";
 import { type AskMember, type DocumentFetch, fetchDocument } from "./fetch-document.ts";
 
@@ -42,6 +45,10 @@ export interface DocumentSource {
 /** What the fetcher needs. */
 export interface DocumentFetcherOptions extends DocumentSource {
   readonly clock: Clock;
+  /** How many members there are. Each may be a reader. */
+  readonly memberCount: () => number;
+  /** Uniform in [0, 1). */
+  readonly random: () => number;
   readonly warn: (text: string) => void;
   /** `isAskingOwnAgent` or the catalogue's deadline may have changed, also without a change of its lists. */
   readonly onProgress: () => void;
@@ -123,6 +130,7 @@ export class DocumentFetcher<Member extends TaggedMember> {
     if (isAnnouncer) attempts.failureCount += 1;
     const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (attempts.failureCount - 1), LONGEST_PAUSE_MS);
     attempts.dueMs = clock.nowMs() + (bytes ? REFUSED_PAUSE_MS : isAnnouncer ? pauseMs : 0);
+    if (isAnnouncer) attempts.dueMs += this.#waitMs(missing);
     if (wrongAnswer !== undefined) this.#catalogue.giveUpOn(hash, wrongAnswer, clock.nowMs());
     else if (bytes === undefined) this.#catalogue.noteSilence(hash, clock.nowMs());
     const refusal = bytes ? this.#catalogue.addDocument(hash, bytes, clock.nowMs()) : wrongAnswer;
@@ -184,14 +192,24 @@ export class DocumentFetcher<Member extends TaggedMember> {
   }
 
   #attemptsOf(missing: MissingDocument): Attempts {
-    const attempts = this.#attempts.get(missing) ?? {
+    const known = this.#attempts.get(missing);
+    if (known !== undefined) return known;
+    const waitMs = this.#waitMs(missing);
+    const attempts = {
       failureCount: 0,
-      dueMs: 0,
+      dueMs: waitMs > 0 ? this.#options.clock.nowMs() + waitMs : 0,
       hasWarned: false,
       hasAskedOwnAgent: false,
     };
     this.#attempts.set(missing, attempts);
     return attempts;
+  }
+
+  /** The members that announce a document share its readers. The own agent has few. */
+  #waitMs({ members }: MissingDocument): number {
+    const { memberCount, random } = this.#options;
+    if (members.has(this.#catalogue.self)) return 0;
+    return sharedWaitMs(memberCount() / Math.max(1, members.size), random);
   }
 
   /** The member to ask now; `undefined` if there is none. */
