@@ -10,6 +10,7 @@ import { TimerTable } from "./core/timer-table.ts";
 import {
   defaultWireLimits,
   type Aead,
+  type AliveMessage,
   type Crc32,
   type PacketSettings,
   type SourceFields,
@@ -31,6 +32,13 @@ export interface SwimEnvironment {
   measure?(quantity: SwimQuantity, value: number): void;
   /** Cores in one process can share it: then each description of a member is stored only once. */
   readonly records?: MemberRecordPool;
+  /**
+   * Members that this one knows from its start, and does not announce. So a simulation begins with a large
+   * cluster, without running its joins.
+   *
+   * @internal
+   */
+  readonly knownMembers?: readonly AliveMessage[];
 }
 
 export interface CoreContext {
@@ -42,6 +50,7 @@ export interface CoreContext {
   /** The fields in our pings that say where the answer goes. */
   readonly sourceFields: SourceFields;
   readonly table: MemberTable;
+  readonly knownMembers: readonly AliveMessage[];
   readonly timers: TimerTable;
   readonly outbox: Outbox;
   readonly health: LocalHealth;
@@ -85,6 +94,7 @@ export function createContext(
     settings,
     sourceFields: sourceFieldsOf(options),
     table: new MemberTable(records),
+    knownMembers: environment.knownMembers ?? [],
     timers: new TimerTable(),
     outbox,
     health: new LocalHealth(options.awarenessMaxMultiplier, (score, previous) => {

@@ -69,7 +69,14 @@ export type SwimReport = Readonly<
   /** In a probe, some relays sent neither an ack nor a nack. */
   | { kind: "nacks-missing"; name: string; missingCount: number }
   /** "Initiating push/pull sync with: bar 127.0.0.1:21001". The name is empty for a bare address. */
-  | { kind: "push-pull-started"; name: string; endpoint: Endpoint; isJoin: boolean }
+  | {
+      kind: "push-pull-started";
+      name: string;
+      endpoint: Endpoint;
+      isJoin: boolean;
+      /** Present if this member exchanges state before its time, because it has probably missed news. */
+      isExtra?: true;
+    }
   | {
       kind: "push-pull-failed";
       name: string;

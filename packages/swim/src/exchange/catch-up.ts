@@ -4,8 +4,8 @@
  * Members that join at the same moment may miss the news about each other, because it was sent before they
  * were known. In a cluster above 32 members the next regular exchange is minutes away. So a new member
  * *catches up*: about a second after it joined it exchanges state again, until two such exchanges in a row
- * have brought no new member. It sends only its own record, since others know the rest. If many members join
- * or leave at the same time, all members catch up afterwards.
+ * have brought no new member. It sends only its own record, since others know the rest. After a mass join or a
+ * cut, all members catch up (`gossip/spread/missed-news.ts`).
  *
  * Benefit, with 300 members that join within 0.3 s (40 seeds): all agree within 3 s. Without it, one
  * run in ten has a gap until the next regular exchange, 2.5 minutes later.
@@ -15,7 +15,7 @@
 
 /** An exchange comes after one to two times this time. By then the news about us has reached everybody. */
 const WAIT_MS = 800;
-/** While many members join or leave, the exchange waits until this time after the last of them, … */
+/** While many members join or are accused, the exchange waits until this time after the last of them, … */
 const CALM_MS = 300;
 /** … and a random part of this time more, so that not all members exchange state at once, … */
 const SPREAD_MS = 400;
@@ -54,14 +54,14 @@ export class CatchUp {
   /**
    * When the requested exchange may begin; in the past if it need not wait.
    *
-   * @param manyChangesMs - when many members last joined or left at the same time.
+   * @param muchNewsMs - when many members last joined or were accused at the same time.
    * @param intervalMs - the time between two regular exchanges.
    */
-  readyMs(nowMs: number, manyChangesMs: number, intervalMs: number): number {
+  readyMs(nowMs: number, muchNewsMs: number, intervalMs: number): number {
     const sinceMs = this.#wantedSinceMs;
     if (sinceMs === undefined) return nowMs;
     if (nowMs - sinceMs >= Math.min(LONGEST_WAIT_MS, intervalMs)) return nowMs;
-    return manyChangesMs + CALM_MS + SPREAD_MS * this.#share;
+    return muchNewsMs + CALM_MS + SPREAD_MS * this.#share;
   }
 
   /** The requested exchange begins. */

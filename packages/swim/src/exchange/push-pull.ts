@@ -27,7 +27,7 @@ import { Repair } from "./repair.ts";
 import { recordsToAnswer, recordsToSend } from "./sent-records.ts";
 import { UnknownPingers } from "./unknown-pingers.ts";
 import { agreeOnVersions, type VersionAgreement } from "../claims/version-agreement.ts";
-import type { PushPullMessage, StreamMessage } from "../wire/index.ts";
+import { WireState, type PushPullMessage, type StreamMessage } from "../wire/index.ts";
 import { addressBytes } from "../wire/ip.ts";
 import type { MemberState } from "../member.ts";
 
@@ -36,7 +36,7 @@ const NO_STATE = new Uint8Array(0);
 /** In clusters up to this size the interval is not longer. Source: behaviour specification §8. */
 const UNSCALED_MEMBERS = 32;
 /** Why we ask for an exchange. */
-type ExchangePurpose = "join" | "catch-up" | "regular";
+type ExchangePurpose = "join" | "catch-up" | "repair" | "regular";
 
 type Settled = (failure: ExchangeFailure | undefined, nowMs: number) => void;
 
@@ -101,15 +101,18 @@ export class PushPull {
 
   /** Starts the regular exchanges. The first comes at a random moment of the interval. */
   start(nowMs: number): void {
-    const { options, random, table, timers } = this.#context;
-    const intervalMs = options.pushPullIntervalMs;
-    if (intervalMs === 0) return;
-    const timer: Timer = timers.set(nowMs + random() * intervalMs, (tickMs) => {
-      const { manyChangesMs } = this.#spread;
-      const readyMs = this.#catchUp.readyMs(tickMs, manyChangesMs, this.#intervalMs);
+    const { knownMembers, options, random, timers } = this.#context;
+    const origin = { source: options.advertiseEndpoint };
+    for (const claim of knownMembers) this.#membership.handleAlive(claim, origin, nowMs);
+    if (options.pushPullIntervalMs === 0) return;
+    const timer: Timer = timers.set(nowMs + random() * this.#intervalMs, (tickMs) => {
+      const { muchNewsMs } = this.#spread;
+      const readyMs = this.#catchUp.readyMs(tickMs, muchNewsMs, this.#intervalMs);
       if (readyMs > tickMs) return timers.move(timer, readyMs);
-      timers.move(timer, tickMs + scaledPushPullMs(intervalMs, table.size));
       const purpose = this.#catchUp.isWanted ? "catch-up" : "regular";
+      // Many members catch up in the same second. Their regular exchanges must not stay in step.
+      const share = purpose === "regular" ? 1 : 0.5 + random();
+      timers.move(timer, tickMs + share * this.#intervalMs);
       this.#catchUp.begin();
       const partner = this.#choosePartner();
       if (partner !== undefined) this.#exchange(partner, purpose, tickMs, () => {});
@@ -137,7 +140,14 @@ export class PushPull {
     const { options, outbox, table, timers } = this.#context;
     const { endpoint, name } = partner;
     const isJoin = purpose === "join";
-    outbox.report({ kind: "push-pull-started", name, endpoint, isJoin });
+    const isExtra = purpose === "catch-up" || purpose === "repair";
+    outbox.report({
+      kind: "push-pull-started",
+      name,
+      endpoint,
+      isJoin,
+      ...(isExtra && { isExtra }),
+    });
     const failed = (failure: ExchangeFailure, failedMs: number): void => {
       this.#context.measure("push-pull-ms", failedMs - nowMs);
       const { code, message } = failure;
@@ -167,7 +177,8 @@ export class PushPull {
         if (checked.kind === "refused") return failed(checked, repliedMs);
         adoptAddressForm(this.#context, this.#membership, reply.nodes, repliedMs);
         const mustCatchUp =
-          purpose !== "regular" && this.#catchUp.end(isJoin || this.#hasNewMembers(reply));
+          (isJoin || purpose === "catch-up") &&
+          this.#catchUp.end(isJoin || this.#hasNewMembers(reply));
         const merged = (mergedMs: number): void => {
           this.#context.measure("push-pull-ms", mergedMs - nowMs);
           if (mustCatchUp) this.catchUpSoon(mergedMs);
@@ -227,13 +238,13 @@ export class PushPull {
 
   #exchangeOnceMore(nowMs: number, partner = this.#choosePartner()): void {
     // A failure is reported, and the regular exchanges go on.
-    if (partner !== undefined) this.#exchange(partner, "regular", nowMs, () => {});
+    if (partner !== undefined) this.#exchange(partner, "repair", nowMs, () => {});
   }
 
   #afterJoin(joinedMs: number, nowMs: number): void {
     const { random, table, timers } = this.#context;
     if (table.size > UNSCALED_MEMBERS) return this.catchUpSoon(nowMs);
-    if (this.#spread.manyChangesMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
+    if (this.#spread.muchNewsMs < joinedMs || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
     // In a small cluster only lost packets leave gaps, and one more exchange is enough.
     if (this.#afterJoinTimer?.isWaiting === true) return;
     this.#afterJoinTimer = timers.set(nowMs + (1 + random()) * CATCH_UP_WITHIN_MS, (dueMs) =>
@@ -247,8 +258,12 @@ export class PushPull {
     return scaledPushPullMs(options.pushPullIntervalMs, table.size);
   }
 
+  /** A merge adds only members that are alive. Any other would be new in every state. */
   #hasNewMembers({ nodes }: PushPullMessage): boolean {
-    return nodes.some(({ name }) => this.#context.table.find(name) === undefined);
+    const { table } = this.#context;
+    return nodes.some(
+      ({ name, state }) => state === WireState.alive && table.find(name) === undefined,
+    );
   }
 
   #choosePartner(): ExchangePartner | undefined {

@@ -40,6 +40,6 @@ export interface SpreadPolicy {
   roundBegins(nowMs: number): boolean;
   /** Whether rounds, pings and acks must leave out news that was never sent, because the policy sends it. */
   readonly takesFreshNews: boolean;
-  /** When many members last joined or left at the same time; -Infinity if never. */
-  readonly manyChangesMs: number;
+  /** When many members last joined or were accused at the same time; -Infinity if never. */
+  readonly muchNewsMs: number;
 }

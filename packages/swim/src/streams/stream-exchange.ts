@@ -12,7 +12,6 @@ import type { ExchangeFailureCode } from "../swim-report.ts";
 import type { Timer } from "../core/timer-table.ts";
 import {
   encodeStream,
-  type PushPullMessage,
   type StreamMessage,
   type WireError,
   type WireErrorCode,
@@ -150,26 +149,21 @@ const SEGMENT_BYTES = 1_200;
 /**
  * Whether it is worth compressing a message.
  *
- * Deviation: the reference compresses everything that it sends over TCP. To compress a state of ten
- * thousand members takes tens of milliseconds, and no ping is answered in that time. It would save little,
- * because such a state is sent only once in some minutes. A short message fits into one segment anyway.
+ * Deviation: the reference compresses everything that it sends over TCP. A short message fits into one segment
+ * anyway.
  */
 export function isWorthCompressing(message: StreamMessage): boolean {
   if (message.kind === "user") return message.payload.length <= LARGE_MESSAGE_BYTES;
   if (message.kind !== "push-pull") return true;
   const estimatedBytes = message.nodes.length * MEMBER_BYTES + message.userState.length;
-  return estimatedBytes > SEGMENT_BYTES && !isLarge(message);
-}
-
-/** Whether it takes long to collect and encode a message. */
-function isLarge(message: PushPullMessage): boolean {
-  return message.nodes.length > LARGE_STATE_MEMBERS;
+  return estimatedBytes > SEGMENT_BYTES;
 }
 
 /** Whether to let the driver answer pings before encoding: collecting it took long already. */
 export function isEncodedLater(message: StreamMessage): boolean {
   if (message.kind !== "push-pull") return false;
-  return isLarge(message) || message.userState.length > LARGE_USER_STATE_BYTES;
+  const { nodes, userState } = message;
+  return nodes.length > LARGE_STATE_MEMBERS || userState.length > LARGE_USER_STATE_BYTES;
 }
 
 function rejection({ code, message }: WireError): ExchangeFailure {

@@ -52,7 +52,7 @@ export function encodeStream(
   options: EncodeStreamOptions,
 ): Uint8Array {
   let bytes = encodeStreamBody(message, settings);
-  if (options.compress) bytes = compressIfShorter(bytes);
+  if (options.compress) bytes = compressWithin(bytes, settings.limits);
   const key = sealingKey(settings);
   if (key !== undefined) bytes = sealFrame(bytes, key, settings);
   if (options.role === "acceptor" || settings.label.length === 0) return bytes;
@@ -60,6 +60,13 @@ export function encodeStream(
   writeLabelHeader(settings.label, labelled);
   labelled.set(bytes, labelled.length - bytes.length);
   return labelled;
+}
+
+/** Receivers have lower limits for a compressed message than for one that is not. */
+function compressWithin(bytes: Uint8Array, limits: PacketSettings["limits"]): Uint8Array {
+  if (bytes.length > limits.decompressedBytes) return bytes;
+  const compressed = compressIfShorter(bytes);
+  return compressed.length > limits.frameBytes ? bytes : compressed;
 }
 
 /** The message without other layers: type byte and body. */

@@ -380,6 +380,44 @@ describe("a join (behaviour specification §9)", () => {
     expect(core.reportsOf("push-pull-started").length).toBe(4);
   });
 
+  /** Joins 40 members, and answers two exchanges to catch up with these records. */
+  function caughtUp(core: LoneCore, others: readonly PushPullNode[] = []): void {
+    const entries = Array.from({ length: 40 }, (_, at) => entryOf(`m${at}`, 2, { port: 1 + at }));
+    startJoin(core);
+    for (const nodes of [entries, [...entries, ...others], [...entries, ...others]]) {
+      const dialled = core.dialled().at(-1)?.streamId ?? 0;
+      core.opened(dialled);
+      core.answer(dialled, state(nodes));
+      core.advance(2_000);
+    }
+  }
+
+  it("takes no member that has left before it came for a new one", () => {
+    const core = new LoneCore({ pushPullIntervalMs: 3_600_000 });
+
+    caughtUp(core, [entryOf("gone", 3, { state: 3 })]);
+
+    expect(core.reportsOf("push-pull-started").map(({ isExtra }) => isExtra)).toEqual([
+      undefined,
+      true,
+      true,
+    ]);
+  });
+
+  it("draws the time of its next regular exchange anew when it has caught up", () => {
+    const nextMs = [0.1, 0.9].map((drawn) => {
+      const core = new LoneCore({
+        pushPullIntervalMs: 50_000,
+        environment: { random: () => drawn },
+      });
+      caughtUp(core);
+      while (core.reportsOf("push-pull-started").length === 3) core.advance(1_000);
+      return core.nowMs;
+    });
+
+    expect(Math.max(...nextMs) - Math.min(...nextMs)).toBeGreaterThan(50_000);
+  });
+
   it("fails when nobody answers within the stream timeout", () => {
     const core = new LoneCore({ streamTimeoutMs: 700 });
     const { outcome, streamId } = startJoin(core);

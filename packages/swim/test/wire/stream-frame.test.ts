@@ -28,6 +28,15 @@ describe("encodeStream (wire specification §2, §11)", () => {
     expect(dialled(pushPull(0), packetSettings(), true)[0]).toBe(6);
   });
 
+  it.each(["decompressedBytes", "frameBytes"] as const)(
+    "does not compress a state that would then be above the receiver's %s",
+    (limit) => {
+      const settings = packetSettings({ limits: { [limit]: 200 } });
+
+      expect(outcome(dialled(pushPull(100), settings, true), settings)).toBe("push-pull");
+    },
+  );
+
   it("refuses a user message above 20 MiB, and cuts an error text at 1 KiB", () => {
     const limits = { userMessageBytes: 100, errorTextBytes: 10 };
     const settings = packetSettings({ limits });

@@ -7,16 +7,16 @@ import { PromptMembers } from "../prompt-members.ts";
 import { FastSpread } from "./fast-spread.ts";
 import { PlainSpread } from "./plain-spread.ts";
 
-/** @param manyChangesBegin - called when so many members join or leave that some news may get lost. */
+/** @param catchUp - called when all members should catch up (`missed-news.ts`). */
 export function createGossip(
   context: CoreContext,
-  manyChangesBegin: (nowMs: number) => void,
+  catchUp: (nowMs: number) => void,
 ): Dissemination {
   const news = new NewsQueue(context);
   const sender = new PacketSender(context);
   const prompt = new PromptMembers(context);
   const spread = prompt.isSelf
-    ? new FastSpread(context, { news, sender, prompt }, manyChangesBegin)
+    ? new FastSpread(context, { news, sender, prompt }, catchUp)
     : new PlainSpread();
   return new Dissemination(context, { news, sender, prompt, spread });
 }

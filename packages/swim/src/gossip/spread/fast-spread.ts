@@ -6,8 +6,9 @@
  * members that the ring has missed.
  *
  * The first piece of news after a quiet time leaves at once. When there is much of it, the following pieces
- * wait a little, so that they share packets. Events wait at the collector (`collector.ts`). Suspicions and
- * failures wait for regular rounds (`trouble.ts`). Joins and leaves wait for a short pause (`many-changes.ts`).
+ * wait a little, so that they share packets. Events wait at the collector (`collector.ts`), and a burst of them
+ * on its way (`gathering.ts`). Suspicions and failures wait for regular rounds (`trouble.ts`). Joins and leaves wait
+ * for a short pause (`many-changes.ts`).
  *
  * Benefit: docs/evidence.md compares this policy with the plain one.
  *
@@ -27,7 +28,9 @@ import type { PacketSender } from "../packet-sender.ts";
 import type { PromptMembers } from "../prompt-members.ts";
 import type { ReceivedPacket, SpreadPolicy } from "../spread-policy.ts";
 import { Collector } from "./collector.ts";
+import { Gathering } from "./gathering.ts";
 import { ManyChanges } from "./many-changes.ts";
+import { MissedNews } from "./missed-news.ts";
 import { SpreadRing } from "./spread-ring.ts";
 import { Trouble } from "./trouble.ts";
 
@@ -38,8 +41,8 @@ import { Trouble } from "./trouble.ts";
 const MOST_EVENT_TARGETS = 64;
 /** The time between two fast rounds. All news that arrives in between is sent together. */
 const PAUSE_MS = 5;
-/** In clusters above this size, members catch up after a mass join (`exchange/catch-up.ts`). */
-const GAP_MEMBERS = 32;
+/** A socket has room for an event from each of this many members. So in a cluster of this size none waits on its way. */
+const FEW_SENDERS = 64;
 /** The most packets for one target in one round, so that its socket has room for all. */
 const PACKETS_PER_TARGET = 12;
 /**
@@ -60,7 +63,8 @@ export class FastSpread implements SpreadPolicy {
   readonly #context: CoreContext;
   readonly #news: NewsQueue;
   readonly #sender: PacketSender;
-  readonly #manyChangesBegin: (nowMs: number) => void;
+  readonly #missed: MissedNews;
+  readonly #gathering: Gathering;
   readonly #ring: SpreadRing;
   readonly #changes: ManyChanges;
   readonly #trouble = new Trouble();
@@ -72,23 +76,23 @@ export class FastSpread implements SpreadPolicy {
   #lastRoundMs = -Infinity;
   /** Whether the last fast round was above the rate limit. Then news is left to regular rounds. */
   #isOverRate = false;
-  #mayLeaveGaps = false;
   /** The next fast round sends to the targets that are fewer places ahead than this. */
   #reach = 0;
   /** Whether it also sends to the collector. */
   #tellsCollector = false;
 
-  /** @param manyChangesBegin - called when so many members join or leave that some news may get lost. */
+  /** @param catchUp - called when all members should catch up (`missed-news.ts`). */
   constructor(
     context: CoreContext,
     { news, prompt, sender }: FastSpreadParts,
-    manyChangesBegin: (nowMs: number) => void,
+    catchUp: (nowMs: number) => void,
   ) {
     const { options, table } = context;
     this.#context = context;
     this.#news = news;
     this.#sender = sender;
-    this.#manyChangesBegin = manyChangesBegin;
+    this.#missed = new MissedNews(catchUp);
+    this.#gathering = new Gathering(context.timers, news, sender);
     this.#ring = new SpreadRing(table, options.name, (row) => prompt.isPlain(row));
     this.#changes = new ManyChanges(context.timers, sender);
     this.#prompt = prompt;
@@ -98,7 +102,11 @@ export class FastSpread implements SpreadPolicy {
 
   newsQueued(news: Announcement, nowMs: number): void {
     const { isOwn, topic } = news;
-    if (!isOwn) this.#noteChange(nowMs);
+    if (!isOwn) {
+      const memberCount = this.#context.table.size;
+      this.#changes.note(memberCount, nowMs);
+      this.#missed.note(topic, memberCount, nowMs);
+    }
     if (this.#trouble.delays(topic, this.#transmissionLimit, nowMs)) return;
     this.#reach = Math.max(this.#reach, this.#reachOf(news, nowMs));
     this.#requestRound(nowMs, isOwn ? PAUSE_MS : this.#pauseMs(nowMs));
@@ -135,8 +143,8 @@ export class FastSpread implements SpreadPolicy {
     return this.#timer !== undefined && !this.#isOverRate;
   }
 
-  get manyChangesMs(): number {
-    return this.#changes.lastMs;
+  get muchNewsMs(): number {
+    return this.#missed.muchNewsMs;
   }
 
   /** Plans the fast round for events that must go to the whole ring: from us, or through the collector. */
@@ -174,7 +182,8 @@ export class FastSpread implements SpreadPolicy {
     const rows = this.#ring.targets(limit, nowMs, reach, MOST_EVENT_TARGETS);
     const receivers = this.#admit(rows, nowMs);
     if (receivers === undefined) return false;
-    this.#sender.sendToAll(receivers, parts);
+    if (this.#context.table.size <= FEW_SENDERS) this.#sender.sendToAll(receivers, parts);
+    else this.#gathering.forward(receivers, parts, nowMs);
     return true;
   }
 
@@ -219,13 +228,6 @@ export class FastSpread implements SpreadPolicy {
     const { options, table } = this.#context;
     const row = this.#ring.collector(nowMs);
     return row !== undefined && table.record(row).name === options.name;
-  }
-
-  #noteChange(nowMs: number): void {
-    const couldLeaveGaps = this.#mayLeaveGaps;
-    this.#changes.note(this.#context.table.size, nowMs);
-    this.#mayLeaveGaps = this.#context.table.size > GAP_MEMBERS && this.#changes.areMany(nowMs);
-    if (this.#mayLeaveGaps && !couldLeaveGaps) this.#manyChangesBegin(nowMs);
   }
 
   /** The pause between fast rounds for news about members. */

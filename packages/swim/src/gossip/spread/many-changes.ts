@@ -30,7 +30,7 @@ const UNCOMPRESSED_MS = 1_000;
 /** Measures the rate of news about members. */
 export class ManyChanges {
   /** When the last of many changes came. */
-  lastMs: number = -Infinity;
+  #lastMs = -Infinity;
   readonly #rate = new RateMeter(HALF_LIFE_MS);
   readonly #timers: TimerTable;
   readonly #sender: Pick<PacketSender, "mayCompress">;
@@ -45,7 +45,7 @@ export class ManyChanges {
   /** Counts a piece of news. */
   note(memberCount: number, nowMs: number): void {
     this.#rate.note(nowMs);
-    if (this.areMany(nowMs)) this.lastMs = nowMs;
+    if (this.areMany(nowMs)) this.#lastMs = nowMs;
     if (memberCount > this.#memberCount) this.#grownMs = nowMs;
     this.#memberCount = memberCount;
     if (this.#sender.mayCompress) this.#switchCompression(nowMs);
@@ -66,7 +66,7 @@ export class ManyChanges {
   }
 
   #switchCompression(nowMs: number): void {
-    const againMs = this.lastMs + UNCOMPRESSED_MS;
+    const againMs = this.#lastMs + UNCOMPRESSED_MS;
     this.#sender.mayCompress = nowMs >= againMs;
     if (nowMs < againMs) this.#timers.set(againMs, (dueMs) => this.#switchCompression(dueMs));
   }

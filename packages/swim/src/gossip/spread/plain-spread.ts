@@ -10,7 +10,7 @@ import type { SpreadPolicy } from "../spread-policy.ts";
 
 /** Adds nothing to rounds, pings and acks. */
 export class PlainSpread implements SpreadPolicy {
-  readonly manyChangesMs: number = -Infinity;
+  readonly muchNewsMs: number = -Infinity;
   readonly takesFreshNews = false;
 
   newsQueued(): void {}

@@ -5,11 +5,11 @@ import { resolveSwimOptions } from "../../../src/option-defaults.ts";
 import { endpoint } from "../../support/lone-core.ts";
 
 it.each([
-  { eagerGossip: true, isOwn: false, manyChangesMs: 7 },
-  { eagerGossip: true, isOwn: true, manyChangesMs: -Infinity },
-  { eagerGossip: false, isOwn: false, manyChangesMs: -Infinity },
-])("only the fast policy notices many changes, and only those of others: %j", (row) => {
-  const { eagerGossip, isOwn, manyChangesMs } = row;
+  { eagerGossip: true, isOwn: false, muchNewsMs: 7 },
+  { eagerGossip: true, isOwn: true, muchNewsMs: -Infinity },
+  { eagerGossip: false, isOwn: false, muchNewsMs: -Infinity },
+])("only the fast policy notices much news, and only those of others: %j", (row) => {
+  const { eagerGossip, isOwn, muchNewsMs } = row;
   const options = resolveSwimOptions({ name: "self", advertiseEndpoint: endpoint(1), eagerGossip });
   const context = createContext(options, { random: () => 0, fillRandom() {} }, {});
   const { spread } = createGossip(context, () => {});
@@ -18,13 +18,19 @@ it.each([
     spread.newsQueued({ row: 0, payload: Uint8Array.of(1), isOwn, topic: "join" }, 7);
   }
 
-  expect(spread.manyChangesMs).toBe(manyChangesMs);
+  expect(spread.muchNewsMs).toBe(muchNewsMs);
 });
 
 it.each([
-  { memberCount: 100, callCount: 1 },
-  { memberCount: 10, callCount: 0 },
-])("a large cluster is told once that many changes begin: %j", ({ callCount, memberCount }) => {
+  { topic: "join", count: 20, memberCount: 100, callCount: 1 },
+  { topic: "join", count: 20, memberCount: 30, callCount: 0 },
+  { topic: "join", count: 20, memberCount: 250, callCount: 0 },
+  { topic: "update", count: 100, memberCount: 100, callCount: 0 },
+  { topic: "change", count: 100, memberCount: 100, callCount: 0 },
+  { topic: "suspicion", count: 4, memberCount: 250, callCount: 0 },
+  { topic: "suspicion", count: 20, memberCount: 250, callCount: 1 },
+] as const)("a large cluster catches up once after a mass join or a cut: %j", (row) => {
+  const { callCount, count, memberCount, topic } = row;
   const options = resolveSwimOptions({ name: "self", advertiseEndpoint: endpoint(1) });
   const context = createContext(options, { random: () => 0, fillRandom() {} }, {});
   const none = new Uint8Array(0);
@@ -35,8 +41,8 @@ it.each([
   const callsMs: number[] = [];
   const { spread } = createGossip(context, (nowMs) => callsMs.push(nowMs));
 
-  for (let nowMs = 0; nowMs < 20; nowMs += 1) {
-    spread.newsQueued({ row: 0, payload: Uint8Array.of(1), isOwn: false, topic: "join" }, nowMs);
+  for (let nowMs = 0; nowMs < count; nowMs += 1) {
+    spread.newsQueued({ row: 0, payload: Uint8Array.of(1), isOwn: false, topic }, nowMs);
   }
 
   expect(callsMs).toHaveLength(callCount);
