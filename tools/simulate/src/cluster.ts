@@ -19,7 +19,7 @@ import {
   type SwimReport,
 } from "@x/swim";
 import { MemberRecordPool } from "@x/swim/core/internal";
-import type { Aead } from "@x/swim/wire";
+import type { Aead, AliveMessage } from "@x/swim/wire";
 import { MemorySnapshot, type DiskError } from "./memory-snapshot.ts";
 import { Views } from "./views.ts";
 
@@ -107,6 +107,26 @@ export class Cluster {
 
   addMany(count: number, first: number = 0): void {
     for (let index = first; index < first + count; index += 1) this.add(`m${index}`);
+  }
+
+  /**
+   * Adds members that know each other already, as if they had joined long ago. `formAtOnce` calls it.
+   *
+   * @param describe - what a member that is alone says about itself.
+   */
+  addAcquainted(names: readonly string[], describe: (core: Core) => AliveMessage): void {
+    for (const name of names) {
+      this.#endpoints.set(name, this.#newEndpoint());
+      this.views.begin(name);
+    }
+    const knownMembers = names.map((name) => describe(this.#start(name)));
+    for (const name of names) {
+      const core = this.#start(name, knownMembers);
+      // An event and a report for each member: millions, which the simulation need not record.
+      core.takeDirectives();
+      for (const other of names) this.views.set(name, other, "alive");
+      this.simulation.addMember(name, core, { endpoint: this.endpoint(name) });
+    }
   }
 
   /** Starts members one after the other, from this number on. All join through `m0`. */
@@ -267,7 +287,7 @@ export class Cluster {
     this.simulation.addMember(name, this.#start(name), { endpoint });
   }
 
-  #start(name: string): Core {
+  #start(name: string, knownMembers: readonly AliveMessage[] = []): Core {
     const life = (this.#lives.get(name) ?? 0) + 1;
     this.#lives.set(name, life);
     const { layer, serf, swim, swimOf: own } = this.#setup;
@@ -276,6 +296,7 @@ export class Cluster {
     const environment = {
       random: chance.toFunction(),
       fillRandom: (bytes: Uint8Array): void => chance.fill(bytes),
+      knownMembers,
       ...(this.#setup.sharesRecords !== false && { records: this.#records }),
       ...(this.#setup.aead && { aead: this.#setup.aead }),
     };

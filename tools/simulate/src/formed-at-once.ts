@@ -1,28 +1,102 @@
-/** Lets a member know all others at once, without a mass join. */
+/** Lets members know each other at once, without a mass join. */
 import {
   encodeStream,
   defaultWireLimits,
+  StreamReader,
   WireState,
+  type AliveMessage,
   type PacketSettings,
-  type PushPullNode,
+  type PushPullMessage,
 } from "@x/swim/wire";
-import { type Cluster, swimOf } from "./cluster.ts";
+import { Cluster, type ClusterSetup, type Core, swimOf } from "./cluster.ts";
 
+type Encryption = Pick<PacketSettings, "aead" | "keyring">;
+
+/** Each member announces itself at its start, which is no news to the others. That is over after this time. */
+const ANNOUNCING_MS = 2_000;
 const NO_BYTES = new Uint8Array(0);
+/** The simulated network has no connection with this number. */
+const STREAM_ID = Number.MAX_SAFE_INTEGER;
+
+/** A cluster of `m0`, `m1`, … whose members have joined long ago: no news is left, and no catching up. */
+export function formAtOnce(memberCount: number, setup: ClusterSetup): Cluster {
+  const cluster = new Cluster({ expectedMembers: memberCount, ...setup });
+  const names = Array.from({ length: memberCount }, (_, index) => `m${index}`);
+  cluster.addAcquainted(names, claimOf);
+  if (setup.layer === "serf") meetFirstMember(cluster, setup);
+  cluster.simulation.runFor(ANNOUNCING_MS);
+  return cluster;
+}
+
+/** Each takes Serf's state as the seed's answer to a join has it, so that all have one cluster's id. */
+function meetFirstMember(cluster: Cluster, { aead }: ClusterSetup): void {
+  const { keyring } = swimOf(cluster.core("m0"));
+  const encryption = keyring && aead ? { keyring, aead } : {};
+  const userState = stateForNewcomer(cluster, encryption);
+  const message = { kind: "push-pull", isJoin: false, nodes: [], userState } as const;
+  const bytes = encoded(message, encryption);
+  for (const name of cluster.simulation.names) {
+    cluster.simulation.call(name, (core, nowMs) => receive(cluster, core, "m0", bytes, nowMs));
+  }
+}
 
 /**
  * Sends the records of others to a member, like one of them that exchanges state and then disconnects. The
- * member knows them after the simulation has run on.
+ * member knows them after the simulation has run on, and passes them on as news.
  */
 export function introduce(
   cluster: Cluster,
   name: string,
   others: readonly string[],
-  encryption: Pick<PacketSettings, "aead" | "keyring"> = {},
+  encryption: Encryption = {},
 ): void {
-  const nodes = others.map((other) => describe(cluster, other));
-  const message = { kind: "push-pull", isJoin: false, nodes, userState: NO_BYTES } as const;
-  const settings = {
+  const nodes = others.map((other) => {
+    const { address, incarnation, meta, port, versions } = claimOf(cluster.core(other));
+    return { name: other, address, port, meta, incarnation, state: WireState.alive, versions };
+  });
+  const bytes = encoded(
+    { kind: "push-pull", isJoin: false, nodes, userState: NO_BYTES },
+    encryption,
+  );
+  const sender = others.at(-1) ?? name;
+  cluster.simulation.call(name, (core, nowMs) => receive(cluster, core, sender, bytes, nowMs));
+}
+
+function stateForNewcomer(cluster: Cluster, encryption: Encryption): Uint8Array {
+  const join = { kind: "push-pull", isJoin: true, nodes: [], userState: NO_BYTES } as const;
+  const answer = new StreamReader(settingsWith(encryption), "dialler");
+  cluster.simulation.call("m0", (core, nowMs) => {
+    receive(cluster, core, "m0", encoded(join, encryption), nowMs);
+    // A large answer is written by a timer.
+    core.handleTimeout(nowMs);
+    for (const directive of core.takeDirectives()) {
+      if (directive.kind === "write-stream") answer.push(directive.bytes);
+    }
+  });
+  const state = answer.message();
+  if (state?.kind !== "push-pull") throw new Error("m0 has not answered a join");
+  return state.userState;
+}
+
+function receive(
+  cluster: Cluster,
+  core: Core,
+  sender: string,
+  bytes: Uint8Array,
+  nowMs: number,
+): void {
+  const streamId = STREAM_ID;
+  core.handleStream({ kind: "accepted", streamId, remote: cluster.endpoint(sender) }, nowMs);
+  core.handleStream({ kind: "data", streamId, bytes }, nowMs);
+  core.handleStream({ kind: "ended", streamId }, nowMs);
+}
+
+function encoded(message: PushPullMessage, encryption: Encryption): Uint8Array {
+  return encodeStream(message, settingsWith(encryption), { role: "dialler", compress: false });
+}
+
+function settingsWith(encryption: Encryption): PacketSettings {
+  return {
     label: NO_BYTES,
     skipInboundLabelCheck: false,
     verifyIncoming: false,
@@ -32,27 +106,17 @@ export function introduce(
     fillRandom: () => {},
     limits: defaultWireLimits,
   };
-  const bytes = encodeStream(message, settings, { role: "dialler", compress: false });
-  // The simulated network has no connection with this number, so the answer is lost.
-  const streamId = Number.MAX_SAFE_INTEGER;
-  const remote = cluster.endpoint(others.at(-1) ?? name);
-  cluster.simulation.call(name, (core, nowMs) => {
-    core.handleStream({ kind: "accepted", streamId, remote }, nowMs);
-    core.handleStream({ kind: "data", streamId, bytes }, nowMs);
-    core.handleStream({ kind: "ended", streamId }, nowMs);
-  });
 }
 
-function describe(cluster: Cluster, name: string): PushPullNode {
-  const [self] = swimOf(cluster.core(name)).members();
-  if (self === undefined) throw new Error(`${name} does not know itself`);
+function claimOf(core: Core): AliveMessage {
+  const { addressBytes, endpoint, incarnation, meta, name, versions } = swimOf(core).localMember;
   return {
-    name,
-    address: self.addressBytes,
-    port: self.endpoint.port,
-    meta: self.meta,
-    incarnation: self.incarnation,
-    state: WireState.alive,
-    versions: Uint8Array.from(Object.values(self.versions)),
+    kind: "alive",
+    incarnation,
+    node: name,
+    address: addressBytes,
+    port: endpoint.port,
+    meta,
+    versions: Uint8Array.from(Object.values(versions)),
   };
 }

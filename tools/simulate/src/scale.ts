@@ -1,20 +1,18 @@
 /**
  * `pnpm sim scale`: how much time and memory the simulation needs for each cluster size.
  *
- * All members join through the first one. Then the cluster is idle, and at last one member crashes. Each size
- * runs in its own process, to measure its memory.
+ * The members run Serf, and know each other from the start. The cluster is idle, and then one member crashes. Each
+ * size runs in its own process, to measure its memory.
  */
 import { spawnSync } from "node:child_process";
 import { argv, cpuUsage, execArgv, execPath, memoryUsage, stdout } from "node:process";
 import { readArguments } from "./arguments.ts";
-import { crash, formedCluster } from "./evidence/evidence.ts";
+import { formAtOnce } from "./formed-at-once.ts";
 
-const SIZES = ["100", "300", "1000", "3000", "10000"] as const;
-/** After the joins, their news is still sent for a while. */
-const REST_MS = 60_000;
+const SIZES = ["100", "300", "1000", "2000"] as const;
 const STEADY_MS = 10_000;
 /**
- * A cluster of ten thousand members needs a larger heap than Node's default. With the default for new objects,
+ * A cluster of five thousand members needs a larger heap than Node's default. With the default for new objects,
  * that space is full before most packets can be freed.
  */
 const HEAP = ["--max-old-space-size=20000", "--max-semi-space-size=128"];
@@ -30,8 +28,8 @@ export function scaleCommand(args: readonly string[]): number {
     return 0;
   }
   stdout.write(
-    "| members | formed after, s | CPU for it, s | quiet: × real time | a crash known to all, s | datagrams | resident, MiB |\n" +
-      "| ---: | ---: | ---: | ---: | ---: | ---: | ---: |\n",
+    "| members | CPU to form it, s | quiet: × real time | a crash known to all, s | datagrams | resident, MiB |\n" +
+      "| ---: | ---: | ---: | ---: | ---: | ---: |\n",
   );
   const sizes = words.length === 0 ? SIZES : words;
   const codes = sizes.map((size) => {
@@ -48,18 +46,22 @@ export function measureScale(members: number) {
     const { system, user } = cpuUsage(start);
     return (system + user) / 1e6;
   };
-  const setup = { seed: 1, layer: "swim", keepEvents: 0, expectedMembers: members } as const;
-  const formed = formedCluster(members, setup, 0);
+  const setup = {
+    seed: 1,
+    layer: "serf",
+    keepEvents: 0,
+    digest: false,
+    keepsSnapshots: false,
+  } as const;
+  const cluster = formAtOnce(members, setup);
+  const { simulation, views } = cluster;
   const formedCpuS = cpuS();
-  const { simulation } = formed.cluster;
-  simulation.runFor(REST_MS);
-  const restedCpuS = cpuS();
   simulation.runFor(STEADY_MS);
-  const steadySpeed = STEADY_MS / 1_000 / (cpuS() - restedCpuS);
-  const { knownMs } = crash(formed, `m${Math.floor(members / 2)}`);
+  const steadySpeed = STEADY_MS / 1_000 / (cpuS() - formedCpuS);
+  cluster.crash(`m${Math.floor(members / 2)}`, "machine");
+  const knownMs = simulation.runUntil(() => views.allAgree, { withinMs: 300_000 });
   return {
     members,
-    formedS: formed.formedMs / 1_000,
     formedCpuS,
     steadySpeed,
     knownToAllS: knownMs / 1_000,

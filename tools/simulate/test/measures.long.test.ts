@@ -7,10 +7,10 @@ import { measureScale } from "../src/scale.ts";
 import { plotHtml } from "../src/svg-plot.ts";
 
 describe("scale", () => {
-  it("measures a cluster that forms, rests and loses a member", () => {
+  it("measures a formed cluster that rests and loses a member", () => {
     const figures = measureScale(12);
 
-    expect(figures.formedS).toBeGreaterThan(0);
+    expect(figures.formedCpuS).toBeGreaterThan(0);
     expect(figures.knownToAllS).toBeGreaterThan(1);
     expect(figures.steadySpeed).toBeGreaterThan(1);
   });

@@ -6,14 +6,16 @@ import { UsageError } from "../scenario.ts";
 import { epidemicEvidence } from "./epidemic-evidence.ts";
 import { lifeguardEvidence } from "./lifeguard-evidence.ts";
 import { rapidEvidence } from "./rapid-evidence.ts";
+import { stormEvidence } from "./storm-evidence.ts";
 import { swimEvidence } from "./swim-evidence.ts";
 
 /** Each returns its tables as Markdown. */
-const ALL: ReadonlyMap<string, () => string> = new Map([
+const ALL = new Map<string, () => string | Promise<string>>([
   ["swim", swimEvidence],
   ["lifeguard", lifeguardEvidence],
   ["rapid", rapidEvidence],
   ["epidemic", epidemicEvidence],
+  ["storms", stormEvidence],
 ]);
 
 /** Prints the named tables, or all. With `--write` it also puts them into `docs/evidence.md`. */
@@ -25,7 +27,7 @@ export async function evidenceCommand(args: readonly string[]): Promise<number> 
   }
   for (const [name, measure] of ALL) {
     if (words.length > 0 && !words.includes(name)) continue;
-    const tables = measure();
+    const tables = await measure();
     stdout.write(`## ${name}\n\n${tables}\n\n`);
     if (switches.has("write")) await writeBlocks("docs/evidence.md", { [name]: tables });
   }

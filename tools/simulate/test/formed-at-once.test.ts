@@ -1,0 +1,32 @@
+import { Serf } from "@x/serf";
+import { describe, expect, it } from "vitest";
+import { formAtOnce } from "../src/formed-at-once.ts";
+
+describe("a cluster that is formed at once", () => {
+  it.each(["swim", "serf"] as const)("has all members, and sends only probes: %s", (layer) => {
+    const cluster = formAtOnce(40, { seed: 1, layer, digest: false });
+    const before = cluster.simulation.traffic().datagramsSent;
+
+    cluster.simulation.runFor(10_000);
+
+    expect(cluster.believedBy("m39")).toHaveLength(40);
+    expect(cluster.views.allAgree).toBe(true);
+    expect(cluster.simulation.traffic().datagramsSent - before).toBeLessThan(2.1 * 40 * 10);
+  });
+
+  it("is one cluster for events: the first one of a member is delivered without a question", () => {
+    let heardCount = 0;
+    const { simulation } = formAtOnce(40, {
+      seed: 1,
+      layer: "serf",
+      onEvent: (_, { kind }) => void (kind === "user" && (heardCount += 1)),
+    });
+
+    simulation.call("m7", (core, nowMs) => {
+      if (core instanceof Serf) core.userEvent("deploy", undefined, { coalesce: false }, nowMs);
+    });
+    simulation.runFor(10);
+
+    expect(heardCount).toBe(40);
+  });
+});

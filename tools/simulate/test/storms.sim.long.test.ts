@@ -1,0 +1,34 @@
+import { describe, expect, it } from "vitest";
+import {
+  eventsAtOnce,
+  installKey,
+  newDocument,
+  queryToAll,
+  rollingDeploy,
+} from "../src/storms/situations.ts";
+import { WatchedCluster } from "../src/storms/watched-cluster.ts";
+
+function formed(memberCount: number): WatchedCluster {
+  return new WatchedCluster({ memberCount, seed: 1, gossip: "default" });
+}
+
+describe("members that react to the same news", () => {
+  it("do not fill the socket of the member that they all answer, although they are 700", async () => {
+    const storm = formed(700);
+
+    expect(queryToAll(storm)).toMatchObject({ acks: 700, answers: 700, dropped: 0 });
+    expect(installKey(storm)).toMatchObject({ replies: 700, dropped: 0 });
+    expect(await newDocument(storm)).toMatchObject({ served: 699, dropped: 0 });
+  }, 180_000);
+
+  it("make no extra exchange during a rolling deploy", () => {
+    expect(rollingDeploy(formed(100)).extraExchanges).toBe(0);
+  });
+
+  it("send fewer datagrams than events if all send one at once, and lose none", () => {
+    const { lastMs, peak } = eventsAtOnce(formed(100), 99);
+
+    expect(peak).toBeLessThan(66);
+    expect(lastMs).toBeLessThan(1_000);
+  });
+});
