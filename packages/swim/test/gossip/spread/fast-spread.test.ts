@@ -181,17 +181,20 @@ describe("while many members come or leave", () => {
     { memberCount: 40, changeCount: 10, exchangeCount: 1 },
     { memberCount: 40, changeCount: 1, exchangeCount: 0 },
     { memberCount: 20, changeCount: 10, exchangeCount: 0 },
-  ])("a large cluster catches up afterwards: %j", ({ changeCount, exchangeCount, memberCount }) => {
-    const core = calmCore(memberCount, { ...EAGER, pushPullIntervalMs: 36_000_000 });
-    core.receive(aliveOf("m2", 2, { incarnation: 5 }));
-    core.advance(30_000);
-    const before = core.reportsOf("push-pull-started").length;
+  ])(
+    "a large cluster catches up after a mass join: %j",
+    ({ changeCount, exchangeCount, memberCount }) => {
+      const core = calmCore(memberCount, { ...EAGER, pushPullIntervalMs: 36_000_000 });
+      core.receive(aliveOf("m2", 2, { incarnation: 5 }));
+      core.advance(30_000);
+      const before = core.reportsOf("push-pull-started").length;
 
-    news(core, 2, changeCount);
-    core.advance(5_000);
+      for (let at = 0; at < changeCount; at += 1) core.receive(aliveOf(`new-${at}`, 100 + at));
+      core.advance(5_000);
 
-    expect(core.reportsOf("push-pull-started").length - before).toBe(exchangeCount);
-  });
+      expect(core.reportsOf("push-pull-started").length - before).toBe(exchangeCount);
+    },
+  );
 
   it("a claim about ourselves does not wait, and takes the other news along", () => {
     const core = busyCore();
