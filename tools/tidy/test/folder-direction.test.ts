@@ -48,6 +48,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "wire",
       "core",
       "coalesce",
+      "events/beginning",
       "events",
       "members",
       "joining",

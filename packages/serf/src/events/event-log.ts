@@ -2,22 +2,21 @@
  * The user events that this member remembers: to give them to members that lack them, and to recognise plain copies.
  *
  * An event is kept for `HISTORY_MS`, and after that for as long as a push/pull carries it. If the bytes reach their
- * limit, it goes sooner. A *plain* event has no serial, so it is known by its time, name and payload. Plain events up
- * to a forgotten time are refused, so that none is delivered twice.
+ * limit, it goes sooner. A *plain* event has no serial: a plain member has sent it, or has passed it on in a push/pull.
+ * It is known by its time, name and payload. Plain events up to a forgotten time are refused, so that none comes twice.
  *
  * Deviation: the reference remembers only the last 512 Lamport times, and does not limit their bytes.
  *
  * Source: Serf specification §9.
  */
 import { decodeName, encodeName } from "@x/swim/wire/internal";
+import { HISTORY_MS } from "../core/event-ages.ts";
 import { eventBytes } from "../core/event-bytes.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { UserEventMessage } from "../wire/message.ts";
 import type { Serial } from "../wire/run-codec.ts";
 
-/** How long every event is remembered, if there is room. */
-export const HISTORY_MS = 60_000;
 /** How often old events are forgotten, while there are some. */
 const FORGET_INTERVAL_MS = 5_000;
 /** A full log frees this share at once. */
@@ -34,9 +33,9 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" |
   readonly bytes: number;
   /** When it reached this member, or the one that it was fetched from. */
   receivedMs: number;
-  /** Whether the user gets this copy: not if it is old, or has come as a plain copy before. */
+  /** Whether the user gets this copy: not if it is old, or was delivered as a plain copy before. */
   isShown: boolean;
-  /** What a plain copy has shown, if one has come: that it is from before this member's time, or that it is not. */
+  /** How a copy without a serial has come, if one has: among the `old` events of a join, or as a `new` event. */
   plainCopy: "old" | "new" | undefined;
   /** Whether it was queued for gossip. */
   isForwarded: boolean;
@@ -64,7 +63,7 @@ export class EventLog {
   }
 
   /** The latest event with the same time, name and payload. */
-  twinOf({ key }: LoggedEvent): LoggedEvent | undefined {
+  findEqual({ key }: LoggedEvent): LoggedEvent | undefined {
     return this.#byKey.get(key);
   }
 

@@ -9,8 +9,13 @@
 import { BoundedQueue } from "@x/swim/queue/internal";
 import type { SerfContext } from "../serf-context.ts";
 import type { RunReport } from "../wire/run-codec.ts";
-import type { Arrival } from "./arrival.ts";
-import { whereToBegin, type Word } from "./beginning.ts";
+import type { Arrival } from "./beginning/arrival.ts";
+import {
+  beginningAtEvent,
+  beginningFromReport,
+  beginningWithoutAnswer,
+  type Beginning,
+} from "./beginning/beginning.ts";
 import type { EventChain } from "./event-chain.ts";
 import { messageOf, type LoggedEvent } from "./event-log.ts";
 import { Run } from "./run.ts";
@@ -36,7 +41,7 @@ export class EventOrder {
   readonly #arrival: Arrival;
   /** Events whose turn has come. */
   readonly #ready = new BoundedQueue<LoggedEvent>({});
-  #slice = { endMs: -Infinity, count: 0, isOverdrawn: false };
+  #slice = { endMs: -Infinity, count: 0, isNextPlanned: false };
   #loss: { count: number; mayBeMore: boolean } | undefined;
   #reportedMs = -Infinity;
 
@@ -51,12 +56,15 @@ export class EventOrder {
   add(event: LoggedEvent, nowMs: number): void {
     if (event.serial === undefined) return this.#release(event, nowMs);
     const { clocks, lineage } = this.#context;
-    const { home, number, run: id } = event.serial;
+    const { number, originCluster, run: id } = event.serial;
     const run = this.#runs.find(id) ?? new Run(id, nowMs);
-    if (number >= run.end) this.#runs.list(run, nowMs);
+    if (number >= run.window.end) this.#runs.list(run, nowMs);
     run.add(number, event, clocks.event.time);
-    if (run.state === "asking" && this.#begin(run, { kind: "event", event }, nowMs)) {
-      run.learnOrigin(home ?? lineage.cluster, event.receivedMs);
+    const beginning =
+      run.state === "asking" ? beginningAtEvent(event, this.#arrival, this.#context) : undefined;
+    if (beginning !== undefined) {
+      run.begin(beginning);
+      run.learnOrigin(originCluster ?? lineage.cluster, event.receivedMs);
     }
     this.#advance(run, nowMs);
   }
@@ -64,36 +72,49 @@ export class EventOrder {
   /** Takes what another member knows of a run. */
   learn(report: RunReport, nowMs: number): void {
     const run = this.#runs.find(report.id) ?? new Run(report.id, nowMs);
+    const { dates, window } = run;
     const isListed = this.#runs.isListed(run);
-    // The moment at which gossip has brought an event of an unknown run says nothing about its age.
-    const isNews = !isListed || report.end > run.end || (!run.isTold && report.end === run.end);
-    if (isNews) {
-      run.learnEnd(report, this.#context.clocks.event.time, nowMs);
+    // Of a run that only gossip has brought, this member does not know the true dates.
+    const hasBetterDates = !run.isReportable && report.end === window.end;
+    if (!isListed || report.end > window.end || hasBetterDates) {
+      window.extendTo(report.end);
+      dates.noteLast(nowMs - report.lastAgeMs, report.lastTime, this.#context.clocks.event.time);
       this.#runs.list(run, nowMs);
     }
-    if (!isListed || !run.isTold) run.learnOrigin(report.home, nowMs - report.beganAgeMs);
-    if (run.state === "asking" && !this.#begin(run, { kind: "report", report }, nowMs)) {
-      run.learnOldEnd(report.end);
+    if (!isListed || !run.isReportable) {
+      run.learnOrigin(report.originCluster, nowMs - report.beganAgeMs);
     }
-    this.giveUp(run, Math.min(report.gone, run.end), nowMs);
+    if (run.beginning.state === "asking") {
+      const beginning = beginningFromReport(report, this.#arrival, nowMs);
+      if (beginning !== undefined) this.#begin(run, beginning, nowMs);
+      else run.beginning = { ...run.beginning, probablyOldBelow: report.end };
+    }
+    this.giveUp(run, Math.min(report.goneBelow, window.end), nowMs);
   }
 
-  /** Nobody has said where this member begins in the run. What a plain member has passed on too counts as plain. */
+  /** Stops waiting for an answer about where this member begins in the run, if it still does. */
   stopAsking(run: Run, nowMs: number): void {
-    for (const event of run.waiting()) {
+    if (run.beginning.state !== "asking") return;
+    const waiting = run.waiting();
+    for (const event of waiting) {
+      // Its plain copy was held back in favour of this one, and is delivered after all.
       if (event.plainCopy === "new") this.#release({ ...event, serial: undefined }, nowMs);
     }
-    this.#begin(run, { kind: "silence" }, nowMs);
+    this.#begin(run, beginningWithoutAnswer(run.beginning, waiting, run.window.end), nowMs);
     this.#advance(run, nowMs);
   }
 
   /**
-   * Two members that have both missed a merger take their own meeting for it, and learn the true date later. The
-   * events between the two dates were no past of another cluster. They are lost, and nobody has counted them.
+   * Reports a loss, once, for each run in which this member has skipped an event from after its arrival. That happens
+   * if it learns the true date of a merger too late (the last example in `beginning/README.md`).
    */
-  reviewPast(nowMs: number): void {
+  reportLateBeginnings(nowMs: number): void {
     for (const run of this.#runs.listed(nowMs)) {
-      if (run.disownPast(this.#arrival.sinceMs(run.home))) this.#lose(0, true, nowMs);
+      const { beginning, dates } = run;
+      if (beginning.state === "asking" || beginning.skippedMs === undefined) continue;
+      if (beginning.skippedMs <= this.#arrival.sinceMs(dates.originCluster)) continue;
+      run.beginning = { ...beginning, skippedMs: undefined };
+      this.#lose("uncounted", nowMs);
     }
   }
 
@@ -102,13 +123,14 @@ export class EventOrder {
     this.#advance(run, nowMs);
     for (let count; (count = run.skipGap(number)) > 0; this.#advance(run, nowMs)) {
       if (run.state === "resuming") continue;
-      if (count <= JUMP_COUNT) this.#lose(count, false, nowMs);
+      if (count <= JUMP_COUNT) this.#lose(count, nowMs);
       else {
-        const to = run.next;
+        const to = run.window.next;
         this.#context.report({ kind: "event-numbers-jumped", from: to - count, to });
-        this.#lose(0, true, nowMs);
+        this.#lose("uncounted", nowMs);
       }
-      if (this.#ready.length === 0) this.#record(run, run.next);
+      // The position in the snapshot must not pass events that wait for their slice.
+      if (this.#ready.length === 0) this.#record(run, run.window.next);
     }
   }
 
@@ -116,10 +138,10 @@ export class EventOrder {
   forget({ receivedMs, serial }: LoggedEvent, nowMs: number): void {
     const run = serial && this.#runs.find(serial.run);
     if (serial === undefined || run === undefined) return;
-    if (run.state === "asking") this.stopAsking(run, nowMs);
+    this.stopAsking(run, nowMs);
     this.giveUp(run, serial.number, nowMs);
-    // The sender of an early event may have given it a later date.
-    const isGone = nowMs - receivedMs > SHORTEST_HISTORY_MS && serial.isEarly !== true;
+    // If it was sent before its sender's join, others may have it with a later date.
+    const isGone = nowMs - receivedMs > SHORTEST_HISTORY_MS && serial.isBeforeJoin !== true;
     run.forget(serial.number, { isGone });
   }
 
@@ -129,43 +151,42 @@ export class EventOrder {
     this.#reportLoss(nowMs);
   }
 
-  /** @returns whether the run has a beginning now. */
-  #begin(run: Run, word: Word, nowMs: number): boolean {
-    const { lineage, registry } = this.#context;
-    const member = { arrival: this.#arrival, lineage, isAlone: registry.size <= 1, nowMs };
-    const beginning = whereToBegin(run, word, member);
-    if (beginning === undefined) return false;
+  #begin(run: Run, beginning: Beginning, nowMs: number): void {
     run.begin(beginning);
-    if (word.kind !== "event") this.#record(run, run.next);
-    if (beginning.isVague) this.#lose(0, true, nowMs);
-    return true;
+    this.#record(run, run.window.next);
+    if (beginning.hasUncountedLoss === true) this.#lose("uncounted", nowMs);
   }
 
+  /** Releases the events whose turn has come. */
   #advance(run: Run, nowMs: number): void {
     for (let event; (event = run.takeNext());) {
       if (run.state === "resuming") this.#resumeAt(run, event, nowMs);
       this.#release(event, nowMs);
     }
-    if (run.next < run.end) return void this.incomplete.add(run);
+    const { end, next } = run.window;
+    if (next < end) return void this.incomplete.add(run);
     this.incomplete.delete(run);
     if (run.state !== "resuming") return;
-    // Its last event is later than the snapshot, and has not come.
-    if (run.gone === run.end) this.#lose(0, true, nowMs);
-    run.resume();
-    this.#record(run, run.next);
+    // The run's last event is later than the snapshot, and was given up.
+    if (run.goneBelow === end) this.#lose("uncounted", nowMs);
+    run.follow();
+    this.#record(run, next);
   }
 
-  /** Hides an event from before the restart. If the first later one follows a gap, that may have held later ones too. */
+  /**
+   * Hides an event that was delivered before the restart. The first later one ends the state `resuming`. If events
+   * just before it were given up, some of those may have been later than the snapshot too.
+   */
   #resumeAt(run: Run, event: LoggedEvent, nowMs: number): void {
     const { clocks, options } = this.#context;
     const savedTime = this.#arrival.savedTimeFor() ?? 0n;
     if (event.lamportTime <= savedTime) return void (event.isShown = false);
-    run.resume();
-    const followsGap = run.gone > 1 && run.gone === event.serial?.number;
+    run.follow();
+    const followsGap = run.goneBelow > 1 && run.goneBelow === event.serial?.number;
     // Nobody forgets the events of the last Lamport times.
     const isRemembered = clocks.event.time - savedTime <= options.eventBufferSlots + 1;
     const hasRoomBefore = event.lamportTime > savedTime + 1n;
-    if (followsGap && hasRoomBefore && !isRemembered) this.#lose(0, true, nowMs);
+    if (followsGap && hasRoomBefore && !isRemembered) this.#lose("uncounted", nowMs);
   }
 
   #release(event: LoggedEvent, nowMs: number): void {
@@ -176,13 +197,13 @@ export class EventOrder {
   #deliverSlice(nowMs: number): void {
     const { options, timers } = this.#context;
     if (nowMs >= this.#slice.endMs) {
-      this.#slice = { endMs: nowMs + SLICE_MS, count: 0, isOverdrawn: false };
+      this.#slice = { endMs: nowMs + SLICE_MS, count: 0, isNextPlanned: false };
     }
     const slice = this.#slice;
     while (this.#ready.length > 0) {
       if (slice.count >= SLICE_COUNT && this.#ready.bytes <= options.eventBufferBytesLimit) {
-        if (!slice.isOverdrawn) timers.set(slice.endMs, (dueMs) => this.#deliverSlice(dueMs));
-        slice.isOverdrawn = true;
+        if (!slice.isNextPlanned) timers.set(slice.endMs, (dueMs) => this.#deliverSlice(dueMs));
+        slice.isNextPlanned = true;
         return;
       }
       slice.count += 1;
@@ -199,25 +220,26 @@ export class EventOrder {
     this.#chain.raise({ kind: "user", lamportTime, name, payload, coalesce }, nowMs);
   }
 
-  /** While a run resumes, the saved time is its position. */
-  #record({ home, id, lastTime, state }: Run, next: number): void {
+  /** Writes the position in a run to the snapshot. While the run resumes, the saved time stands for it. */
+  #record({ dates, id, state }: Run, next: number): void {
     if (state === "resuming") return;
+    const { lastTime, originCluster } = dates;
     this.#context.environment.snapshot?.recordRun?.({
       id,
       next,
       lastTime,
-      ...(home !== 0 && { home }),
+      ...(originCluster !== 0 && { home: originCluster }),
     });
   }
 
-  #lose(count: number, mayBeMore: boolean, nowMs: number): void {
+  #lose(count: number | "uncounted", nowMs: number): void {
     if (this.#loss === undefined) {
       const dueMs = Math.max(nowMs, this.#reportedMs + REPORT_INTERVAL_MS);
       this.#context.timers.set(dueMs, (atMs) => this.#reportLoss(atMs));
     }
-    this.#loss ??= { count: 0, mayBeMore };
-    this.#loss.count += count;
-    this.#loss.mayBeMore ||= mayBeMore;
+    this.#loss ??= { count: 0, mayBeMore: false };
+    if (count === "uncounted") this.#loss.mayBeMore = true;
+    else this.#loss.count += count;
   }
 
   #reportLoss(nowMs: number): void {

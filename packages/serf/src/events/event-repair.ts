@@ -14,6 +14,7 @@
 import type { Member as SwimMember } from "@x/swim";
 import { TokenBucket } from "@x/swim/core/internal";
 import { WireError } from "@x/swim/wire";
+import { HISTORY_MS } from "../core/event-ages.ts";
 import { ByteBudget } from "../core/byte-budget.ts";
 import { setBounded } from "../core/bounded-map.ts";
 import { MEETING_MS } from "../core/first-meeting.ts";
@@ -34,8 +35,8 @@ import {
   type RepairMessage,
 } from "../wire/repair-codec.ts";
 import { ID_SPAN, type LineageReport, type SummaryMessage } from "../wire/run-codec.ts";
-import type { Acquaintance, Arrival } from "./arrival.ts";
-import { HISTORY_MS, messageOf } from "./event-log.ts";
+import type { OtherMember, Arrival } from "./beginning/arrival.ts";
+import { messageOf } from "./event-log.ts";
 import type { EventOrder } from "./event-order.ts";
 import { OpenQuestions } from "./open-questions.ts";
 import type { OwnRun } from "./own-run.ts";
@@ -77,6 +78,15 @@ interface Wish {
   readonly isOffer?: boolean;
 }
 
+/** How long a run has been incomplete. */
+interface Wait {
+  /** Its `end` a round ago. Gossip may still bring the later events, so they are not asked for yet. */
+  readonly lastEnd: number;
+  /** Its `end` when the wait began. The wait begins anew when `next` has reached it. */
+  readonly goal: number;
+  readonly rounds: number;
+}
+
 /** Asks other members for the user events that this one lacks, and answers their questions. */
 export class EventRepair {
   readonly #context: SerfContext;
@@ -93,10 +103,9 @@ export class EventRepair {
   readonly #budget = new ByteBudget();
   readonly #writeTokens = new TokenBucket(COMPARISONS_PER_SECOND);
   readonly #readTokens = new TokenBucket(COMPARISONS_PER_SECOND);
-  /** For each incomplete run: its `end` a round ago, and the `end` that it has tried to reach for `rounds`. */
-  #gaps = new Map<Run, { lastEnd: number; goal: number; rounds: number }>();
+  #waits = new Map<Run, Wait>();
   #isWatching = false;
-  /** Added to the time in a stamp, so that those of another life mean nothing. */
+  /** A question has a *stamp*, its time, which the answer repeats. This is added, so that those of another life mean nothing. */
   #stampBase: number | undefined;
 
   constructor(context: SerfContext, { arrival, order, own, reports, runs }: RepairParts) {
@@ -123,12 +132,13 @@ export class EventRepair {
   }
 
   /** Takes the lineage of another member. */
-  meet(other: LineageReport, acquaintance: Acquaintance, nowMs: number): Meeting {
-    if (!this.#context.lineage.covers(other)) this.#own.renewEarly(nowMs);
-    const meeting = this.#arrival.meet(other, acquaintance, nowMs);
-    if (meeting === "adopted")
-      for (const run of this.#runs.listed(nowMs)) run.moveTo(other.cluster);
-    else if (meeting !== "nothing") this.#runs.changedMs = nowMs;
+  meet(other: LineageReport, member: OtherMember, nowMs: number): Meeting {
+    if (!this.#context.lineage.covers(other)) this.#own.noteOtherCluster(nowMs);
+    const meeting = this.#arrival.meet(other, member, nowMs);
+    if (meeting === "adopted") {
+      // The id that this member had until now is known to nobody.
+      for (const { dates } of this.#runs.listed(nowMs)) dates.originCluster = other.cluster;
+    } else if (meeting !== "nothing") this.#runs.changedMs = nowMs;
     return meeting;
   }
 
@@ -171,9 +181,11 @@ export class EventRepair {
     this.#open.noteAnswer(from, stamp);
     const isFresh = stamp === 0 || (this.#stamp(nowMs) - stamp + ID_SPAN) % ID_SPAN <= FRESH_MS;
     for (const report of runs) {
-      // This member may have learned an earlier date since it asked. Then it asks again.
-      const isLate = !isFresh || nowMs - report.pastAgeMs > this.#arrival.sinceMs(report.home);
-      if (isLate && this.#runs.find(report.id)?.isTold !== true) continue;
+      // A beginning is too late if the question has waited somewhere, or if this member has since learned that it
+      // arrived earlier than it said. Then it asks again.
+      const arrivalMs = this.#arrival.sinceMs(report.originCluster);
+      const isLate = !isFresh || nowMs - report.skippedAgeMs > arrivalMs;
+      if (isLate && this.#runs.find(report.id)?.isReportable !== true) continue;
       this.#order.learn(report, nowMs);
       this.#own.confirm(report, nowMs);
     }
@@ -209,12 +221,13 @@ export class EventRepair {
     const { incomplete } = this.#order;
     // A run may have been pushed out of the table.
     for (const run of incomplete) if (this.#runs.find(run.id) !== run) incomplete.delete(run);
-    const gaps = [...incomplete].map((run) => {
-      const gap = this.#gaps.get(run);
-      const { goal, rounds } = gap && run.next < gap.goal ? gap : { goal: run.end, rounds: 0 };
-      return [run, { lastEnd: run.end, goal, rounds: rounds + 1 }] as const;
+    const waits = [...incomplete].map((run) => {
+      const { end, next } = run.window;
+      const wait = this.#waits.get(run);
+      const { goal, rounds } = wait && next < wait.goal ? wait : { goal: end, rounds: 0 };
+      return [run, { lastEnd: end, goal, rounds: rounds + 1 }] as const;
     });
-    this.#gaps = new Map(gaps);
+    this.#waits = new Map(waits);
     this.#context.timers.set(nowMs + ROUND_MS, (dueMs) => {
       this.#isWatching = false;
       this.#fetch(dueMs);
@@ -222,11 +235,12 @@ export class EventRepair {
     });
   }
 
+  /** One round: gives up what is too old, and asks for the other gaps and for beginnings. */
   #fetch(nowMs: number): void {
     const gaps: NumberRange[] = [];
     const unknown: Run[] = [];
     const ofSenders: Run[] = [];
-    for (const [run, { goal, lastEnd, rounds }] of this.#gaps) {
+    for (const [run, { goal, lastEnd, rounds }] of this.#waits) {
       const isLasting = rounds > 2 * SLOW_ROUNDS;
       if (isLasting && rounds % SLOW_ROUNDS !== 0) continue;
       if (run.state === "asking") {
@@ -240,7 +254,9 @@ export class EventRepair {
         ? run.waiting().findLast(({ receivedMs }) => nowMs - receivedMs >= HISTORY_MS)
         : undefined;
       if (old?.serial !== undefined) this.#order.giveUp(run, old.serial.number, nowMs);
-      gaps.push(...run.gaps(lastEnd, RANGE_LIMIT - gaps.length));
+      for (const gap of run.window.gaps(lastEnd, RANGE_LIMIT - gaps.length)) {
+        gaps.push({ run: run.id, ...gap });
+      }
     }
     const wish = { gaps, unknown: [...unknown, ...this.#askSenders(ofSenders, nowMs)] };
     const partner = gaps.length + wish.unknown.length > 0 ? this.choosePartner() : undefined;
@@ -249,13 +265,17 @@ export class EventRepair {
 
   /** Only the sender is known to be one of ours, and it knows best. @returns the runs whose sender was not asked. */
   #askSenders(runs: readonly Run[], nowMs: number): readonly Run[] {
-    if (runs.every(({ sender }) => sender === undefined)) return runs;
+    const hashes = runs.map(({ beginning }) =>
+      beginning.state === "asking" ? beginning.sender : undefined,
+    );
+    if (hashes.every((hash) => hash === undefined)) return runs;
     const names = new Map(
       this.#context.registry.entries().map(({ name }) => [nameHash(name), name]),
     );
     const unasked: Run[] = [];
     for (const [index, run] of runs.entries()) {
-      const name = run.sender === undefined ? undefined : names.get(run.sender);
+      const hash = hashes[index];
+      const name = hash === undefined ? undefined : names.get(hash);
       const sender = name === undefined ? undefined : this.#living(name);
       if (sender === undefined || index - unasked.length === SENDER_LIMIT) unasked.push(run);
       else this.#ask(sender, { unknown: [run] }, nowMs);
@@ -264,7 +284,7 @@ export class EventRepair {
   }
 
   #compare({ cluster, salt, sums }: SummaryMessage, partner: SwimMember, nowMs: number): void {
-    this.#order.reviewPast(nowMs);
+    this.#order.reportLateBeginnings(nowMs);
     let buckets = 0;
     for (const [index, byte] of this.#runs.sums(salt, nowMs).entries()) {
       if (byte !== sums[index]) buckets |= 1 << (index >> 1);
@@ -285,7 +305,7 @@ export class EventRepair {
     const { swim } = this.#context;
     const buckets = (this.#unansweredBuckets |= wish.buckets ?? 0);
     const gaps = (wish.gaps ?? []).filter(
-      ({ end, run }) => (this.#runs.find(run)?.next ?? end) < end,
+      ({ end, run }) => (this.#runs.find(run)?.window.next ?? end) < end,
     );
     const unknown = (wish.unknown ?? []).filter(({ state }) => state === "asking");
     const isWanted = buckets !== 0 || gaps.length + unknown.length + this.#own.unconfirmedCount > 0;
@@ -313,9 +333,11 @@ export class EventRepair {
       kind: "question",
       from,
       lineage: lineage.report("request", nowMs),
-      entryAgeMs: nowMs - this.#arrival.atMs,
+      arrivalAgeMs: nowMs - this.#arrival.atMs,
       buckets: buckets >>> 0,
-      known: this.#runs.listedIn(buckets, nowMs).map(({ end, id }) => ({ run: id, end })),
+      known: this.#runs
+        .listedIn(buckets, nowMs)
+        .map(({ id, window }) => ({ run: id, end: window.end })),
       wanted: [...own, ...gaps].slice(0, RANGE_LIMIT),
       unknown: unknown.slice(0, RANGE_LIMIT).map(({ id }) => id),
       stamp: this.#stamp(nowMs),
@@ -346,7 +368,7 @@ export class EventRepair {
     let triesLeft = 16 * REPAIR_EVENT_LIMIT;
     for (const { end, first, run: id } of wanted) {
       const run = this.#runs.find(id);
-      for (let number = Math.max(first, run?.gone ?? end); number < end; number += 1) {
+      for (let number = Math.max(first, run?.goneBelow ?? end); number < end; number += 1) {
         if (bytes >= ANSWER_BYTES || events.length === REPAIR_EVENT_LIMIT) return events;
         if ((triesLeft -= 1) < 0) return events;
         const event = run?.event(number);

@@ -5,12 +5,11 @@
  * is *retired*, as are the runs of a snapshot, whose age is not known.
  */
 import { setBounded } from "../core/bounded-map.ts";
+import { LISTED_MS } from "../core/event-ages.ts";
 import { mix } from "../core/random-id.ts";
 import { RUN_LIMIT, type RunReport } from "../wire/run-codec.ts";
 import type { Run } from "./run.ts";
 
-/** How long after its last event a run is listed. */
-export const LISTED_MS = 3_600_000;
 /** A summary has a sum of 16 bits for each bucket of runs. */
 export const BUCKET_COUNT = 32;
 /** How many retired runs a push/pull names. */
@@ -47,10 +46,12 @@ export class Runs {
     setBounded(this.#retired, run.id, run, RUN_LIMIT);
   }
 
-  /** The listed runs of which this member can tell. Retires those whose time is over. */
+  /** The listed runs on which this member can report. Retires those whose time is over. */
   listed(nowMs: number): readonly Run[] {
-    for (const run of this.#listed.values()) if (nowMs - run.lastMs > LISTED_MS) this.retire(run);
-    return [...this.#listed.values()].filter(({ isTold }) => isTold);
+    for (const run of this.#listed.values()) {
+      if (nowMs - run.dates.lastMs > LISTED_MS) this.retire(run);
+    }
+    return [...this.#listed.values()].filter(({ isReportable }) => isReportable);
   }
 
   /** @param buckets - one bit for each. */
@@ -59,22 +60,22 @@ export class Runs {
     return this.listed(nowMs).filter(({ id }) => (buckets >>> (id % BUCKET_COUNT)) & 1);
   }
 
-  /** With another salt, different runs that happen to have equal sums get different ones. */
+  /** The summary: one sum over the ids and ends in each bucket. With another salt, different runs that happen to have equal sums get different ones. */
   sums(salt: number, nowMs: number): Uint8Array {
     const view = new DataView(new ArrayBuffer(2 * BUCKET_COUNT));
-    for (const { end, id } of this.listed(nowMs)) {
+    for (const { id, window } of this.listed(nowMs)) {
       const at = 2 * (id % BUCKET_COUNT);
-      view.setUint16(at, view.getUint16(at) ^ mix(mix(mix(salt, id), id / 2 ** 32), end));
+      view.setUint16(at, view.getUint16(at) ^ mix(mix(mix(salt, id), id / 2 ** 32), window.end));
     }
     return new Uint8Array(view.buffer);
   }
 
   /** The latest retired runs. A member that has missed them all may have missed earlier ones too. */
   retiredReports(nowMs: number): readonly RunReport[] {
-    const retired = [...this.#retired.values()].filter(({ isTold }) => isTold);
+    const retired = [...this.#retired.values()].filter(({ isReportable }) => isReportable);
     return retired.slice(-NAMED_COUNT).map((run, index) => ({
       ...run.report(-Infinity, nowMs),
-      isVague: index === 0 && retired.length > NAMED_COUNT,
+      hasUncountedLoss: index === 0 && retired.length > NAMED_COUNT,
     }));
   }
 }

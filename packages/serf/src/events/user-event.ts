@@ -5,7 +5,8 @@
  *     gossip, push/pull ─────┤       │
  *     event-repair ──────────┘       └─► the queue for gossip, or large-events
  *
- * Each event of ours has a *serial*: the run that sent it, and its number there. Read next: `run.ts`.
+ * Each event of ours has a *serial*: its *run*, which is one life of its sender, and its number there. Read next:
+ * `delivery-window.ts`, `event-order.ts`, `event-repair.ts`, and for a run that is not known, `beginning/README.md`.
  *
  * Source: Serf specification §9.
  */
@@ -20,7 +21,7 @@ import { USER_EVENT_BYTES_HARD_LIMIT } from "../serf-options.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 import type { UserEventMessage } from "../wire/message.ts";
 import type { RepairMessage } from "../wire/repair-codec.ts";
-import { Arrival } from "./arrival.ts";
+import { Arrival } from "./beginning/arrival.ts";
 import type { EventChain } from "./event-chain.ts";
 import { EventLog, loggedEvent, type LoggedEvent } from "./event-log.ts";
 import { EventOrder } from "./event-order.ts";
@@ -39,7 +40,10 @@ const UNSENT_SHARE = 1 / 2;
 /** What a serial adds to an event of a stream. Others have up to 15 bytes more. */
 const SERIAL_BYTES = 17;
 
-/** How an event has come. `old`: it is only remembered, so that later copies are not delivered either. */
+/**
+ * How an event has come. `fetched`: by a repair or a push/pull. `old`: in the answer to a join, from before this
+ * member's time. Such a one is only remembered, so that later copies are not delivered either.
+ */
 export interface EventWay {
   readonly way: "gossip" | "fetched" | "old";
   readonly ageMs: number;
@@ -131,7 +135,7 @@ export class UserEvents {
     return queues.forward("event", encoded, queueKey(event));
   }
 
-  /** A message of a comparison. Events that it brings are delivered if new, but not passed on. */
+  /** A message of a repair. Events that it brings are delivered if new, but not passed on. */
   handleRepair(message: RepairMessage, nowMs: number): void {
     if (!this.#context.isNumbering) return;
     for (const { ageMs, message: event } of message.kind === "answer" ? message.events : []) {
@@ -152,7 +156,7 @@ export class UserEvents {
     const serial = context.isNumbering && way !== "old" ? message.serial : undefined;
     const run = serial && this.runs.find(serial.run);
     const known = serial && run?.event(serial.number);
-    if (serial && (known !== undefined || serial.number < (run?.next ?? 1))) return known;
+    if (serial && (known !== undefined || serial.number < (run?.window.next ?? 1))) return known;
     const bytes = nameByteLength(name) + (payload?.length ?? 0);
     if (bytes > USER_EVENT_BYTES_HARD_LIMIT) {
       const problem = `a user event of ${bytes} bytes exceeds the limit of ${USER_EVENT_BYTES_HARD_LIMIT}`;
@@ -162,16 +166,17 @@ export class UserEvents {
     const source = way === "gossip" ? "message" : "private";
     if (!context.witness("event", lamportTime, source) && serial === undefined) return undefined;
     const event = loggedEvent({ ...message, serial }, nowMs - ageMs);
-    const twin = this.log.twinOf(event);
+    // One event may come both with its serial and as a plain copy. The user gets only one of them.
+    const equal = this.log.findEqual(event);
     if (serial === undefined) {
-      if (way !== "old" && lamportTime < this.log.minimumTime) return twin;
-      (twin ?? event).plainCopy ??= way === "old" ? "old" : "new";
-      if (twin !== undefined) return twin;
+      if (way !== "old" && lamportTime < this.log.minimumTime) return equal;
+      (equal ?? event).plainCopy ??= way === "old" ? "old" : "new";
+      if (equal !== undefined) return equal;
       if (lamportTime < this.log.forgottenBelow) return this.#refuse(message, way);
       event.isShown = way !== "old";
-    } else if (twin !== undefined && twin.serial === undefined) {
-      event.plainCopy = twin.plainCopy;
-      event.isShown = !twin.isShown;
+    } else if (equal !== undefined && equal.serial === undefined) {
+      event.plainCopy = equal.plainCopy;
+      event.isShown = !equal.isShown;
     }
     this.log.add(event, nowMs);
     this.order.add(event, nowMs);
@@ -182,9 +187,9 @@ export class UserEvents {
   /** On shutdown: delivers the events whose turn has come. @returns how many own ones nobody has got. They are reported. */
   stop(nowMs: number): number {
     this.order.flush(nowMs);
-    const untoldCount = this.#context.firstMeeting.isAwaited ? this.own.unconfirmedCount : 0;
+    const beforeJoinCount = this.#context.firstMeeting.isAwaited ? this.own.unconfirmedCount : 0;
     const unsentCount =
-      this.large.abandon() + this.pace.abandon() + Math.max(untoldCount, this.#lateCount);
+      this.large.abandon() + this.pace.abandon() + Math.max(beforeJoinCount, this.#lateCount);
     this.#context.reportLostEvents("unsent", unsentCount);
     return unsentCount;
   }

@@ -9,12 +9,12 @@
  *
  * Source: Serf specification §8.4, §8.5.
  */
+import { FETCHED_MS } from "../core/event-ages.ts";
 import { eventBytes } from "../core/event-bytes.ts";
 import { MEETING_MS } from "../core/first-meeting.ts";
 import type { Meeting } from "../core/lineage.ts";
-import { endedBefore } from "../events/beginning.ts";
+import { endedBeforeArrival } from "../events/beginning/beginning.ts";
 import { messageOf, type LoggedEvent } from "../events/event-log.ts";
-import { FETCHED_MS } from "../events/run.ts";
 import type { EventWay, UserEvents } from "../events/user-event.ts";
 import type { OldEvents } from "../joining/joins.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -90,11 +90,11 @@ export class StateEvents {
     }
     if (isFirst) this.#begin(state, circumstances, nowMs);
     const meeting = standing && this.#meet(state, standing, { isFirst, isReturn }, nowMs);
-    const isArrival = !isReturn && (isFirst || meeting === "united");
+    const isArrival = !isReturn && (isFirst || meeting === "merged");
     if (isArrival && clockTime !== undefined) events.arrival.enter(clockTime);
     if (standing === undefined) return this.#queue(messagesOf(state.events), oldEvents, nowMs);
     // Only the answer to a join has the runs.
-    const isEntering = isArrival && (meeting === "adopted" || meeting === "united");
+    const isEntering = isArrival && (meeting === "adopted" || meeting === "merged");
     const runs = isEntering ? standing.runs : undefined;
     const messages = messagesOf(state.events);
     if (runs !== undefined && oldEvents === "replay") {
@@ -120,13 +120,13 @@ export class StateEvents {
     const { firstMeeting, lineage } = this.#context;
     const { arrival, own, runs } = this.#events;
     if (state.standing === undefined && lineage.isNew) {
-      arrival.noteFellows(state);
+      arrival.notePlainSeed(state);
       // Our other members notice this one by its summaries.
       runs.changedMs = nowMs;
     }
     const isOwnCluster =
       oldEvents === undefined || firstMeeting.isAwaited || this.#listsSelf(state);
-    if (isOwnCluster) own.resend(nowMs);
+    if (isOwnCluster) own.redateAll(nowMs);
     // A stranger joins this member, whose events so far are the past of a cluster of its own.
     else if (own.run !== undefined) {
       lineage.isNew = false;
@@ -175,9 +175,9 @@ export class StateEvents {
   #isMissed(report: RunReport, nowMs: number): boolean {
     const { arrival, runs } = this.#events;
     const known = runs.find(report.id);
-    if (known?.isTold === true) return report.end > known.end;
-    const sinceMs = arrival.sinceMs(report.home);
-    return nowMs - report.lastAgeMs > sinceMs + MEETING_MS && !endedBefore(report, arrival);
+    if (known?.isReportable === true) return report.end > known.window.end;
+    const sinceMs = arrival.sinceMs(report.originCluster);
+    return nowMs - report.lastAgeMs > sinceMs + MEETING_MS && !endedBeforeArrival(report, arrival);
   }
 
   /** Old events are remembered, so that their copies are known as old. They are given to nobody else. */

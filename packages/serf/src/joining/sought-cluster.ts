@@ -36,11 +36,11 @@ export class SoughtCluster {
   /** A join begins. */
   noteTargets(targets: readonly JoinTarget[]): void {
     this.#seek();
-    if (!this.#own.isOnItsWay || targets.length === 0) return;
+    if (!this.#own.isJoining || targets.length === 0) return;
     const others = this.#others(targets).map(({ endpoint }) => endpointText(endpoint));
     const known = knownAddresses(this.#context);
     // It is its own seed, or has met one before it knew the address.
-    if (others.length === 0 || others.some((one) => known.has(one))) this.#own.isOnItsWay = false;
+    if (others.length === 0 || others.some((one) => known.has(one))) this.#own.isJoining = false;
     for (const address of others) setBounded(this.#addresses, address, true, ADDRESS_LIMIT);
   }
 
@@ -49,13 +49,12 @@ export class SoughtCluster {
     const failed = new Set(failures.map(({ target }) => target));
     const hasAnswer = this.#others(targets).some((target) => !failed.has(target));
     if (hasAnswer && this.#context.registry.size > 1) this.#own.arrive(nowMs);
-    else if (!this.#willRetry) this.#own.isOnItsWay = false;
+    else if (!this.#willRetry) this.#own.isJoining = false;
   }
 
   /** A member has appeared. */
   noteMember(endpoint: Endpoint, nowMs: number): void {
-    if (this.#own.isOnItsWay && this.#addresses.has(endpointText(endpoint)))
-      this.#own.arrive(nowMs);
+    if (this.#own.isJoining && this.#addresses.has(endpointText(endpoint))) this.#own.arrive(nowMs);
   }
 
   /** A member that has restarted from its snapshot is in its cluster already. */
@@ -63,7 +62,7 @@ export class SoughtCluster {
     const { environment, name, registry } = this.#context;
     const { alive = [], failed = [] } = environment.recovered ?? {};
     if (registry.size > 1 || [...alive, ...failed].some(([other]) => other !== name)) return;
-    this.#own.isOnItsWay = true;
+    this.#own.isJoining = true;
   }
 
   #others(targets: readonly JoinTarget[]): readonly JoinTarget[] {

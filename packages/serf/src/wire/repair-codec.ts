@@ -55,7 +55,7 @@ export interface QuestionMessage {
   readonly from: string;
   readonly lineage: LineageReport;
   /** Since when the sender is a member of its cluster. */
-  readonly entryAgeMs: number;
+  readonly arrivalAgeMs: number;
   /** One bit for each bucket. */
   readonly buckets: number;
   readonly known: readonly { readonly run: number; readonly end: number }[];
@@ -92,7 +92,7 @@ const FORMATS = {
     kind: "question",
     from: ["From", text],
     lineage: ["L", lineage],
-    entryAgeMs: ["E", age],
+    arrivalAgeMs: ["E", age],
     buckets: ["B", unsigned(0xffff_ffff)],
     known: ["K", list(row({ run: id, end: eventNumber }), RUN_LIMIT, "runs")],
     wanted: [

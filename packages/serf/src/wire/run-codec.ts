@@ -20,7 +20,7 @@ import type { LamportTime } from "../serf-event.ts";
 
 /** The most runs in one list, and the most clusters in a lineage. */
 export const RUN_LIMIT = 8_192;
-export const UNION_LIMIT = 64;
+export const CLUSTER_LIMIT = 64;
 /** Ids of runs and clusters are below this, and never 0. */
 export const ID_SPAN: number = 2 ** 48;
 /** The numbers of a run's events begin at 1, and are below this. */
@@ -33,9 +33,9 @@ export interface Serial {
   /** Whom to ask: the `nameHash` of the sender. */
   readonly sender?: number | undefined;
   /** Only in the first event of a run: the cluster in which it began. */
-  readonly home?: number | undefined;
+  readonly originCluster?: number | undefined;
   /** The sender has yet to reach the cluster that it was told to join (`events/own-run.ts`). */
-  readonly isEarly?: boolean | undefined;
+  readonly isBeforeJoin?: boolean | undefined;
 }
 
 /** Which cluster a member belongs to, and since when that is one with others (`core/lineage.ts`). */
@@ -43,26 +43,32 @@ export interface LineageReport {
   readonly cluster: number;
   /** The sender has met none of our members yet, and is going to take the lineage of the answer. */
   readonly isNew: boolean;
-  readonly unions: readonly { readonly cluster: number; readonly ageMs: number }[];
+  /** Each cluster that it is one with, and for how long; `Infinity` for the one in which it began. */
+  readonly clusters: readonly { readonly cluster: number; readonly ageMs: number }[];
 }
 
-/** What a member knows of a run. `Run` describes the fields. */
+/** What a member, the reporter, knows of a run. */
 export interface RunReport {
   readonly id: number;
-  readonly home: number;
+  /** The cluster in which the run began; 0 if that is not known. */
+  readonly originCluster: number;
   /** Where the receiver begins, if it does not know the run. */
   readonly begin: number;
+  /** Where the reporter has begun itself, and its window (`events/delivery-window.ts`). */
   readonly first: number;
   readonly next: number;
   readonly end: number;
-  readonly gone: number;
+  /** Earlier events cannot be fetched any more, so the receiver gives them up. */
+  readonly goneBelow: number;
+  /** The age of the run; `Infinity` if the reporter knows it only from its snapshot. */
   readonly beganAgeMs: number;
+  /** The age of its last event, and the Lamport time of that. */
   readonly lastAgeMs: number;
   readonly lastTime: LamportTime;
   /** A receiver that does not know the run has missed more events than it can count. */
-  readonly isVague: boolean;
+  readonly hasUncountedLoss: boolean;
   /** The age of the event before `begin`, if it is left out for its age. Earlier releases do not tell it. */
-  readonly pastAgeMs: number;
+  readonly skippedAgeMs: number;
 }
 
 /** "My runs have these sums." */
@@ -125,23 +131,29 @@ const wholeSerial = row<Serial>({
   run: id,
   number: unsigned(NUMBER_SPAN - 1),
   sender: extra(unsigned(0xffff_ffff)),
-  home: extra(id),
-  isEarly: extra(flag),
+  originCluster: extra(id),
+  isBeforeJoin: extra(flag),
 });
 
 /** Every event has one, so the list ends with its last field that has a value. Earlier releases read only two. */
 export const serial: Format<Serial | undefined> = extra<Serial>({
-  write(writer, { home, isEarly = false, number, run, sender }) {
-    const length = isEarly ? 5 : home !== undefined ? 4 : sender !== undefined ? 3 : 2;
+  write(writer, { isBeforeJoin = false, number, originCluster, run, sender }) {
+    const length = isBeforeJoin
+      ? 5
+      : originCluster !== undefined
+        ? 4
+        : sender !== undefined
+          ? 3
+          : 2;
     writer.writeArrayHeader(length);
     writer.writeUnsigned(run);
     writer.writeUnsigned(number);
     if (length === 2) return;
-    for (const value of length === 3 ? [sender] : [sender, home]) {
+    for (const value of length === 3 ? [sender] : [sender, originCluster]) {
       if (value === undefined) writer.writeNil();
       else writer.writeUnsigned(value);
     }
-    if (isEarly) flag.write(writer, true);
+    if (isBeforeJoin) flag.write(writer, true);
   },
   read: (reader) => wholeSerial.read(reader),
 });
@@ -149,23 +161,23 @@ export const serial: Format<Serial | undefined> = extra<Serial>({
 export const lineage: Format<LineageReport> = row({
   cluster: id,
   isNew: flag,
-  unions: list(row({ cluster: id, ageMs: age }), UNION_LIMIT, "clusters"),
+  clusters: list(row({ cluster: id, ageMs: age }), CLUSTER_LIMIT, "clusters"),
 });
 
 export const runReports: Format<readonly RunReport[]> = list(
   row<RunReport>({
     id,
-    home: id,
+    originCluster: id,
     begin: eventNumber,
     first: eventNumber,
     next: eventNumber,
     end: eventNumber,
-    gone: eventNumber,
+    goneBelow: eventNumber,
     beganAgeMs: age,
     lastAgeMs: age,
     lastTime: unsigned64,
-    isVague: flag,
-    pastAgeMs: age,
+    hasUncountedLoss: flag,
+    skippedAgeMs: age,
   }),
   RUN_LIMIT,
   "runs",

@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
 import { Lineage } from "../../src/core/lineage.ts";
-import { UNION_LIMIT } from "../../src/wire/run-codec.ts";
+import { CLUSTER_LIMIT } from "../../src/wire/run-codec.ts";
 
 function meet(asker: Lineage, other: Lineage, nowMs: number): void {
   const answer = other.report("answer", nowMs);
@@ -34,9 +34,9 @@ it.each([1, 2])(
 it("a lineage has a limit, and keeps its own cluster", () => {
   const lineage = new Lineage(1, "restored");
 
-  for (let id = 2; id < 3 * UNION_LIMIT; id += 1) meet(lineage, new Lineage(id, "restored"), id);
+  for (let id = 2; id < 3 * CLUSTER_LIMIT; id += 1) meet(lineage, new Lineage(id, "restored"), id);
 
-  expect(lineage.report("answer", 0).unions).toHaveLength(UNION_LIMIT);
+  expect(lineage.report("answer", 0).clusters).toHaveLength(CLUSTER_LIMIT);
   expect(lineage.sinceMs(1)).toBe(-Infinity);
 });
 
@@ -50,7 +50,7 @@ it("a meeting says what it has changed", () => {
     west.meet(east.report("answer", 0), 0, 0),
     away.meet(west.report("answer", 0), 0, 0),
     away.meet(west.report("answer", 0), 0, 0),
-  ]).toEqual(["nothing", "adopted", "united", "renamed", "nothing"]);
+  ]).toEqual(["nothing", "adopted", "merged", "renamed", "nothing"]);
 });
 
 it("two clusters have been one since their members have listed each other", () => {
@@ -62,12 +62,12 @@ it("two clusters have been one since their members have listed each other", () =
 });
 
 it("a run of a cluster that only one side knows is not the other member's own", () => {
-  const unions = [
+  const clusters = [
     { cluster: 2, ageMs: Infinity },
     { cluster: 3, ageMs: 40 },
   ];
 
-  const sinceMs = new Lineage(1, "restored").sinceMsOf({ cluster: 2, isNew: false, unions }, 100);
+  const sinceMs = new Lineage(1, "restored").sinceMsOf({ cluster: 2, isNew: false, clusters }, 100);
 
   expect([1, 3, 4].map(sinceMs)).toEqual([100, 60, -Infinity]);
 });

@@ -1,6 +1,7 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { HISTORY_MS, loggedEvent, messageOf } from "../../src/events/event-log.ts";
+import { HISTORY_MS } from "../../src/core/event-ages.ts";
+import { loggedEvent, messageOf } from "../../src/events/event-log.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import { A, Listener, event as numbered, series } from "../support/numbered-events.ts";
 import { SerfParts } from "../support/serf-parts.ts";
@@ -105,15 +106,22 @@ describe("the log of events", () => {
     it.each([
       [1_000, 1],
       [20_000, 3],
-    ])("tells others to give up only what is old: after %i ms, all before %i", (ageMs, gone) => {
-      const parts = new Listener({ options }).hear(numbered(A, 1)).advance(10);
-      parts.hear(numbered(A, 2)).advance(ageMs);
+    ])(
+      "tells others to give up only what is old: after %i ms, all before %i",
+      (ageMs, goneBelow) => {
+        const parts = new Listener({ options }).hear(numbered(A, 1)).advance(10);
+        parts.hear(numbered(A, 2)).advance(ageMs);
 
-      parts.hear(...series(3, 4));
+        parts.hear(...series(3, 4));
 
-      expect(parts.tell(ageMs + 5)).toMatchObject({ gone, begin: 3, isVague: true });
-      expect(parts.tell(ageMs - 5)?.isVague).toBe(false);
-    });
+        expect(parts.tell(ageMs + 5)).toMatchObject({
+          goneBelow,
+          begin: 3,
+          hasUncountedLoss: true,
+        });
+        expect(parts.tell(ageMs - 5)?.hasUncountedLoss).toBe(false);
+      },
+    );
 
     it("knows how old a forgotten event was, if it has the whole run", () => {
       const parts = new Listener({ options }).learn({ end: 4, beganAgeMs: 9_000 });
@@ -121,7 +129,7 @@ describe("the log of events", () => {
 
       parts.hear(...series(2, 3));
 
-      expect(parts.tell(5_000)).toMatchObject({ begin: 2, isVague: false });
+      expect(parts.tell(5_000)).toMatchObject({ begin: 2, hasUncountedLoss: false });
     });
 
     it("refuses what a state brings with a forgotten time without a report", () => {

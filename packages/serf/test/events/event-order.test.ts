@@ -1,9 +1,9 @@
 import { describe, expect, it } from "vitest";
-import { HISTORY_MS, loggedEvent } from "../../src/events/event-log.ts";
+import { HISTORY_MS, LISTED_MS } from "../../src/core/event-ages.ts";
+import { loggedEvent } from "../../src/events/event-log.ts";
 import { JUMP_COUNT } from "../../src/events/event-order.ts";
 import { ASKING_MS } from "../../src/events/event-repair.ts";
 import { Run } from "../../src/events/run.ts";
-import { LISTED_MS } from "../../src/events/runs.ts";
 import type { UserEventMessage } from "../../src/wire/message.ts";
 import { RUN_LIMIT } from "../../src/wire/run-codec.ts";
 import { A, B, event, Listener, series } from "../support/numbered-events.ts";
@@ -87,7 +87,7 @@ describe("numbered events", () => {
 
   it("are delivered on shutdown if their turn has come, and the losses are reported", () => {
     const parts = member(...series(1, 300), event(A, 302), event(A, 304));
-    parts.learn({ end: 305, gone: 302 });
+    parts.learn({ end: 305, goneBelow: 302 });
 
     parts.userEvents.stop(parts.nowMs);
 
@@ -158,15 +158,15 @@ it.each([
   const { arrival } = parts.userEvents;
   const meet = (cluster: number) =>
     arrival.meet(
-      { cluster, isNew: false, unions: [{ cluster, ageMs: Infinity }] },
+      { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] },
       { name: "bar", sinceMs: parts.nowMs, namesRuns: true },
       parts.nowMs,
     );
   for (const cluster of [5, 6]) meet(cluster);
   arrival.enter(sender.startsWith("before") ? 9n : 1n);
-  const home = sender.endsWith("met") ? 6 : sender.includes("unknown") ? 7 : 5;
+  const originCluster = sender.endsWith("met") ? 6 : sender.includes("unknown") ? 7 : 5;
 
-  parts.receive({ ...event(A, 1), serial: { run: A, number: 1, home } });
+  parts.receive({ ...event(A, 1), serial: { run: A, number: 1, originCluster } });
 
   expect(parts.story().join().replace("user ", "")).toBe(got);
 });
@@ -235,27 +235,33 @@ describe("a run whose first event a member has not heard", () => {
   });
 
   it.each([
-    { begin: 1, isVague: false, losses: "", isPassedOn: false },
-    { begin: 1, isVague: true, losses: "missed 1+", isPassedOn: true },
-    { begin: 2, isVague: true, losses: "missed 1+", isPassedOn: false },
+    { begin: 1, hasUncountedLoss: false, losses: "", isPassedOn: false },
+    { begin: 1, hasUncountedLoss: true, losses: "missed 1+", isPassedOn: true },
+    { begin: 2, hasUncountedLoss: true, losses: "missed 1+", isPassedOn: false },
   ])("may stand for more than anybody can count: %j", ({ isPassedOn, losses, ...told }) => {
     const parts = member().learn({ ...told, end: 2 });
 
-    expect([parts.advance(0).losses, parts.tell(1)?.isVague]).toEqual([losses, isPassedOn]);
+    expect([parts.advance(0).losses, parts.tell(1)?.hasUncountedLoss]).toEqual([
+      losses,
+      isPassedOn,
+    ]);
   });
 
   it("leaves the member unsure where an earlier one than itself begins", () => {
     const parts = member().learn({ begin: 5, end: 5, beganAgeMs: 9_000, lastAgeMs: 2_000 });
 
-    expect([parts.tell(1_000)?.isVague, parts.tell(3_000)?.isVague]).toEqual([false, true]);
+    expect([parts.tell(1_000)?.hasUncountedLoss, parts.tell(3_000)?.hasUncountedLoss]).toEqual([
+      false,
+      true,
+    ]);
   });
 });
 
 describe("what a member says of a run", () => {
-  const told = { home: 5, end: 3, beganAgeMs: 900, lastAgeMs: 200, lastTime: 2n };
-  const later = { home: 6, end: 4, beganAgeMs: 1, lastAgeMs: 7, lastTime: 3n };
+  const told = { originCluster: 5, end: 3, beganAgeMs: 900, lastAgeMs: 200, lastTime: 2n };
+  const later = { originCluster: 6, end: 4, beganAgeMs: 1, lastAgeMs: 7, lastTime: 3n };
 
-  it("has its home and beginning from the first report, and its end from the latest news", () => {
+  it("has its cluster and beginning from the first report, and its end from the latest news", () => {
     const parts = member(event(B, 1, 9n), event(A, 2)).learn({ ...told, end: 2 });
     expect(parts.tell()).toMatchObject({ ...told, lastAgeMs: 0 });
 
@@ -265,7 +271,11 @@ describe("what a member says of a run", () => {
       .hear(event(A, 1));
     expect(parts.tell()).toMatchObject({ ...told, beganAgeMs: 950, lastAgeMs: 50 });
 
-    expect(parts.learn(later).tell()).toMatchObject({ ...later, home: 5, beganAgeMs: 950 });
+    expect(parts.learn(later).tell()).toMatchObject({
+      ...later,
+      originCluster: 5,
+      beganAgeMs: 950,
+    });
   });
 
   it("is all new if it had retired the run, except that the end never goes back", () => {
@@ -291,7 +301,7 @@ describe("events that another member has forgotten", () => {
   it("are given up at once, and later ones are still awaited", () => {
     const parts = member(...[1, 3, 5, 7].map((number) => event(A, number)));
 
-    parts.learn({ end: 8, gone: 5 }).advance(0);
+    parts.learn({ end: 8, goneBelow: 5 }).advance(0);
 
     expect([parts.delivered, parts.losses]).toEqual(["a1,a3,a5", "missed 2"]);
     expect(parts.hear(event(A, 6)).delivered).toBe("a1,a3,a5,a6,a7");
@@ -299,11 +309,11 @@ describe("events that another member has forgotten", () => {
 
   it("are reported together, once a second at most", () => {
     const parts = member(event(A, 1));
-    const lose = (gone: number) => parts.learn({ end: 99, gone }).advance(0);
+    const lose = (goneBelow: number) => parts.learn({ end: 99, goneBelow }).advance(0);
 
     lose(3);
     const timerCount = lose(5).context.timers.size;
-    parts.learn({ id: B, isVague: true });
+    parts.learn({ id: B, hasUncountedLoss: true });
     expect([lose(8).advance(999).losses, timerCount]).toEqual(["missed 1", 2]);
 
     expect(parts.context.timers.size).toBe(timerCount);
@@ -311,16 +321,21 @@ describe("events that another member has forgotten", () => {
   });
 
   it.each([
-    { heard: [3], isVague: [true, false, false] },
-    { heard: [], isVague: [true, true, false] },
-  ])("came before the event after them, or else before the last: %j", ({ heard, isVague }) => {
-    const parts = member(event(A, 1)).advance(20);
-    parts.hear(...heard.map((number) => event(A, number))).advance(20);
+    { heard: [3], hasUncountedLoss: [true, false, false] },
+    { heard: [], hasUncountedLoss: [true, true, false] },
+  ])(
+    "came before the event after them, or else before the last: %j",
+    ({ heard, hasUncountedLoss }) => {
+      const parts = member(event(A, 1)).advance(20);
+      parts.hear(...heard.map((number) => event(A, number))).advance(20);
 
-    parts.learn({ end: 9, gone: 3 }).advance(20);
+      parts.learn({ end: 9, goneBelow: 3 }).advance(20);
 
-    expect([50, 30, 10].map((ageMs) => parts.tell(ageMs)?.isVague)).toEqual(isVague);
-  });
+      expect([50, 30, 10].map((ageMs) => parts.tell(ageMs)?.hasUncountedLoss)).toEqual(
+        hasUncountedLoss,
+      );
+    },
+  );
 });
 
 describe("a faulty member", () => {
@@ -328,7 +343,7 @@ describe("a faulty member", () => {
     { count: JUMP_COUNT, losses: `missed ${JUMP_COUNT}`, jumps: [] },
     { count: 2 ** 32 - 3, losses: "missed 1+", jumps: [{ from: 2, to: 2 ** 32 - 1 }] },
   ])("cannot report billions of lost events: %j", ({ count, jumps, losses }) => {
-    const parts = member(event(A, 1)).learn({ end: 2 + count, gone: 2 + count });
+    const parts = member(event(A, 1)).learn({ end: 2 + count, goneBelow: 2 + count });
 
     expect(parts.advance(0).losses).toBe(losses);
     expect(parts.reported("event-numbers-jumped")).toMatchObject(jumps);
@@ -341,7 +356,7 @@ describe("the position in the snapshot", () => {
       .learn({ begin: 3, end: 3 })
       .hear(event(A, 3, 8n));
 
-    parts.learn({ end: 6, gone: 6, lastTime: 8n }).hear({ ...event(A, 9), serial: undefined });
+    parts.learn({ end: 6, goneBelow: 6, lastTime: 8n }).hear({ ...event(A, 9), serial: undefined });
 
     expect(parts.positions).toEqual([
       { id: A, next: 3, lastTime: 0n, home: 77 },
@@ -357,7 +372,7 @@ describe("the position in the snapshot", () => {
   });
 
   it("is never ahead of an event that waits for its slice", () => {
-    const parts = member(...series(1, 300)).learn({ end: 400, gone: 400 });
+    const parts = member(...series(1, 300)).learn({ end: 400, goneBelow: 400 });
 
     expect(parts.positions.at(-1)?.next).toBe(parts.events.length + 1);
   });
@@ -381,21 +396,23 @@ describe("the rare turns of a run", () => {
     expect(new Listener(small).hear(...series(2, 5)).advance(0).losses).toBe("missed 1+");
   });
 
-  it("nobody is told to give up an early event", () => {
-    const early = { ...event(A, 1), serial: { run: A, number: 1, isEarly: true } };
+  it("nobody is told to give up an event from before its sender's join", () => {
+    const early = { ...event(A, 1), serial: { run: A, number: 1, isBeforeJoin: true } };
 
     expect(
       new Listener(small)
         .hear(early)
         .advance(20_000)
         .hear(...series(2, 3))
-        .tell()?.gone,
+        .tell()?.goneBelow,
     ).toBe(1);
   });
 
   it("a first event is saved once, and a cluster that is not known is left out", () => {
     expect(member(event(A, 1)).positions).toHaveLength(1);
-    expect(member().learn({ home: 0 }).positions).toEqual([{ id: A, next: 1, lastTime: 0n }]);
+    expect(member().learn({ originCluster: 0 }).positions).toEqual([
+      { id: A, next: 1, lastTime: 0n },
+    ]);
   });
 });
 
@@ -417,7 +434,7 @@ describe("a run that nobody can date", () => {
 
       const run = parts.learn({ end: 3, ...told }).userEvents.runs.find(A);
 
-      expect(run?.isTold === true ? run.next : undefined).toBe(next);
+      expect(run?.isReportable === true ? run.window.next : undefined).toBe(next);
     },
   );
 
@@ -432,5 +449,7 @@ describe("a run that nobody can date", () => {
 });
 
 it("the past of a whole run is as old as its last event, also if that has not come", () => {
-  expect(member().learn({ end: 5, beganAgeMs: 900, lastAgeMs: 200 }).tell()?.pastAgeMs).toBe(200);
+  expect(member().learn({ end: 5, beganAgeMs: 900, lastAgeMs: 200 }).tell()?.skippedAgeMs).toBe(
+    200,
+  );
 });

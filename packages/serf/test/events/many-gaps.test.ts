@@ -1,5 +1,5 @@
 import { expect, it } from "vitest";
-import { HISTORY_MS } from "../../src/events/event-log.ts";
+import { HISTORY_MS } from "../../src/core/event-ages.ts";
 import { RUN_LIMIT } from "../../src/wire/run-codec.ts";
 import { A, event, Listener } from "../support/numbered-events.ts";
 
@@ -15,7 +15,7 @@ it.each(["rising", "falling"])(
     }
 
     for (let index = 1; index <= RUN_LIMIT; index += 1)
-      parts.learn({ end: 60_002, gone: 2 * index });
+      parts.learn({ end: 60_002, goneBelow: 2 * index });
     parts.advance(2 * HISTORY_MS);
 
     const lost = parts.reports.map((one) => (one.kind === "events-lost" ? one.count : 0));

@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
+import { LISTED_MS } from "../../src/core/event-ages.ts";
 import { SILENCE_MS } from "../../src/events/own-run.ts";
-import { LISTED_MS } from "../../src/events/runs.ts";
 import type { Serial } from "../../src/wire/run-codec.ts";
 import { A, B, event, Listener } from "../support/numbered-events.ts";
 
@@ -34,10 +34,10 @@ describe("the run of a sender", () => {
 
   it("counts as sent at the first meeting, however long ago it began", () => {
     const sender = new Sender();
-    sender.userEvents.own.resend(sender.nowMs);
+    sender.userEvents.own.redateAll(sender.nowMs);
     sender.send();
 
-    sender.advance(30_000).userEvents.own.resend(sender.nowMs);
+    sender.advance(30_000).userEvents.own.redateAll(sender.nowMs);
 
     const [run] = sender.userEvents.runs.listed(sender.nowMs);
     expect(run?.report(sender.nowMs, sender.nowMs)).toMatchObject({ begin: 1, lastAgeMs: 0 });
@@ -125,7 +125,7 @@ describe("a serial", () => {
     const serials = [0, 99, 1].map((ms) => sender.advance(ms).send());
 
     expect(serials.map((one) => Object.keys(one ?? {}).join())).toEqual([
-      "run,number,sender,home",
+      "run,number,sender,originCluster",
       "run,number",
       "run,number,sender",
     ]);
@@ -139,41 +139,43 @@ describe("a serial", () => {
     );
 
     expect(numbers).toEqual([1, 2, 1]);
-    expect(sender.userEvents.own.run?.report(0, sender.nowMs).isVague).toBe(false);
+    expect(sender.userEvents.own.run?.report(0, sender.nowMs).hasUncountedLoss).toBe(false);
   });
 });
 
 describe("a sender on its way to its cluster", () => {
   /** It has sent two events a minute ago, and one 10 s ago. */
-  function early(isOnItsWay = true): Sender {
+  function early(isJoining = true): Sender {
     const sender = new Sender();
-    sender.userEvents.own.isOnItsWay = isOnItsWay;
+    sender.userEvents.own.isJoining = isJoining;
     for (const ms of [0, 0, 50_000]) sender.advance(ms).send();
     return sender.advance(10_000);
   }
 
   const events = ({ nowMs, userEvents }: Sender): string =>
-    userEvents.log.events.map((one) => `${nowMs - one.receivedMs} ${one.serial?.isEarly}`).join();
+    userEvents.log.events
+      .map((one) => `${nowMs - one.receivedMs} ${one.serial?.isBeforeJoin}`)
+      .join();
 
   it("is early for ten minutes after it has got company", () => {
     const { context, nowMs, userEvents } = early();
     context.firstMeeting.note(nowMs);
 
-    expect([599_999, 600_000].map((ms) => userEvents.own.isEarly(nowMs + ms))).toEqual([
+    expect([599_999, 600_000].map((ms) => userEvents.own.isBeforeJoin(nowMs + ms))).toEqual([
       true,
       false,
     ]);
   });
 
   it.each([
-    ["renewEarly", true, "60000 true,60000 true,0 true"],
+    ["noteOtherCluster", true, "60000 true,60000 true,0 true"],
     ["arrive", true, "60000 true,60000 true,0 false"],
-    ["renewEarly", false, "60000 undefined,60000 undefined,10000 undefined"],
+    ["noteOtherCluster", false, "60000 undefined,60000 undefined,10000 undefined"],
     ["arrive", false, "60000 undefined,60000 undefined,10000 undefined"],
   ] as const)(
     "dates the early events of the last minute anew: %s, %s",
-    (call, isEarly, expected) => {
-      const sender = early(isEarly);
+    (call, isBeforeJoin, expected) => {
+      const sender = early(isBeforeJoin);
       const { own } = sender.userEvents;
 
       own[call](sender.nowMs);
@@ -190,14 +192,14 @@ describe("a sender on its way to its cluster", () => {
 
     userEvents.own.arrive(nowMs);
 
-    expect(userEvents.own.run?.lastMs).toBe(nowMs - 60_000);
+    expect(userEvents.own.run?.dates.lastMs).toBe(nowMs - 60_000);
   });
 
   it("gives a newcomer the events of that minute, but none while it awaits its first meeting", () => {
     const { context, nowMs, userEvents } = early()
       .advance(1)
       .hear(event(A, 1))
-      .hear({ ...event(B, 1), serial: { run: B, number: 1, isEarly: true } });
+      .hear({ ...event(B, 1), serial: { run: B, number: 1, isBeforeJoin: true } });
     const begins = (): number[] => userEvents.reports.forNewcomer(nowMs).map(({ begin }) => begin);
     expect(begins()).toEqual([3, 2]);
 

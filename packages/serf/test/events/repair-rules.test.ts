@@ -1,8 +1,8 @@
 /** What one member asks and answers. `event-repair.test.ts` has two that talk to each other. */
 import { describe, expect, it } from "vitest";
+import { HISTORY_MS } from "../../src/core/event-ages.ts";
 import { MEETING_MS } from "../../src/core/first-meeting.ts";
 import { nameHash } from "../../src/core/random-id.ts";
-import { HISTORY_MS } from "../../src/events/event-log.ts";
 import { ROUND_MS } from "../../src/events/event-repair.ts";
 import { Run } from "../../src/events/run.ts";
 import {
@@ -19,7 +19,7 @@ import { A, B, event, Listener } from "../support/numbered-events.ts";
 import { swimMember } from "../support/scripted-swim.ts";
 import { SerfParts, type SerfPartsSetup } from "../support/serf-parts.ts";
 
-const NOTHING = { entryAgeMs: 0, buckets: 0, known: [], wanted: [], unknown: [], stamp: 0 };
+const NOTHING = { arrivalAgeMs: 0, buckets: 0, known: [], wanted: [], unknown: [], stamp: 0 };
 const STRANGER = { name: "bar", sinceMs: Infinity, namesRuns: true };
 
 /** A member that has joined a minute ago, and to which `bar` has spoken. */
@@ -75,7 +75,7 @@ describe("a member with a gap", () => {
 
     expect(member.advance(1).said()).toMatchObject([{ buckets: 0, wanted: [range(2, 4)] }]);
     expect(member.advance(ROUND_MS).said()).toMatchObject([
-      { entryAgeMs: 60_000 + 2 * ROUND_MS, wanted: [range(2, 4), range(6, 7), range(8, 9)] },
+      { arrivalAgeMs: 60_000 + 2 * ROUND_MS, wanted: [range(2, 4), range(6, 7), range(8, 9)] },
     ]);
   });
 
@@ -222,7 +222,7 @@ describe("a summary", () => {
     const hasNews = () => member.repair.summaryForAck(member.nowMs) !== undefined;
     expect(hasNews()).toBe(false);
 
-    member.repair.meet({ cluster: 1, isNew: false, unions: [] }, STRANGER, member.nowMs);
+    member.repair.meet({ cluster: 1, isNew: false, clusters: [] }, STRANGER, member.nowMs);
 
     expect([HISTORY_MS, 1].map((ms) => member.advance(ms) && hasNews())).toEqual([true, false]);
   });
@@ -234,12 +234,12 @@ it("a new member takes its runs into the cluster that it meets, and records that
   const snapshot = { record() {}, recordClock() {}, recordCoordinate() {}, recordLeave() {} };
   const member = new Listener({ environment: { snapshot: { ...snapshot, recordCluster } } });
   const meet = (cluster: number) =>
-    member.userEvents.repair.meet({ cluster, isNew: false, unions: [] }, STRANGER, member.nowMs);
+    member.userEvents.repair.meet({ cluster, isNew: false, clusters: [] }, STRANGER, member.nowMs);
 
   member.hear(event(A, 1));
   for (const cluster of [9, 8]) meet(cluster);
 
-  expect([member.tell()?.home, clusters]).toEqual([9, [9, 8]]);
+  expect([member.tell()?.originCluster, clusters]).toEqual([9, [9, 8]]);
 });
 
 it("a new member says so in its questions, so that nobody takes it for a cluster", () => {
@@ -249,7 +249,7 @@ it("a new member says so in its questions, so that nobody takes it for a cluster
 
   const [, question] = swim.sent.map(({ payload }) => decodeRepairMessage(payload));
   expect(question).toMatchObject({ lineage: { isNew: true } });
-  expect(userEvents.repair.meet({ cluster: 9, isNew: false, unions: [] }, STRANGER, 0)).toBe(
+  expect(userEvents.repair.meet({ cluster: 9, isNew: false, clusters: [] }, STRANGER, 0)).toBe(
     "adopted",
   );
 });
@@ -314,7 +314,7 @@ describe("an answer", () => {
 
   it("is not given before the first meeting", () => {
     const early = new Listener();
-    const lineage = { cluster: 9, isNew: false, unions: [] };
+    const lineage = { cluster: 9, isNew: false, clusters: [] };
 
     early.userEvents.handleRepair({ kind: "question", from: "bar", lineage, ...NOTHING }, 0);
     expect(early.swim.sent).toEqual([]);
@@ -351,20 +351,20 @@ describe("an answer", () => {
   });
 
   it.each([
-    { entryAgeMs: 15_000, unionAgeMs: Infinity, begin: 3 },
-    { entryAgeMs: 20_001 - MEETING_MS, unionAgeMs: Infinity, begin: 2 },
-    { entryAgeMs: 90_000, unionAgeMs: 15_000, begin: 3 },
-    { entryAgeMs: 25_000, unionAgeMs: undefined, isNew: true, begin: 2 },
-    { entryAgeMs: 25_000, unionAgeMs: undefined, begin: 2 },
+    { arrivalAgeMs: 15_000, unionAgeMs: Infinity, begin: 3 },
+    { arrivalAgeMs: 20_001 - MEETING_MS, unionAgeMs: Infinity, begin: 2 },
+    { arrivalAgeMs: 90_000, unionAgeMs: 15_000, begin: 3 },
+    { arrivalAgeMs: 25_000, unionAgeMs: undefined, isNew: true, begin: 2 },
+    { arrivalAgeMs: 25_000, unionAgeMs: undefined, begin: 2 },
   ])("lets the asker begin where it, or its cluster, has come: %j", (row) => {
-    const { begin, entryAgeMs, isNew = false, unionAgeMs } = row;
+    const { begin, arrivalAgeMs, isNew = false, unionAgeMs } = row;
     const member = new Member().hear(event(A, 1)).advance(10_000).hear(event(A, 2)).advance(10_000);
     member.hear(event(A, 3)).advance(10_000);
     const ours =
       unionAgeMs === undefined ? [] : [{ cluster: member.lineage.cluster, ageMs: unionAgeMs }];
-    const lineage = { cluster: 9, isNew, unions: [{ cluster: 9, ageMs: Infinity }, ...ours] };
+    const lineage = { cluster: 9, isNew, clusters: [{ cluster: 9, ageMs: Infinity }, ...ours] };
 
-    const runs = member.ask({ buckets: ALL, entryAgeMs, lineage })?.runs;
+    const runs = member.ask({ buckets: ALL, arrivalAgeMs, lineage })?.runs;
 
     expect(runs?.map((run) => run.begin)).toEqual([begin]);
   });
@@ -382,16 +382,16 @@ describe("an answer", () => {
   it("leaves it to the sender to skip an early event, which may yet count as sent later", () => {
     const member = new Member().hear({
       ...event(A, 1),
-      serial: { run: A, number: 1, isEarly: true },
+      serial: { run: A, number: 1, isBeforeJoin: true },
     });
-    const count = (entryAgeMs: number) => member.ask({ buckets: ALL, entryAgeMs })?.runs.length;
+    const count = (arrivalAgeMs: number) => member.ask({ buckets: ALL, arrivalAgeMs })?.runs.length;
 
     expect([member.advance(30_000) && count(0), count(40_000)]).toEqual([0, 1]);
     expect([member.advance(9 * HISTORY_MS) && count(0), count(9 * HISTORY_MS)]).toEqual([1, 0]);
   });
 
   it("takes a run of a forgotten cluster for one of the asker's", () => {
-    const member = new Member().learn({ home: 77, end: 2 });
+    const member = new Member().learn({ originCluster: 77, end: 2 });
 
     expect(member.ask({ buckets: ALL })?.runs).toMatchObject([{ id: A }]);
   });
@@ -399,10 +399,10 @@ describe("an answer", () => {
   it.each([
     { told: { begin: 5, lastAgeMs: HISTORY_MS - 1 }, count: 0 },
     { told: { begin: 5, lastAgeMs: HISTORY_MS }, count: 1 },
-    { told: { begin: 5 }, entryAgeMs: 0, count: 1 },
-    { told: { begin: 1, gone: 3, beganAgeMs: 0, isVague: true }, count: 1 },
+    { told: { begin: 5 }, arrivalAgeMs: 0, count: 1 },
+    { told: { begin: 1, goneBelow: 3, beganAgeMs: 0, hasUncountedLoss: true }, count: 1 },
   ])("leaves an unsure beginning to members that may remember it: %j", (row) => {
-    const { count, entryAgeMs = 2 * HISTORY_MS, told } = row;
+    const { count, arrivalAgeMs = 2 * HISTORY_MS, told } = row;
     const member = new Member().learn({
       end: 5,
       beganAgeMs: 9 * HISTORY_MS,
@@ -410,7 +410,7 @@ describe("an answer", () => {
       ...told,
     });
 
-    expect(member.ask({ buckets: ALL, entryAgeMs })?.runs).toHaveLength(count);
+    expect(member.ask({ buckets: ALL, arrivalAgeMs })?.runs).toHaveLength(count);
   });
 
   it("has no more runs than a message may have, the wanted ones first", () => {
@@ -440,7 +440,7 @@ describe("an answer", () => {
   });
 
   it("looks at a limited number of numbers, of which the forgotten ones are none", () => {
-    const member = new Member().learn({ end: 100_000, gone: 100_000 }).fetched(0, 100_000);
+    const member = new Member().learn({ end: 100_000, goneBelow: 100_000 }).fetched(0, 100_000);
     const count = (...wanted: QuestionMessage["wanted"]) => member.ask({ wanted })?.events.length;
     const last = range(1, 100_001);
 
@@ -462,18 +462,20 @@ describe("an answer", () => {
 
 describe("a beginning that leaves out an event for its age", () => {
   /** Of a cluster that the member has met 10 s ago. */
-  function told(pastAgeMs: number): Member {
+  function told(skippedAgeMs: number): Member {
     const member = new Member();
     meetAt(member, 10_000);
-    const numbers = { begin: 3, first: 1, next: 3, end: 3, gone: 1 };
-    const times = { beganAgeMs: 50_000, lastAgeMs: pastAgeMs, lastTime: 0n, pastAgeMs };
-    return member.answered([{ id: A, home: 5, isVague: false, ...numbers, ...times }]);
+    const numbers = { begin: 3, first: 1, next: 3, end: 3, goneBelow: 1 };
+    const times = { beganAgeMs: 50_000, lastAgeMs: skippedAgeMs, lastTime: 0n, skippedAgeMs };
+    return member.answered([
+      { id: A, originCluster: 5, hasUncountedLoss: false, ...numbers, ...times },
+    ]);
   }
 
   function meetAt(member: Member, ageMs: number): Member {
     const own = { cluster: member.lineage.cluster, ageMs };
-    const unions = [{ cluster: 5, ageMs: Infinity }, own];
-    member.repair.meet({ cluster: 5, isNew: false, unions }, STRANGER, member.nowMs);
+    const clusters = [{ cluster: 5, ageMs: Infinity }, own];
+    member.repair.meet({ cluster: 5, isNew: false, clusters }, STRANGER, member.nowMs);
     return member.handle({ ...member.repair.summary(member.nowMs), from: "bar" }).advance(0);
   }
 
@@ -549,7 +551,7 @@ it("a member knows whether a partner has failed, and not only left", () => {
 
 it("a member that takes its cluster from an answer is not settled, since that names only some runs", () => {
   const { nowMs, userEvents } = new Listener();
-  const lineage = { cluster: 9, isNew: false, unions: [{ cluster: 9, ageMs: Infinity }] };
+  const lineage = { cluster: 9, isNew: false, clusters: [{ cluster: 9, ageMs: Infinity }] };
 
   userEvents.handleRepair(
     { kind: "answer", from: "bar", lineage, stamp: 0, runs: [], events: [] },
@@ -562,11 +564,11 @@ it("a member that takes its cluster from an answer is not settled, since that na
 it("early events count as sent again when their sender meets a further cluster", () => {
   const member = new Member();
   const { own } = member.userEvents;
-  own.isOnItsWay = true;
+  own.isJoining = true;
   member.userEvents.send("early", undefined, false, member.nowMs);
 
   const agesMs = [member.lineage.cluster, 9].map((cluster) => {
-    const lineage = { cluster, isNew: false, unions: [{ cluster, ageMs: Infinity }] };
+    const lineage = { cluster, isNew: false, clusters: [{ cluster, ageMs: Infinity }] };
     member.repair.meet(lineage, STRANGER, member.advance(10).nowMs);
     return own.run?.report(0, member.nowMs).lastAgeMs;
   });

@@ -1,15 +1,16 @@
 import { MsgpackReader, MsgpackWriter } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
+import { FETCHED_MS, LISTED_MS } from "../../src/core/event-ages.ts";
 import { loggedEvent } from "../../src/events/event-log.ts";
-import { FETCHED_MS, Run } from "../../src/events/run.ts";
-import { BUCKET_COUNT, LISTED_MS, Runs } from "../../src/events/runs.ts";
+import { Run } from "../../src/events/run.ts";
+import { BUCKET_COUNT, Runs } from "../../src/events/runs.ts";
 import { RUN_LIMIT, runReports } from "../../src/wire/run-codec.ts";
 import { A, event } from "../support/numbered-events.ts";
 
 /** A run that began at 100 ms. Event n came at n times 100 ms, and was delivered if its turn had come. */
-function runWith(numbers: readonly number[], id = A, isVague = false): Run {
+function runWith(numbers: readonly number[], id = A, hasUncountedLoss = false): Run {
   const run = new Run(id, 100);
-  run.begin({ state: "following", number: 1, isVague });
+  run.begin({ state: "following", number: 1, hasUncountedLoss });
   for (const number of numbers) {
     run.add(number, loggedEvent(event(A, number), 100 * number), 99n);
     while (run.takeNext() !== undefined);
@@ -24,26 +25,20 @@ function listing(...all: readonly Run[]): Runs {
 }
 
 describe("a run", () => {
-  it("knows which events wait, and which are missing", () => {
+  it("knows which events wait", () => {
     const run = runWith([10, 1, 4, 9]);
 
     expect(run.waiting().map(({ receivedMs }) => receivedMs)).toEqual([400, 900, 1_000]);
-    expect(run.gaps(12, 9).map(({ end, first }) => `${first}-${end}`)).toEqual([
-      "2-4",
-      "5-9",
-      "11-12",
-    ]);
-    expect([run.gaps(12, 1).length, run.gaps(7, 9).at(-1)?.end]).toEqual([1, 7]);
   });
 
   // Events 1 and 2 are forgotten, 3 and 4 delivered, 5 is missing, and 6 waits.
   it.each([
-    { sinceMs: 100, begin: 1, isVague: false },
-    { sinceMs: 199, begin: 3, isVague: true },
-    { sinceMs: 200, begin: 3, isVague: false },
-    { sinceMs: 300, begin: 4, isVague: false },
-    { sinceMs: 600, begin: 5, isVague: false },
-    { sinceMs: 601, begin: 7, isVague: false },
+    { sinceMs: 100, begin: 1, hasUncountedLoss: false },
+    { sinceMs: 199, begin: 3, hasUncountedLoss: true },
+    { sinceMs: 200, begin: 3, hasUncountedLoss: false },
+    { sinceMs: 300, begin: 4, hasUncountedLoss: false },
+    { sinceMs: 600, begin: 5, hasUncountedLoss: false },
+    { sinceMs: 601, begin: 7, hasUncountedLoss: false },
   ])("tells a newcomer where it begins, and whether that is sure: %j", ({ sinceMs, ...told }) => {
     const run = runWith([1, 2, 3, 4, 6]);
     for (const number of [1, 2]) run.forget(number, { isGone: false });
@@ -52,7 +47,7 @@ describe("a run", () => {
   });
 
   it("has nothing to fetch 50 minutes after its last event", () => {
-    const gone = (ageMs: number): number => runWith([1]).report(0, 100 + ageMs).gone;
+    const gone = (ageMs: number): number => runWith([1]).report(0, 100 + ageMs).goneBelow;
 
     expect([gone(FETCHED_MS), gone(FETCHED_MS + 1)]).toEqual([1, 2]);
   });
@@ -60,7 +55,10 @@ describe("a run", () => {
   it("stands for other runs only to those who get all of it", () => {
     const run = runWith([], A, true);
 
-    expect([100, 101].map((sinceMs) => run.report(sinceMs, 200).isVague)).toEqual([true, false]);
+    expect([100, 101].map((sinceMs) => run.report(sinceMs, 200).hasUncountedLoss)).toEqual([
+      true,
+      false,
+    ]);
   });
 });
 
@@ -75,13 +73,13 @@ describe("the runs of a member", () => {
     expect(runs.listed(endMs).map(({ id }) => id)).toEqual([A]);
 
     expect(runs.listed(endMs + 1)).toEqual([]);
-    expect(runs.retiredReports(endMs + 1)).toMatchObject([{ id: A, begin: 1, gone: 2 }]);
+    expect(runs.retiredReports(endMs + 1)).toMatchObject([{ id: A, begin: 1, goneBelow: 2 }]);
   });
 
   it("are retired early at the limit, the first one first, whose events can still be fetched", () => {
     const all = Array.from({ length: RUN_LIMIT + 1 }, (_, id) => runWith([1], id + 1));
 
-    expect(listing(...all).retiredReports(100)).toMatchObject([{ id: 1, gone: 1 }]);
+    expect(listing(...all).retiredReports(100)).toMatchObject([{ id: 1, goneBelow: 1 }]);
   });
 
   it.each([
@@ -94,7 +92,9 @@ describe("the runs of a member", () => {
     const reports = runs.retiredReports(100);
 
     expect([reports.length, reports[0]?.id]).toEqual([16, first]);
-    expect(reports.filter(({ isVague }) => isVague).map(({ id }) => id)).toEqual(vague);
+    expect(reports.filter(({ hasUncountedLoss }) => hasUncountedLoss).map(({ id }) => id)).toEqual(
+      vague,
+    );
   });
 
   it("have a sum for each bucket of ids", () => {
@@ -127,23 +127,23 @@ it("a report of an earlier release, which ends before the age of the past, tells
 
   const reports = runReports.read(new MsgpackReader(writer.finish()));
 
-  expect(reports).toMatchObject([{ begin: 5, pastAgeMs: Infinity }]);
+  expect(reports).toMatchObject([{ begin: 5, skippedAgeMs: Infinity }]);
 });
 
 describe("the past of a run", () => {
   it.each([
-    { sinceMs: 100, pastAgeMs: Infinity },
-    { sinceMs: 199, pastAgeMs: Infinity },
-    { sinceMs: 200, pastAgeMs: 800 },
-    { sinceMs: 300, pastAgeMs: 700 },
-    { sinceMs: 601, pastAgeMs: 400 },
+    { sinceMs: 100, skippedAgeMs: Infinity },
+    { sinceMs: 199, skippedAgeMs: Infinity },
+    { sinceMs: 200, skippedAgeMs: 800 },
+    { sinceMs: 300, skippedAgeMs: 700 },
+    { sinceMs: 601, skippedAgeMs: 400 },
   ])(
     "is as old as the event before the beginning, if that is sure: %j",
-    ({ pastAgeMs, sinceMs }) => {
+    ({ skippedAgeMs, sinceMs }) => {
       const run = runWith([1, 2, 3, 4, 6]);
       for (const number of [1, 2]) run.forget(number, { isGone: false });
 
-      expect(run.report(sinceMs, 1_000).pastAgeMs).toBe(pastAgeMs);
+      expect(run.report(sinceMs, 1_000).skippedAgeMs).toBe(skippedAgeMs);
     },
   );
 
@@ -154,37 +154,42 @@ describe("the past of a run", () => {
     run.skipGap(4);
     run.takeNext();
 
-    expect(run.report(150, 1_000).isVague).toBe(false);
+    expect(run.report(150, 1_000).hasUncountedLoss).toBe(false);
   });
 
   it.each([true, false])(
-    "has the date of a forgotten event only if that was early: %s",
-    (isEarly) => {
+    "is left to others for a minute, if a forgotten event was sent before its sender's join: %s",
+    (isBeforeJoin) => {
       const run = runWith([]);
-      run.add(1, loggedEvent({ ...event(A, 1), serial: { run: A, number: 1, isEarly } }, 70), 99n);
+      run.add(
+        1,
+        loggedEvent({ ...event(A, 1), serial: { run: A, number: 1, isBeforeJoin } }, 70),
+        99n,
+      );
 
       run.forget(1, { isGone: false });
 
-      expect([1, 2].map((one) => run.earlyMsBefore(one))).toEqual([
-        -Infinity,
-        isEarly ? 70 : -Infinity,
-      ]);
+      const isLeftToOthers = (begin: number, nowMs: number): boolean =>
+        run.dates.mayOthersKnowBetter({ begin, isUnsure: false, skippedMs: 70 }, Infinity, nowMs);
+      expect([isLeftToOthers(1, 100), isLeftToOthers(2, 60_070)]).toEqual([false, false]);
+      expect(isLeftToOthers(2, 60_069)).toBe(isBeforeJoin);
     },
   );
 
   it.each([
-    { told: { pastMs: 30 }, unknownMs: 30 },
-    { told: {}, unknownMs: 200 },
-  ])("is dropped at the beginning, however late it has come: %j", ({ told, unknownMs }) => {
+    { told: { skippedMs: 30 }, skippedAgeMs: 970 },
+    { told: {}, skippedAgeMs: 800 },
+  ])("is dropped at the beginning, however late it has come: %j", ({ told, skippedAgeMs }) => {
     const run = new Run(A, 100);
     const events = [1, 2].map((number) => loggedEvent(event(A, number), 100 * number));
     for (const [index, one] of events.entries()) run.add(index + 1, one, 99n);
 
-    run.begin({ state: "resuming", number: 2, isVague: false, ...told });
+    run.begin({ state: "resuming", number: 2, hasUncountedLoss: false, ...told });
 
     expect(events.map(({ receivedMs }) => receivedMs)).toEqual([-Infinity, 200]);
-    expect([run.event(1), run.unknownMs, run.isTold]).toEqual([undefined, unknownMs, true]);
-    run.resume();
+    expect([run.event(1), run.isReportable]).toEqual([undefined, true]);
+    expect(run.report(200, 1_000).skippedAgeMs).toBe(skippedAgeMs);
+    run.follow();
     expect(run.state).toBe("following");
   });
 
@@ -192,9 +197,9 @@ describe("the past of a run", () => {
     expect(new Run(A, 100).skipGap(5)).toBe(0);
   });
 
-  it("is nothing to disown or doubt in a run of a snapshot", () => {
+  it("is not in doubt in a run of a snapshot", () => {
     const run = Run.restored({ id: A, next: 1, lastTime: 0n }, 5, 100);
 
-    expect([run.disownPast(0), run.report(-Infinity, 100).isVague]).toEqual([false, false]);
+    expect(run.report(-Infinity, 100).hasUncountedLoss).toBe(false);
   });
 });

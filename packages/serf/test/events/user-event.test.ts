@@ -235,7 +235,7 @@ describe("UserEvents, receiving (Serf specification §9)", () => {
     const swim = { advertiseEndpoint, eagerGossip: row.eagerGossip };
     const parts = new Listener({ options: { swim } });
     const { nowMs, userEvents } = parts;
-    const lineage = { cluster: 1, isNew: false, unions: [] };
+    const lineage = { cluster: 1, isNew: false, clusters: [] };
     const events = [{ message: numbered(A, 1), ageMs: 700 }];
 
     userEvents.handleRepair(userEvents.repair.summary(nowMs), nowMs);
@@ -301,7 +301,7 @@ describe("UserEvents, old events", () => {
   it("are those before a snapshot's positions, and plain ones up to its time", () => {
     const parts = restored({ cluster: 5 });
     parts.userEvents.raiseMinimumTime(2n);
-    expect(parts.tell(1)).toMatchObject({ home: 5, begin: 3, end: 3, lastTime: 9n });
+    expect(parts.tell(1)).toMatchObject({ originCluster: 5, begin: 3, end: 3, lastTime: 9n });
 
     parts.hear(
       numbered(A, 2),

@@ -1,8 +1,8 @@
 /** Where a member begins in a run, case by case. `random-history.ts` combines these. */
 import type { RecoveredState } from "@x/serf";
 import { describe, expect, it } from "vitest";
-import { SETTLE_MS } from "../../src/events/arrival.ts";
-import { EARLY_MS } from "../../src/events/own-run.ts";
+import { SETTLE_MS } from "../../src/events/beginning/arrival.ts";
+import { JOINING_MS } from "../../src/events/own-run.ts";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
 import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { Recorder } from "./recorder.ts";
@@ -104,7 +104,7 @@ describe("a member that was told where to join, and is joined first", () => {
     story.join("once", "m0");
     story.wait(1_000).arrive("second", "once").send("once", "a").wait(5_000).arrive("c", "once");
 
-    story.wait(EARLY_MS).send("told", "b").wait(5_000).arrive("d", "told").wait(100_000);
+    story.wait(JOINING_MS).send("told", "b").wait(5_000).arrive("d", "told").wait(100_000);
 
     expect([story.got("c"), story.got("d")]).toEqual(["", ""]);
   });

@@ -51,9 +51,16 @@ export class Listener extends SerfParts {
 
   /** Another member says what it knows of run A. */
   learn(told: Partial<RunReport>): this {
-    const numbers = { begin: 1, first: 1, next: 1, end: 1, gone: 1 };
-    const times = { beganAgeMs: 0, lastAgeMs: 0, lastTime: 0n, pastAgeMs: Infinity };
-    const report = { id: A, home: 77, isVague: false, ...numbers, ...times, ...told };
+    const numbers = { begin: 1, first: 1, next: 1, end: 1, goneBelow: 1 };
+    const times = { beganAgeMs: 0, lastAgeMs: 0, lastTime: 0n, skippedAgeMs: Infinity };
+    const report = {
+      id: A,
+      originCluster: 77,
+      hasUncountedLoss: false,
+      ...numbers,
+      ...times,
+      ...told,
+    };
     this.userEvents.order.learn(report, this.nowMs);
     return this.settle();
   }

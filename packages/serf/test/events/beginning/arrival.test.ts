@@ -1,8 +1,8 @@
 import { describe, expect, it } from "vitest";
-import { SETTLE_MS } from "../../src/events/arrival.ts";
-import type { RecoveredState, RunPosition } from "../../src/serf-context.ts";
-import type { PushPullStateMessage } from "../../src/wire/message.ts";
-import { A, event, Listener } from "../support/numbered-events.ts";
+import { SETTLE_MS } from "../../../src/events/beginning/arrival.ts";
+import type { RecoveredState, RunPosition } from "../../../src/serf-context.ts";
+import type { PushPullStateMessage } from "../../../src/wire/message.ts";
+import { A, event, Listener } from "../../support/numbered-events.ts";
 
 /** A member that starts anew, or from a snapshot whose last event has the time 5. */
 class Member extends Listener {
@@ -43,9 +43,9 @@ class Member extends Listener {
   /** Meets a member of a cluster that has become one with others so long ago. */
   meet(cluster: number, { agesMs = [] as number[], name = "bar", namesRuns = true } = {}): this {
     const others = agesMs.map((ageMs, index) => ({ cluster: 100 + index, ageMs }));
-    const unions = [{ cluster, ageMs: Infinity }, ...others];
+    const clusters = [{ cluster, ageMs: Infinity }, ...others];
     const acquaintance = { name, namesRuns, sinceMs: this.nowMs };
-    this.arrival.meet({ cluster, isNew: false, unions }, acquaintance, this.nowMs);
+    this.arrival.meet({ cluster, isNew: false, clusters }, acquaintance, this.nowMs);
     return this;
   }
 
@@ -56,16 +56,16 @@ class Member extends Listener {
   }
 }
 
-function state(names?: readonly string[], clusters?: readonly number[]): PushPullStateMessage {
-  const unions = clusters?.map((cluster) => ({ cluster, ageMs: 0 }));
+function state(names?: readonly string[], ids?: readonly number[]): PushPullStateMessage {
+  const clusters = ids?.map((cluster) => ({ cluster, ageMs: 0 }));
   return {
     statusTimes: names && new Map(names.map((name) => [name, 1n])),
-    standing: unions && { lineage: { unions } },
+    standing: clusters && { lineage: { clusters } },
   } as unknown as PushPullStateMessage;
 }
 
 describe("the arrival of a member", () => {
-  it("is its first meeting, and in another cluster their union", () => {
+  it("is its first meeting, and in another cluster their merger", () => {
     const member = new Member();
     const startMs = member.nowMs;
     member.context.firstMeeting.note(startMs);
@@ -87,11 +87,15 @@ describe("the arrival of a member", () => {
 
   it("has the first Lamport time in its own cluster, and the latest in others", () => {
     const { arrival, saved } = new Member().meet(5).meet(6, { namesRuns: false });
-    expect([arrival.timeIn(5), arrival.freshTime]).toEqual([0n, 0n]);
+    expect([arrival.lamportTimeIn(5), arrival.firstNewTime]).toEqual([0n, 0n]);
 
     for (const time of [0n, 9n, 4n]) arrival.enter(time);
 
-    expect([arrival.timeIn(5), arrival.timeIn(6), arrival.freshTime]).toEqual([0n, 9n, 9n]);
+    expect([arrival.lamportTimeIn(5), arrival.lamportTimeIn(6), arrival.firstNewTime]).toEqual([
+      0n,
+      9n,
+      9n,
+    ]);
     expect(saved).toEqual(["cluster 5", "arrival 8", "arrival 8"]);
   });
 
@@ -103,19 +107,19 @@ describe("the arrival of a member", () => {
     { has: { arrivalTime: 2n }, times: [6n, 6n, 20n] },
   ])("comes from a snapshot only together with its cluster: %#", ({ has, times }) => {
     const { arrival, context } = new Member(has);
-    const before = [arrival.timeIn(77), arrival.freshTime];
+    const before = [arrival.lamportTimeIn(77), arrival.firstNewTime];
 
     arrival.enter(20n);
 
-    expect([...before, arrival.timeIn(context.lineage.cluster)]).toEqual(times);
+    expect([...before, arrival.lamportTimeIn(context.lineage.cluster)]).toEqual(times);
   });
 
   it("is no merger with a member that a plain seed has named, unless that had left", () => {
     const member = new Member().meet(5);
     const startMs = member.nowMs;
     member.context.firstMeeting.note(startMs);
-    member.arrival.noteFellows(state());
-    member.arrival.noteFellows({ ...state(["named", "left"]), leftMembers: ["left"] });
+    member.arrival.notePlainSeed(state());
+    member.arrival.notePlainSeed({ ...state(["named", "left"]), leftMembers: ["left"] });
 
     member.advance(10).meet(6, { name: "named" }).meet(7, { name: "left" });
 
@@ -148,7 +152,7 @@ describe("a member is settled", () => {
     expect(new Member().meet(5, met).arrival.isSettled).toBe(isSettled);
   });
 
-  it("30 s after a union, and only then saves the cluster and a new arrival", () => {
+  it("30 s after a merger, and only then saves the cluster and a new arrival", () => {
     const member = new Member()
       .meet(5)
       .meet(4)
@@ -164,7 +168,7 @@ describe("a member is settled", () => {
     const { nowMs, userEvents } = new Listener({ environment: { snapshot: undefined as never } });
     const acquaintance = { name: "bar", namesRuns: true, sinceMs: nowMs };
 
-    userEvents.arrival.meet({ cluster: 5, isNew: false, unions: [] }, acquaintance, nowMs);
+    userEvents.arrival.meet({ cluster: 5, isNew: false, clusters: [] }, acquaintance, nowMs);
     userEvents.arrival.enter(9n);
 
     expect(userEvents.arrival.isSettled).toBe(true);
@@ -204,32 +208,35 @@ describe("a snapshot without a position in a run", () => {
   ])("skips a run whose last event is known to be no later: %#", ({ lastTime, ...expected }) => {
     const member = new Member({}).comeBack().learn({ ...OLD, end: 4, lastTime });
 
-    const { next, state } = member.userEvents.runs.find(A) ?? {};
+    const { state, window } = member.userEvents.runs.find(A) ?? {};
 
-    expect([{ next, state }, member.advance(0).losses]).toEqual([expected, ""]);
+    expect([{ next: window?.next, state }, member.advance(0).losses]).toEqual([expected, ""]);
   });
 
   it.each([
-    { gone: 3, time: 7n, clock: 517n, losses: "" },
-    { gone: 3, time: 7n, clock: 518n, losses: "missed 1+" },
-    { gone: 3, time: 6n, clock: 518n, losses: "" },
-    { gone: 1, time: 7n, clock: 518n, losses: "" },
-    { gone: 2, time: 7n, clock: 518n, losses: "" },
-  ])("reports a gap only if it may hold a later event: %#", ({ clock, gone, losses, time }) => {
-    const member = new Member({}).comeBack().hear(event(0xc, 1, clock));
-    member.learn({ ...OLD, end: 4, gone, lastTime: time });
+    { goneBelow: 3, time: 7n, clock: 517n, losses: "" },
+    { goneBelow: 3, time: 7n, clock: 518n, losses: "missed 1+" },
+    { goneBelow: 3, time: 6n, clock: 518n, losses: "" },
+    { goneBelow: 1, time: 7n, clock: 518n, losses: "" },
+    { goneBelow: 2, time: 7n, clock: 518n, losses: "" },
+  ])(
+    "reports a gap only if it may hold a later event: %#",
+    ({ clock, goneBelow, losses, time }) => {
+      const member = new Member({}).comeBack().hear(event(0xc, 1, clock));
+      member.learn({ ...OLD, end: 4, goneBelow, lastTime: time });
 
-    if (gone === 2) member.hear(event(A, 2, 5n));
-    member.hear(event(A, gone === 1 ? 1 : 3, time));
+      if (goneBelow === 2) member.hear(event(A, 2, 5n));
+      member.hear(event(A, goneBelow === 1 ? 1 : 3, time));
 
-    expect(member.advance(0).losses).toBe(losses);
-  });
+      expect(member.advance(0).losses).toBe(losses);
+    },
+  );
 
   it.each([
-    { gone: 3, losses: "missed 1+" },
-    { gone: 2, losses: "" },
-  ])("reports it if the last event of the run does not come: %j", ({ gone, losses }) => {
-    const member = new Member({}).comeBack().learn({ ...OLD, end: 3, gone });
+    { goneBelow: 3, losses: "missed 1+" },
+    { goneBelow: 2, losses: "" },
+  ])("reports it if the last event of the run does not come: %j", ({ goneBelow, losses }) => {
+    const member = new Member({}).comeBack().learn({ ...OLD, end: 3, goneBelow });
 
     member.hear(event(A, 2, 4n), event(A, 3, 4n));
 

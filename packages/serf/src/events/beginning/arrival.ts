@@ -1,0 +1,158 @@
+/**
+ * A member's *arrival* is the moment from which the events of a cluster are meant for it. `README.md` has examples.
+ *
+ * | the member                  | arrives                                              |
+ * | --------------------------- | ---------------------------------------------------- |
+ * | is new                      | when it first merges the state of another member     |
+ * | restarts from its snapshot  | not again: all that it has missed is meant for it    |
+ * | is in a cluster that merges | in the other cluster, at the merger (`lineage.ts`)   |
+ *
+ * The arrival has a date, which decides wherever the other member has dates too. It also has a Lamport time, the
+ * event clock of that moment, which decides where dates are missing.
+ */
+import type { Meeting } from "../../core/lineage.ts";
+import { nameHash } from "../../core/random-id.ts";
+import type { SerfContext } from "../../serf-context.ts";
+import type { LamportTime } from "../../serf-event.ts";
+import type { PushPullStateMessage } from "../../wire/message.ts";
+import type { LineageReport } from "../../wire/run-codec.ts";
+
+/** So long after it has heard of another cluster, a member that is in touch with others knows that cluster's runs. */
+export const SETTLE_MS = 30_000;
+
+/** What is known about the member whose lineage has come. */
+export interface OtherMember {
+  readonly name: string;
+  /** Since when both have listed each other, and so have been in one cluster. */
+  readonly sinceMs: number;
+  /** Whether it also names all its runs, as the answer to a join does. */
+  readonly namesRuns: boolean;
+}
+
+/** When this member has arrived, by date and by Lamport time. */
+export class Arrival {
+  readonly #context: SerfContext;
+  /** The event clock at the arrival in its own cluster. */
+  #firstTime: LamportTime | undefined;
+  /** The event clock at its latest arrival, which may be a merger. */
+  #latestTime: LamportTime = 0n;
+  /** If it has started from a snapshot: when, and the Lamport time of the last event in there. */
+  #restart: { readonly atMs: number; readonly savedTime: LamportTime } | undefined;
+  /** Whether it has met a member that its snapshot names. */
+  #hasMetSavedMember = false;
+  /** When it last heard of a cluster whose runs it may not know; `undefined` if it is settled. */
+  #unsettledMs: number | undefined;
+  /** The `nameHash` of the members that a plain seed has listed, until this member has spoken with them. */
+  readonly #listedBySeed = new Set<number>();
+
+  constructor(context: SerfContext) {
+    this.#context = context;
+  }
+
+  /** The date of the arrival in its own cluster; -Infinity after a restart. */
+  get atMs(): number {
+    const { environment, firstMeeting, nowMs } = this.#context;
+    const isRestart = this.#hasMetSavedMember || environment.recovered?.cluster !== undefined;
+    return isRestart ? -Infinity : (firstMeeting.atMs ?? nowMs);
+  }
+
+  /** The date of the arrival in any cluster; now, if it has not heard of that one. */
+  sinceMs(cluster: number): number {
+    const { lineage, nowMs } = this.#context;
+    return Math.max(this.atMs, lineage.sinceMs(cluster) ?? nowMs);
+  }
+
+  /** The event clock at the arrival in a cluster. All events from before the arrival have lower times. */
+  lamportTimeIn(cluster: number): LamportTime {
+    const isOwn = this.#context.lineage.sinceMs(cluster) === -Infinity;
+    return isOwn ? (this.#firstTime ?? this.#latestTime) : this.#latestTime;
+  }
+
+  /** An event with this Lamport time or a higher one was sent after the latest arrival, and after the restart. */
+  get firstNewTime(): LamportTime {
+    const savedTime = this.#restart?.savedTime ?? -1n;
+    return savedTime < this.#latestTime ? this.#latestTime : savedTime + 1n;
+  }
+
+  /**
+   * Whether this member knows the runs of every cluster that it has heard of. Until then its snapshot keeps the old
+   * cluster's id: with the new one, a restart would take the other side's past for events that it has missed.
+   */
+  get isSettled(): boolean {
+    return this.#unsettledMs === undefined;
+  }
+
+  /** Continues from a snapshot. @param savedTime - the Lamport time of its last event. */
+  restore(savedTime: LamportTime, nowMs: number): void {
+    const { arrivalTime = savedTime, cluster } = this.#context.environment.recovered ?? {};
+    this.#restart = { atMs: nowMs, savedTime };
+    this.#latestTime = (cluster === undefined ? savedTime : arrivalTime) + 1n;
+    // Without a cluster the snapshot may be empty, and then the first arrival is still to come.
+    if (cluster !== undefined) this.#firstTime = this.#latestTime;
+  }
+
+  /**
+   * For a snapshot without a cluster's id, which may lack positions in runs. HashiCorp's agent and our first releases
+   * write only the time of the last event. A member that stopped before it was settled has written positions, and in a
+   * run without one it has got nothing since its arrival.
+   *
+   * @param beganMs - when the run began. Nothing was saved about one that is younger than the restart.
+   * @returns the Lamport time up to which the run's events are old; `undefined` if the snapshot is no such one.
+   */
+  savedTimeFor(beganMs: number = -Infinity): LamportTime | undefined {
+    const { arrivalTime, cluster, runs } = this.#context.environment.recovered ?? {};
+    const restart = this.#hasMetSavedMember && cluster === undefined ? this.#restart : undefined;
+    if (restart === undefined || beganMs >= restart.atMs) return undefined;
+    return runs === undefined ? restart.savedTime : (arrivalTime ?? restart.savedTime);
+  }
+
+  /** Looks whether a state comes from the cluster of the snapshot: by its id, or else by the names of its members. */
+  recognise({ standing, statusTimes }: PushPullStateMessage): boolean {
+    const { environment, isNumbering, name: self } = this.#context;
+    if (environment.recovered === undefined) return false;
+    const { alive, cluster, failed } = environment.recovered;
+    if (isNumbering && cluster !== undefined && standing !== undefined) {
+      return standing.lineage.clusters.some((one) => one.cluster === cluster);
+    }
+    for (const [name] of statusTimes ?? []) {
+      if (name === self || !(alive.has(name) || failed.has(name))) continue;
+      this.#hasMetSavedMember = true;
+      return true;
+    }
+    return false;
+  }
+
+  /** This member arrives now, at this event clock. The snapshot keeps it, so that a restart brings no earlier events. */
+  enter(clockTime: LamportTime): void {
+    const { snapshot } = this.#context.environment;
+    this.#firstTime ??= clockTime;
+    if (clockTime > this.#latestTime) this.#latestTime = clockTime;
+    if (this.#latestTime > 0n) snapshot?.recordArrival?.(this.#latestTime - 1n);
+  }
+
+  /**
+   * Takes the first state, if a plain member has written it. That has no cluster's id, so during a cut this member may
+   * get another id than the rest. But the state lists the members, and to meet one of them later is no merger.
+   */
+  notePlainSeed({ leftMembers, statusTimes }: PushPullStateMessage): void {
+    for (const [name] of statusTimes ?? []) this.#listedBySeed.add(nameHash(name));
+    for (const name of leftMembers ?? []) this.#listedBySeed.delete(nameHash(name));
+  }
+
+  /** Takes the lineage of another member. */
+  meet(other: LineageReport, { name, namesRuns, sinceMs }: OtherMember, nowMs: number): Meeting {
+    const { clocks, environment, lineage } = this.#context;
+    const knewAllClusters = lineage.covers(other);
+    const togetherMs = this.#listedBySeed.delete(nameHash(name)) ? this.atMs : Infinity;
+    const meeting = lineage.meet(other, sinceMs, nowMs, togetherMs);
+    const isOtherSettled = other.clusters.every(({ ageMs }) => ageMs > SETTLE_MS);
+    const hasGotAllRuns = meeting === "adopted" && namesRuns && isOtherSettled;
+    if (!knewAllClusters && !hasGotAllRuns) this.#unsettledMs = nowMs;
+    else if (nowMs - (this.#unsettledMs ?? nowMs) > SETTLE_MS) {
+      this.#unsettledMs = undefined;
+      this.enter(clocks.event.time);
+    }
+    if (this.isSettled) environment.snapshot?.recordCluster?.(lineage.cluster);
+    return meeting;
+  }
+}

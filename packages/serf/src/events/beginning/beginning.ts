@@ -1,0 +1,102 @@
+/**
+ * The asking side: where this member begins in a run that it does not know. `README.md` has examples.
+ *
+ * An event that has just come may be old: gossip repeats events, and so may somebody who has recorded packets. And a
+ * low Lamport time does not prove it old, since the sender's clock may have stood still. So a member does not guess.
+ * It asks those who have followed the run, unless the first event is plainly new.
+ */
+import { LISTED_MS } from "../../core/event-ages.ts";
+import type { SerfContext } from "../../serf-context.ts";
+import type { LamportTime } from "../../serf-event.ts";
+import type { RunReport, Serial } from "../../wire/run-codec.ts";
+import type { Arrival } from "./arrival.ts";
+
+/** This member does not know yet where it begins. It keeps the run's events, and delivers none. */
+export interface UnknownBeginning {
+  readonly state: "asking";
+  /** Whom to ask first: the hash of the sender's name, if an event has brought it. */
+  readonly sender?: number | undefined;
+  /** A member that was not sure has said that the events below this number are old. */
+  readonly probablyOldBelow?: number;
+}
+
+/** The first event of a run that is meant for this member. */
+export interface Beginning {
+  /**
+   * - `following`: the usual case. It delivers the events in order, and counts those that it gives up.
+   * - `resuming`: its snapshot has only a Lamport time. It hides the events up to that time, and then follows.
+   * - `unanswered`: nobody has answered. It delivers the later events, but reports on the run to nobody.
+   */
+  readonly state: "following" | "resuming" | "unanswered";
+  readonly number: number;
+  /** Whether earlier events may have been meant for it too. Nobody knows how many. */
+  readonly hasUncountedLoss?: boolean;
+  /** When the event before `number` came, if that date is why it was skipped. */
+  readonly skippedMs?: number | undefined;
+}
+
+/** The shortcut that needs no question: the event is number 1 of its run, and was sent after this member's arrival. */
+export function beginningAtEvent(
+  event: { readonly lamportTime: LamportTime; readonly serial: Serial | undefined },
+  arrival: Arrival,
+  { lineage, registry }: SerfContext,
+): Beginning | undefined {
+  const { lamportTime, serial } = event;
+  const isAlone = registry.size <= 1;
+  if (serial?.number !== 1 || isAlone || lamportTime < arrival.firstNewTime) return undefined;
+  // Members that have met only plain ones have no cluster id in common. Among them the Lamport time decides alone.
+  if (serial.originCluster !== undefined && !lineage.isNew) {
+    const mergedMs = lineage.sinceMs(serial.originCluster);
+    // The Lamport times of another cluster say nothing until the two clocks have met.
+    if (mergedMs === undefined || (mergedMs > -Infinity && !arrival.isSettled)) return undefined;
+  }
+  return { state: "following", number: 1 };
+}
+
+/** Takes the advice in another member's report. @returns `undefined` if this member must ask on. */
+export function beginningFromReport(
+  report: RunReport,
+  arrival: Arrival,
+  nowMs: number,
+): Beginning | undefined {
+  const { beganAgeMs, begin, end, hasUncountedLoss, lastAgeMs, lastTime, skippedAgeMs } = report;
+  const savedTime = arrival.savedTimeFor(nowMs - beganAgeMs);
+  const endedBeforeRestart = savedTime !== undefined && lastTime > 0n && lastTime <= savedTime;
+  if (endedBeforeRestart) return { state: "following", number: end };
+  if (endedBeforeArrival(report, arrival)) {
+    // The reporter has restarted and lost its dates. Another member may still have them, and dates count for more.
+    const mayOthersKnowBetter = begin < end && lastAgeMs <= LISTED_MS;
+    return mayOthersKnowBetter ? undefined : { state: "following", number: end };
+  }
+  if (savedTime !== undefined) return { state: "resuming", number: begin };
+  return { state: "following", number: begin, hasUncountedLoss, skippedMs: nowMs - skippedAgeMs };
+}
+
+/**
+ * Nobody has answered, so this member skips all events so far. That is a loss, unless each is known to be old.
+ *
+ * @param waiting - the events that it has kept meanwhile.
+ */
+export function beginningWithoutAnswer(
+  { probablyOldBelow = 0 }: UnknownBeginning,
+  waiting: readonly {
+    readonly serial: Serial | undefined;
+    readonly plainCopy: string | undefined;
+  }[],
+  end: number,
+): Beginning {
+  const hasUncountedLoss = waiting.some(
+    ({ plainCopy, serial }) => plainCopy !== "old" && (serial?.number ?? 0) >= probablyOldBelow,
+  );
+  return { state: "unanswered", number: end, hasUncountedLoss };
+}
+
+/**
+ * Whether a run without usable dates has ended before this member arrived, judged by its Lamport time. Dates are
+ * missing if the reporter has the run from its snapshot, or if nobody lists it any more.
+ */
+export function endedBeforeArrival(report: RunReport, arrival: Arrival): boolean {
+  const { beganAgeMs, lastAgeMs, lastTime, originCluster } = report;
+  const lacksDates = beganAgeMs === Infinity || lastAgeMs > LISTED_MS;
+  return lacksDates && lastTime < arrival.lamportTimeIn(originCluster);
+}
