@@ -3,7 +3,7 @@
  *
  * It decides every transition between alive, leaving, left and failed, from the events of SWIM and
  * from intents. It returns what has changed; `membership.ts` takes care of events, rebroadcasts and
- * timers. An entry is small: a record shared with SWIM, a status and four numbers. The object for
+ * timers. An entry is small: a record shared with SWIM, a status and a few numbers. The object for
  * users is created when it is read.
  *
  * Source: Serf specification §5.
@@ -30,6 +30,8 @@ export class RegistryEntry {
   status: MemberStatus;
   /** Lamport time of the last accepted intent. */
   statusTime: LamportTime;
+  /** The same for join intents alone. */
+  joinTime: LamportTime;
   /** Since when it has been leaving, left or failed; monotonic milliseconds. */
   changedAtMs: number = 0;
   /** When it came into the table. */
@@ -44,7 +46,7 @@ export class RegistryEntry {
   constructor(swimMember: SwimMember, status: MemberStatus, statusTime: LamportTime) {
     this.swimMember = swimMember;
     this.status = status;
-    this.statusTime = statusTime;
+    this.statusTime = this.joinTime = statusTime;
   }
 
   get name(): string {
@@ -154,7 +156,7 @@ export class MemberRegistry {
   joined(member: SwimMember, intentTime: LamportTime, nowMs: number): RegistryEntry {
     const known = this.#byName.get(member.name);
     if (known !== undefined) {
-      if (intentTime > known.statusTime) known.statusTime = intentTime;
+      if (intentTime > known.statusTime) known.statusTime = known.joinTime = intentTime;
       known.swimMember = member;
       this.#noteChange(known);
       this.#move(known, "alive", nowMs);
@@ -226,7 +228,7 @@ export class MemberRegistry {
 
   /** A newer join intent. */
   acceptJoin(entry: RegistryEntry, time: LamportTime, nowMs: number): Transition {
-    entry.statusTime = time;
+    entry.statusTime = entry.joinTime = time;
     return entry.status === "leaving" ? this.recover(entry, nowMs) : "time-only";
   }
 

@@ -133,8 +133,10 @@ export class Membership {
       if (!this.pruned.has(node)) this.handleLeaveIntent(listed, nowMs);
       return;
     }
-    // An equal time is that of the last join: the lister has heard of the departure from SWIM alone.
-    if (lamportTime < entry.statusTime || (entry.status === "left" && !prune)) return;
+    // A later leave does not undo a prune. An equal time counts: a lister that has missed the leave intent lists the
+    // time of the last join.
+    if (lamportTime < (prune ? entry.joinTime : entry.statusTime)) return;
+    if (entry.status === "left" && !prune) return;
     const state = swim.member(node)?.state;
     if (state === "suspect") entry.isSaidToHaveLeft = true;
     if (state === "suspect" || state === "alive") return;

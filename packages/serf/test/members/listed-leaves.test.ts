@@ -100,6 +100,12 @@ describe("a pruned member", () => {
     expect(prunedOf(hear(new SerfParts(), teller(true)))).toEqual([]);
   });
 
+  it("is erased also after a later force-leave by somebody who had missed the prune", () => {
+    const reader = new SerfParts().joined("web").departed("web").leaveIntent("web", 9n);
+
+    expect(hear(reader, teller(true)).status("web")).toBeUndefined();
+  });
+
   it("is no longer listed when it is back, or after the time of a tombstone", () => {
     const old = teller(true);
     const reaper = new Reaper(old.context, old.membership, old.intents);

@@ -53,7 +53,8 @@ export class Life {
   refutedMs = 0;
   /** The last force-leave after its end, by a member that showed it as gone. */
   forced: { readonly prune: boolean; readonly by: Life } | undefined;
-  isEverForced = false;
+  /** The senders of all force-leaves. */
+  readonly forcedBy: string[] = [];
   /** Whether it was cut off at some time, or started during a cut. */
   wasAway = false;
   readonly views = new Map<string, View>();
@@ -119,7 +120,7 @@ export class MemberPromise {
     const life = this.lives.get(name);
     if (life === undefined) return;
     life.refutedMs = nowMs + REFUTATION_MS;
-    life.isEverForced = true;
+    life.forcedBy.push(by.name);
     const isGone = life.stoppedMs < nowMs && (shown === "failed" || shown === "left");
     if (isGone && life.forced?.prune !== true) life.forced = { prune, by };
   }
@@ -184,7 +185,8 @@ export class MemberPromise {
   #checkLiving(me: Life, life: Life, nowMs: number): void {
     if (life.endMs < Infinity || nowMs < Math.max(me.settledMs, life.settledMs)) return;
     if (this.isDisturbed(me.name, nowMs) || this.isDisturbed(life.name, nowMs)) return;
-    if (nowMs < life.refutedMs) return;
+    // A force-leave waits while its sender is away.
+    if (nowMs < life.refutedMs || life.forcedBy.some((by) => this.isDisturbed(by, nowMs))) return;
     this.count("looks at living members");
     const { status } = me.view(life.name);
     if (status !== "alive") this.#fault(nowMs, `${me.title} shows ${life.title} as ${status}`);
@@ -205,7 +207,7 @@ export class MemberPromise {
       return ["absent"];
     }
     if (isKnown && !forced.prune) return ["left", "absent"];
-    if (life.isEverForced) return ["absent", "failed", "left"];
+    if (life.forcedBy.length > 0) return ["absent", "failed", "left"];
     if (life.end === "crash") {
       this.count("crashes that were due");
       // HashiCorp's members that have missed a life call its crash a leave.
