@@ -37,6 +37,8 @@ export interface LoggedEvent extends Omit<UserEventMessage, "kind" | "payload" |
   isShown: boolean;
   /** How a copy without a serial has come, if one has: among the `old` events of a join, or as a `new` event. */
   plainCopy: "old" | "new" | undefined;
+  /** Whether it is from before this member's time. Then it is remembered only to recognise copies, and given to nobody. */
+  isSkipped: boolean;
   /** Whether it was queued for gossip. */
   isForwarded: boolean;
 }
@@ -129,6 +131,7 @@ export function loggedEvent(message: UserEventMessage, receivedMs: number): Logg
     receivedMs,
     isShown: true,
     plainCopy: undefined,
+    isSkipped: false,
     isForwarded: false,
   };
 }

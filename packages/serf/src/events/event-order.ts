@@ -73,15 +73,17 @@ export class EventOrder {
   learn(report: RunReport, nowMs: number): void {
     const run = this.#runs.find(report.id) ?? new Run(report.id, nowMs);
     const { dates, window } = run;
-    const isListed = this.#runs.isListed(run);
+    const hasMoved = report.end > window.end;
+    const staysRetired = run.isReportable && this.#runs.wasListed(run) && !hasMoved;
+    const isNew = !this.#runs.isListed(run) && !staysRetired;
     // Of a run that only gossip has brought, this member does not know the true dates.
     const hasBetterDates = !run.isReportable && report.end === window.end;
-    if (!isListed || report.end > window.end || hasBetterDates) {
+    if (isNew || hasMoved || hasBetterDates) {
       window.extendTo(report.end);
       dates.noteLast(nowMs - report.lastAgeMs, report.lastTime, this.#context.clocks.event.time);
       this.#runs.list(run, nowMs);
     }
-    if (!isListed || !run.isReportable) {
+    if (isNew || !run.isReportable) {
       run.learnOrigin(report.originCluster, nowMs - report.beganAgeMs);
     }
     if (run.beginning.state === "asking") {

@@ -105,7 +105,7 @@ export class Run {
     for (const old of this.window.waiting) {
       if (old >= number) break;
       const event = this.#events.get(old);
-      if (event !== undefined) event.receivedMs = -Infinity;
+      if (event !== undefined) event.isSkipped = true;
       this.#events.delete(old);
     }
     this.window.skipTo(number);

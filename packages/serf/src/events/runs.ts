@@ -2,7 +2,8 @@
  * The table of runs (`run.ts`).
  *
  * A run is *listed* until an hour after its last event: it counts in summaries, and newcomers are told of it. Then it
- * is *retired*, as are the runs of a snapshot, whose age is not known.
+ * is *retired*, and sooner if there are too many. The runs of a snapshot are retired too, until another member says how
+ * old they are.
  */
 import { setBounded } from "../core/bounded-map.ts";
 import { LISTED_MS } from "../core/event-ages.ts";
@@ -23,6 +24,9 @@ export class Runs {
   /** The latest last. */
   readonly #retired = new Map<number, Run>();
 
+  /** The ids of the snapshot's runs that were never listed. */
+  readonly #undated = new Set<number>();
+
   find(id: number): Run | undefined {
     return this.#listed.get(id) ?? this.#retired.get(id);
   }
@@ -31,11 +35,26 @@ export class Runs {
     return this.#listed.has(id);
   }
 
+  /**
+   * Whether it was listed and is no longer. Only a new event lists it again. Otherwise members with full tables would
+   * push each other's runs out, and compare for ever.
+   */
+  wasListed({ id }: Run): boolean {
+    return this.#retired.has(id) && !this.#undated.has(id);
+  }
+
+  /** Adds a run of the snapshot. */
+  restore(run: Run): void {
+    this.#undated.add(run.id);
+    this.retire(run);
+  }
+
   /** Lists a run, of which there is news. */
   list(run: Run, nowMs: number): void {
     this.changedMs = nowMs;
     if (this.isListed(run)) return;
     this.#retired.delete(run.id);
+    this.#undated.delete(run.id);
     if (this.#listed.set(run.id, run).size <= RUN_LIMIT) return;
     const [oldest = run] = this.#listed.values();
     this.retire(oldest);

@@ -91,7 +91,7 @@ export class UserEvents {
       this.arrival.restore(eventLamportTime, nowMs);
     }
     const { cluster } = this.#context.lineage;
-    for (const position of runs) this.runs.retire(Run.restored(position, cluster, nowMs));
+    for (const position of runs) this.runs.restore(Run.restored(position, cluster, nowMs));
   }
 
   /** @throws {SerfError} `event-too-large` with the reference's text; `event-limit`; `not-alive` after shutdown. */
@@ -173,7 +173,8 @@ export class UserEvents {
       (equal ?? event).plainCopy ??= way === "old" ? "old" : "new";
       if (equal !== undefined) return equal;
       if (lamportTime < this.log.forgottenBelow) return this.#refuse(message, way);
-      event.isShown = way !== "old";
+      event.isSkipped = way === "old";
+      event.isShown = !event.isSkipped;
     } else if (equal !== undefined && equal.serial === undefined) {
       event.plainCopy = equal.plainCopy;
       event.isShown = !equal.isShown;

@@ -5,7 +5,8 @@
  *
  * Deviation: the reference gives its last 512 events to everybody, however old they are. Here only the answer to a
  * join has them all, since the member that joins may want a replay. Any other state has those that came while this
- * member knew the receiver, so that clusters that become one do not run each other's plain events either.
+ * member knew the receiver, so that clusters that become one do not run each other's plain events either. No state has
+ * the events that this member has skipped itself.
  *
  * Source: Serf specification §8.4, §8.5.
  */
@@ -221,7 +222,10 @@ export class StateEvents {
     const { log } = this.#events;
     const slotCount = this.#context.options.eventBufferSlots;
     const recent = log.events.filter(
-      (event) => (afterMs === undefined || event.receivedMs > afterMs) && log.isRecent(event),
+      (event) =>
+        !event.isSkipped &&
+        (afterMs === undefined || event.receivedMs > afterMs) &&
+        log.isRecent(event),
     );
     const slots = Array<Slot | undefined>(slotCount).fill(undefined);
     for (const event of latestWithin(recent, STATE_BYTES_LIMIT, ({ bytes }) => bytes)) {

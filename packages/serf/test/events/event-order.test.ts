@@ -278,16 +278,27 @@ describe("what a member says of a run", () => {
     });
   });
 
-  it("is all new if it had retired the run, except that the end never goes back", () => {
+  it("is all new if it had retired the run, but only if the end has moved", () => {
     const parts = member(event(B, 1, 9n))
       .learn(told)
       .hear(event(A, 1), event(A, 2));
     expect(parts.advance(LISTED_MS + 1).userEvents.runs.listed(parts.nowMs)).toEqual([]);
 
+    parts.learn({ ...later, end: 2 }).learn({ ...later, end: 3 });
+    expect(parts.userEvents.runs.listed(parts.nowMs)).toEqual([]);
+
+    expect(parts.learn(later).tell()).toMatchObject({ ...later, next: 3 });
+    expect(parts.userEvents.runs.listed(parts.nowMs)).toHaveLength(1);
+  });
+
+  it("is all new for a run of its snapshot, except that the end never goes back", () => {
+    const parts = member(event(B, 1, 9n));
+    parts.userEvents.runs.restore(Run.restored({ id: A, next: 3, lastTime: 1n }, 5, parts.nowMs));
+
     parts.learn({ ...later, end: 2 });
 
     expect(parts.tell()).toMatchObject({ ...later, end: 3, next: 3 });
-    expect(parts.userEvents.runs.listed(parts.nowMs)).toHaveLength(1);
+    expect(parts.userEvents.runs.listed(parts.nowMs)).toHaveLength(2);
   });
 
   it("has no Lamport time that its clock has not reached", () => {

@@ -85,6 +85,20 @@ describe("a comparison of events", () => {
     expect(a.userEvents.runs.listed(a.nowMs)).toHaveLength(RUN_LIMIT);
   });
 
+  it("comes to rest although both members have retired other runs to make room", () => {
+    const [a, b] = pair();
+    hear(a, RUN_LIMIT + 100);
+    hear(b, RUN_LIMIT, 101);
+    hear(b, 100);
+
+    const changedMs = [a, b].map(({ userEvents }) => userEvents.runs.changedMs);
+    ping(a.advance(1_000), b.advance(1_000));
+    ping(b, a);
+
+    expect([a, b].map(({ userEvents }) => userEvents.runs.changedMs)).toEqual(changedMs);
+    expect(a.advance(60_000).userEvents.repair.summaryForAck(a.nowMs)).toBeUndefined();
+  });
+
   it("answers a flood of questions within a budget for each member, and a failed member not at all", () => {
     const [a, b] = pair();
     for (let count = 0; count < 200; count += 1) {

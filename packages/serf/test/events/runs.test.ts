@@ -186,7 +186,7 @@ describe("the past of a run", () => {
 
     run.begin({ state: "resuming", number: 2, hasUncountedLoss: false, ...told });
 
-    expect(events.map(({ receivedMs }) => receivedMs)).toEqual([-Infinity, 200]);
+    expect(events.map(({ isSkipped }) => isSkipped)).toEqual([true, false]);
     expect([run.event(1), run.isReportable]).toEqual([undefined, true]);
     expect(run.report(200, 1_000).skippedAgeMs).toBe(skippedAgeMs);
     run.follow();

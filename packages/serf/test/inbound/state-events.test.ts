@@ -2,6 +2,7 @@ import { expect, it } from "vitest";
 import { eventBytes } from "../../src/core/event-bytes.ts";
 import { SLICE_BYTES, STATE_BYTES_LIMIT } from "../../src/inbound/state-events.ts";
 import { decodeMessageOf } from "../../src/wire/message-codec.ts";
+import { A, event as numbered, Listener } from "../support/numbered-events.ts";
 import { SerfParts } from "../support/serf-parts.ts";
 
 const payload = new Uint8Array(9_000);
@@ -39,4 +40,13 @@ it("writes only the last times, each in its slot of the ring (Serf specification
 
   expect(slots?.map((slot) => slot?.lamportTime)).toEqual([undefined, 5n, 6n, undefined]);
   expect(slots?.[1]?.events).toHaveLength(fittingCount - 1);
+});
+
+it("writes no event that this member has skipped, not even into the answer to a join", () => {
+  const parts = new Listener().hear(numbered(A, 2), numbered(A, 3)).learn({ begin: 3, end: 4 });
+  parts.userEvents.admit({ ...event, name: "old" }, { way: "old", ageMs: Infinity }, parts.nowMs);
+
+  const slots = decodeMessageOf("push-pull", parts.pushPull.encode(true)).events ?? [];
+
+  expect(slots.flatMap((slot) => slot?.events ?? []).map(({ name }) => name)).toEqual(["a3"]);
 });

@@ -145,6 +145,15 @@ describe("two clusters that become one", () => {
     expect(story.got("m2")).toBe("new");
   });
 
+  it("nor one that was down meanwhile, and joins the member that has made the merger", () => {
+    const story = twoClusters(1).send("b2", "v1 v2 v3").wait(120_000).kill("m2").wait(10_000);
+    story.join("m1", "b1");
+
+    story.wait(100_000).revive("m2", "m1").wait(30_000);
+
+    expect(story.got("m2")).toBe("");
+  });
+
   it("a member that is paused meanwhile gets what the other side has sent since", () => {
     const story = twoClusters(1).send("b2", "west").wait(20_000);
     story.simulation.pause("m2").forMs(40_000);
