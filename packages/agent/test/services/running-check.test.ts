@@ -211,15 +211,45 @@ describe("a gRPC check", () => {
       (stream) => stream.respond({ ":status": 200 }, { endStream: true }),
       "not gRPC: HTTP status 200",
     ],
-    ["resets the call", (stream) => stream.close(2), "INTERNAL_ERROR"],
+    ["resets the call", (stream) => stream.close(2), "HTTP/2's error 2"],
     [
       "says OK without a message",
       (stream) => stream.respond({ "grpc-status": "0" }, { endStream: true }),
       "UNKNOWN",
     ],
-    ["sends without an end", (stream) => void stream.write(Buffer.alloc(100_000)), "not gRPC"],
+    [
+      "sends without an end",
+      (stream) => void stream.write(Buffer.alloc(100_000)),
+      "more than 60 KiB",
+    ],
   ])("is critical if the server %s", async (_, answer, output) => {
     expect(await firstResult({ grpc: await serveStreams(answer) })).toMatch(
+      new RegExp(`^critical: gRPC .*${output}`),
+    );
+  });
+
+  it("reads every printable character, and trailers behind headers of several frames", async () => {
+    const printable = String.fromCharCode(...Array.from({ length: 95 }, (_, at) => 32 + at));
+    // Frequent letters make the server choose Huffman's code.
+    const message = `e${printable}${"e".repeat(200)}`;
+    const grpc = await serveStreams((stream) => {
+      const headers = { "grpc-message": message, "x-long": "~".repeat(20_000), "x-last": "é" };
+      stream.respond(headers, { waitForTrailers: true });
+      stream.on("wantTrailers", () =>
+        stream.sendTrailers({ "grpc-status": "14", "grpc-message": message }),
+      );
+      stream.end();
+    });
+
+    expect(await firstResult({ grpc })).toBe(`critical: gRPC ${grpc}: error 14: ${message}`);
+  });
+
+  it.each([
+    ["closes at once", "", "closed without an answer"],
+    ["ends its headers within a field", "\0\0\x02\x01\x05\0\0\0\x01\0\x09", "not valid HTTP/2"],
+    ["sends frames without an end", "\0\0\0\x7f\0\0\0\0\0".repeat(7_000), "more than 60 KiB"],
+  ])("is critical at once if the server %s", async (_, bytes, output) => {
+    expect(await firstResult({ grpc: new URL(await serveBytes(bytes)).host })).toMatch(
       new RegExp(`^critical: gRPC .*${output}`),
     );
   });
