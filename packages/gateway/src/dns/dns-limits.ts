@@ -18,8 +18,8 @@ export const dnsLimits = {
   farReferrals: 50,
   /** Answers and referrals in one second for all other networks together. */
   farTotal: 5_000,
-  /** How many host names of a service's instances one question tries, until one has an address. */
-  triedHosts: 3,
+  /** How many host names of a service's instances one question looks up. They are chosen at random. */
+  triedHosts: 8,
   /** How long the lookup of a host name may take, in milliseconds. */
   lookupMs: 1_000,
   /** Host names that are being looked up, or were in the last second. One member has at most 256. */

@@ -17,6 +17,8 @@ export interface DnsRecord {
   readonly targetAddress?: DnsRecord;
   /** For CNAME: its target, as the instance spells it. */
   readonly host?: string;
+  /** For CNAME: the address of the instance's member. */
+  readonly memberAddress?: Uint8Array;
 }
 
 /** Where the target begins in the data of an SRV record: after priority, weight and port. */
@@ -53,8 +55,12 @@ export function nameRecord(type: "PTR" | "NS", target: Labels): DnsRecord {
 }
 
 /** The CNAME record of an instance whose address is a host name. */
-export function aliasRecord(host: string): DnsRecord {
-  return { type: recordType.CNAME, data: nameBytes(hostLabels(host)), host };
+export function aliasRecord(host: string, memberAddress: Uint8Array): DnsRecord {
+  return { type: recordType.CNAME, data: nameBytes(hostLabels(host)), host, memberAddress };
+}
+
+export function isAlias({ type }: DnsRecord): boolean {
+  return type === recordType.CNAME;
 }
 
 export function hostLabels(host: string): Labels {
@@ -63,6 +69,11 @@ export function hostLabels(host: string): Labels {
 
 export function isAddressType(type: number): boolean {
   return type === recordType.A || type === recordType.AAAA;
+}
+
+/** @param record - A or AAAA. */
+export function isLoopback({ data }: DnsRecord): boolean {
+  return data.length === 4 ? data[0] === 127 : data.every((byte, at) => byte === (at < 15 ? 0 : 1));
 }
 
 export function textRecord(text: string): DnsRecord {
@@ -98,9 +109,10 @@ export function soaRecord(
   return { type: recordType.SOA, data: Buffer.concat([...names, numbers]) };
 }
 
-/** An answer must not have a record twice. Source: RFC 2181 §5. */
+/** An answer must not have a record twice. One host name may stand for several members. Source: RFC 2181 §5. */
 export function distinct(records: readonly DnsRecord[]): readonly DnsRecord[] {
-  const keyOf = ({ type, data }: DnsRecord): string => String.fromCharCode(type, ...data);
+  const keyOf = ({ type, data, memberAddress }: DnsRecord): string =>
+    String.fromCharCode(type, ...data, ...(memberAddress ?? []));
   return [...new Map(records.map((record) => [keyOf(record), record])).values()];
 }
 

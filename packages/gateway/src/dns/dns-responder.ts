@@ -1,7 +1,6 @@
 /** Turns the bytes of a question into the bytes of its answer. It has no socket. */
 import { unmappedAddress } from "@x/swim/address/internal";
 import type { ClusterCatalogue, KeptCatalogue } from "../agent/gateway-agent.ts";
-import { followAliases } from "./alias-chain.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import {
   DnsFault,
@@ -10,8 +9,11 @@ import {
   recordType,
   responseCode,
 } from "./dns-message.ts";
+import { isAlias } from "./dns-records.ts";
 import { type DnsAnswer, MESSAGE_BYTE_LIMIT, writeAnswer, writeFault } from "./dns-writer.ts";
+import { hostAddresses } from "./host-addresses.ts";
 import { type HostLookup, OutsideNames } from "./outside-names.ts";
+import { shuffled } from "./record-choice.ts";
 import { Zone, type ZoneOptions } from "./zone.ts";
 
 /**
@@ -83,25 +85,32 @@ export class DnsResponder {
         ? this.#zone.answer(question, kept)
         : { code: responseCode.badVersion };
     const limit = byteLimit(way, question);
-    const catalogue = kept?.catalogue;
-    const setting = { ttlSeconds: this.#ttlSeconds, limit, client: clientOf(address, catalogue) };
+    const setting = {
+      ttlSeconds: this.#ttlSeconds,
+      limit,
+      client: clientOf(address, kept?.catalogue),
+    };
     const { records = [] } = answer;
-    if (catalogue === undefined || records[0]?.type !== recordType.CNAME || way === "referral") {
-      return writeAnswer(question, answer, setting);
+    if (kept === undefined || !records.some(isAlias)) return writeAnswer(question, answer, setting);
+    // A name can have only one.
+    const alias = { ...answer, records: [...shuffled(records.filter(isAlias))].slice(0, 1) };
+    if (question.type === recordType.CNAME || way === "referral") {
+      return writeAnswer(question, alias, setting);
     }
-    const late = followAliases(records, {
-      inside: (labels) => this.#zone.findHost(labels, catalogue),
-      outside: (host) => this.#outside.find(host),
-    }).then(({ aliases, addresses }) => {
-      // The name may be that of a member of which this agent has not heard yet.
-      if (kept?.isTrusted === false && addresses.length === 0) {
-        return writeAnswer(question, { code: responseCode.serverFailure }, setting);
-      }
+    const asked = { type: question.type, isLocal: isLocalClient(address) };
+    const late = hostAddresses(records, asked, {
+      inside: (labels) => this.#zone.findHost(labels, kept.catalogue),
+      outside: this.#outside,
+    }).then((addresses): DnsAnswer => {
       const wanted = addresses.filter(({ type }) => type === question.type);
-      const shown = question.type === recordType.CNAME ? aliases.slice(0, 1) : aliases;
-      return writeAnswer(question, { ...answer, aliases: shown, records: wanted }, setting);
+      if (wanted.length > 0) return { ...answer, records: wanted };
+      if (addresses.length > 0) {
+        return { code: answer.code, authority: this.#zone.authority(kept.catalogue) };
+      }
+      // The name may be that of a member of which this agent has not heard yet.
+      return kept.isTrusted ? alias : { code: responseCode.serverFailure };
     });
-    return { late };
+    return { late: late.then((found) => writeAnswer(question, found, setting)) };
   }
 
   /** Stops following the catalogue. */
@@ -118,6 +127,10 @@ function clientOf(address: string, catalogue: ClusterCatalogue | undefined): str
   const plain = unmappedAddress(address);
   const isOwn = plain === "127.0.0.1" || plain === "::1";
   return (isOwn ? catalogue?.member(catalogue.self)?.address : undefined) ?? plain;
+}
+
+function isLocalClient(address: string): boolean {
+  return /^(?:127\.|::1$)/.test(unmappedAddress(address));
 }
 
 function byteLimit(way: AnswerWay, { ednsBytes }: DnsQuestion): number {

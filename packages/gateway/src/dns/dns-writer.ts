@@ -19,8 +19,6 @@ import { rankedFor, shuffled } from "./record-choice.ts";
 /** The content of an answer. */
 export interface DnsAnswer {
   readonly code: number;
-  /** CNAME records that lead from the name that was asked for to that of `records`. */
-  readonly aliases?: readonly DnsRecord[];
   /** In the same order for the same question. */
   readonly records?: readonly DnsRecord[];
   /** Whether the client gets the records in random order. */
@@ -54,7 +52,7 @@ const buffer = Buffer.allocUnsafe(MESSAGE_BYTE_LIMIT);
  */
 export function writeAnswer(
   question: DnsQuestion,
-  { code, aliases = [], records = [], isShuffled = false, authority }: DnsAnswer,
+  { code, records = [], isShuffled = false, authority }: DnsAnswer,
   {
     ttlSeconds,
     limit,
@@ -63,24 +61,19 @@ export function writeAnswer(
 ): Buffer {
   const isEdns = question.ednsBytes > 0;
   const writer = new RecordWriter(question, ttlSeconds, limit - (isEdns ? OPT_BYTES : 0));
-  const fittingAliases = writer.firstThatFit(aliases);
-  let name = QUESTION_NAME;
-  for (const alias of fittingAliases) name = pointerTo(writer.write(name, alias));
-  let fitting = fittingAliases.length < aliases.length ? [] : writer.firstThatFit(records);
+  let fitting = writer.firstThatFit(records);
   if (isShuffled && fitting.length > 0 && fitting.length < records.length) {
     const isVaried = isAddressType(question.type);
     fitting = writer.firstThatFit(isVaried ? shuffled(records) : rankedFor(client, records));
   }
-  const answerCount = fittingAliases.length + fitting.length;
   const targets = new Map<DnsRecord, number>();
   for (const record of isShuffled ? shuffled(fitting) : fitting) {
-    const dataOffset = writer.write(name, record);
+    const dataOffset = writer.write(QUESTION_NAME, record);
     if (record.targetAddress !== undefined) targets.set(record, dataOffset + SRV_TARGET_OFFSET);
   }
   const hasAuthority = authority !== undefined && writer.fits(authority.name, authority.record);
   if (hasAuthority) writer.write(authority.name, authority.record);
-  const isCut =
-    answerCount < aliases.length + records.length || hasAuthority !== (authority !== undefined);
+  const isCut = fitting.length < records.length || hasAuthority !== (authority !== undefined);
   const addressCount = isCut ? 0 : writeTargetAddresses(writer, fitting, targets);
   if (isEdns) writer.writeOpt(code >> 4);
   const isOurs = code === responseCode.ok || code === responseCode.unknownName;
@@ -93,7 +86,7 @@ export function writeAnswer(
     question.id,
     flags | question.flags,
     1,
-    answerCount,
+    fitting.length,
     Number(hasAuthority),
     addressCount + Number(isEdns),
   ]);

@@ -16,6 +16,9 @@ export type HostLookup = (host: string, signal: AbortSignal) => Promise<readonly
  */
 const KEPT_MS = 1_000;
 
+/** How long an answer that has an address waits for further names, in milliseconds. */
+const STRAGGLER_MS = 50;
+
 export class OutsideNames {
   readonly #lookUp: HostLookup;
   /** The lookups that run, and those that have just ended. */
@@ -26,22 +29,50 @@ export class OutsideNames {
     this.#lookUp = lookUp;
   }
 
-  /** Never rejects. @returns the A and AAAA records; none if the lookup fails, or a limit is reached. */
-  async find(host: string): Promise<readonly DnsRecord[]> {
-    if (this.#waitingCount >= dnsLimits.waitingQuestions) return [];
+  /**
+   * Looks up the names of one question together. Never rejects.
+   *
+   * @param isEnough - whether there is an answer already, which a silent name must not delay.
+   * @param onFound - gets the A and AAAA records of each; none if its lookup fails, or a limit is reached.
+   */
+  async findAll<Named extends { readonly host?: string }>(
+    names: readonly Named[],
+    isEnough: () => boolean,
+    onFound: (name: Named, records: readonly DnsRecord[]) => void,
+  ): Promise<void> {
+    if (this.#waitingCount >= dnsLimits.waitingQuestions) return;
+    this.#waitingCount += 1;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      let openCount = names.length;
+      const look = (): void => {
+        if (openCount === 0) resolve();
+        else if (timer === undefined && isEnough()) timer = setTimeout(resolve, STRAGGLER_MS);
+      };
+      for (const name of names) {
+        void this.#find(name.host ?? "").then((records) => {
+          onFound(name, records);
+          openCount -= 1;
+          look();
+        });
+      }
+      look();
+    });
+    clearTimeout(timer);
+    this.#waitingCount -= 1;
+  }
+
+  #find(host: string): Promise<readonly DnsRecord[]> {
     const key = host.toLowerCase();
     let lookup = this.#lookups.get(key);
     if (lookup === undefined) {
-      if (this.#lookups.size >= dnsLimits.lookups) return [];
+      if (this.#lookups.size >= dnsLimits.lookups) return Promise.resolve([]);
       lookup = this.#records(key).finally(() => {
         setTimeout(() => this.#lookups.delete(key), KEPT_MS).unref();
       });
       this.#lookups.set(key, lookup);
     }
-    this.#waitingCount += 1;
-    const records = await lookup;
-    this.#waitingCount -= 1;
-    return records;
+    return lookup;
   }
 
   async #records(host: string): Promise<readonly DnsRecord[]> {

@@ -115,7 +115,9 @@ export class ServiceBranch {
       const { port, weight } = instance;
       const { target, address } = this.#hostOf(instance);
       records = [
-        ...(address.length > 0 ? addressRecords(address) : [aliasRecord(instance.host)]),
+        ...(address.length > 0
+          ? addressRecords(address)
+          : [aliasRecord(instance.host, instance.member.addressBytes)]),
         ...(port === undefined ? [] : [serviceRecord({ port, weight, target, address })]),
       ];
       this.#instanceRecords.set(instance, records);

@@ -6,6 +6,7 @@ import {
   type DnsRecord,
   fitsName,
   isAddressType,
+  isAlias,
   type Labels,
   nameBytes,
   nameRecord,
@@ -84,13 +85,16 @@ export class Zone {
     if (records.length > 0) {
       return { code: responseCode.ok, records, isShuffled: type !== recordType.TXT };
     }
-    return {
-      code: found === undefined ? responseCode.unknownName : responseCode.ok,
-      authority: {
-        name: isOwn ? this.#domainBytes : QUESTION_NAME,
-        record: this.#soaOf(catalogue),
-      },
-    };
+    const code = found === undefined ? responseCode.unknownName : responseCode.ok;
+    return { code, authority: this.authority(catalogue, isOwn ? undefined : QUESTION_NAME) };
+  }
+
+  /** What an answer without records has instead. */
+  authority(
+    catalogue: ClusterCatalogue,
+    name: Uint8Array = this.#domainBytes,
+  ): NonNullable<DnsAnswer["authority"]> {
+    return { name, record: this.#soaOf(catalogue) };
   }
 
   /** The records of a host name, of all types. @returns `undefined` if it is in another domain. */
@@ -162,18 +166,17 @@ export class Zone {
 }
 
 /**
- * Instances with a host name have a CNAME record. An answer can have only one, and no other record
- * beside it (RFC 1034 §3.6.2). So these count only if no instance has an IP address, and
- * `alias-chain.ts` chooses one.
+ * Instances with a host name have a CNAME record, which `host-addresses.ts` turns into addresses. It
+ * gets those of both families, since an answer depends on whether there is any.
  */
 function recordsOfType(records: readonly DnsRecord[], type: number): readonly DnsRecord[] {
-  const wantsAlias = isAddressType(type) || type === recordType.CNAME;
-  if (wantsAlias && !records.some((each) => isAddressType(each.type))) {
-    return records.filter((record) => record.type === recordType.CNAME);
+  const isAddress = (record: DnsRecord): boolean => isAddressType(record.type);
+  if (type === recordType.CNAME) return records.some(isAddress) ? [] : records.filter(isAlias);
+  if (isAddressType(type) && records.some(isAlias)) {
+    return records.filter((record) => isAlias(record) || isAddress(record));
   }
   return records.filter(
-    (record) =>
-      record.type !== recordType.CNAME && (type === recordType.ANY || type === record.type),
+    (record) => !isAlias(record) && (type === recordType.ANY || type === record.type),
   );
 }
 

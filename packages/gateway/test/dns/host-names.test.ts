@@ -18,6 +18,19 @@ const HOSTS = {
   loop: ["loop.service.serf"],
   mixed: ["nosuch.example.test", "nosuch.node.serf", "mixed.service.serf", "store.example.test."],
   silent: ["silent.example.test"],
+  delayed: ["silent.example.test", "store.example.test."],
+  families: ["four.example.test", "six.example.test"],
+  four: ["four.example.test"],
+  both: ["10.9.0.7", "store.example.test."],
+  own: ["debian"],
+  local: ["localhost"],
+};
+const ADDRESSES: Readonly<Record<string, readonly string[]>> = {
+  "store.example.test.": ["10.9.0.2", "fd00::2"],
+  "four.example.test": ["10.9.0.4"],
+  "six.example.test": ["fd00::6"],
+  debian: ["127.0.1.1", "::1"],
+  localhost: ["127.0.0.1"],
 };
 const catalogue = new Catalogue<ClusterMember>();
 enter(
@@ -27,11 +40,20 @@ enter(
     hosts.map((ownAddress, index) => ({ service, id: `${service}-${index}`, ownAddress })),
   ),
 );
+for (const [name, address, service] of [
+  ["b", "10.0.0.2", "own"],
+  ["c", "127.0.0.1", "alone"],
+] as const) {
+  const at = { address: address.split(".").map(Number) };
+  enter(catalogue, member(name, {}, at), [{ service, ownAddress: "debian" }]);
+}
 
+/** The names whose lookups have run out of time. */
+const timedOut: string[] = [];
 const lookUp: HostLookup = async (host, signal) => {
-  if (host.startsWith("silent")) await once(signal, "abort");
+  if (host.startsWith("silent")) await once(signal, "abort").then(() => timedOut.push(host));
   signal.throwIfAborted();
-  return host === "store.example.test." ? ["10.9.0.2", "fd00::2"] : [];
+  return ADDRESSES[host] ?? [];
 };
 const zone = { domain: "serf", serverAddress: new Uint8Array(), ttlSeconds: 0 };
 const responder = new DnsResponder({ ...zone, lookUp });
@@ -40,47 +62,75 @@ const question = (name: string, type = "A") => ({ questions: [{ name, type: type
 const lines = ({ answers = [] }: Pick<DecodedPacket, "answers">): readonly string[] =>
   answers.map((record) => `${record.name} ${"data" in record ? String(record.data) : ""}`);
 
-async function ask(
+async function answerTo(
   service: string,
   type?: string,
-  { isTrusted } = { isTrusted: true },
-): Promise<readonly string[]> {
+  { isTrusted = true, client = "10.9.9.9" } = {},
+): Promise<DecodedPacket> {
   const packet = encode(question(`${service}.service.serf`, type));
-  const answer = responder.respond(packet, "near", { catalogue, isTrusted }) ?? Buffer.alloc(0);
-  return lines(decode("late" in answer ? await answer.late : answer));
+  const answer = responder.respond(packet, "near", { catalogue, isTrusted }, client) ?? Buffer.of();
+  return decode("late" in answer ? await answer.late : answer);
+}
+
+/** The data of the records, which must all have the name that was asked. */
+async function ask(...asked: Parameters<typeof answerTo>): Promise<readonly string[]> {
+  const found = lines(await answerTo(...asked));
+  return found.map((line) => line.replace(`${asked[0]}.service.serf `, "")).toSorted();
 }
 
 describe("an instance whose address is a host name", () => {
-  const toStore = "outside.service.serf Store.example.test";
+  it("does not wait for a silent name server while another name has an address", async () => {
+    expect([await ask("delayed"), timedOut]).toEqual([["10.9.0.2"], []]);
+  });
 
   it.each([
-    ["inside", "A", ["inside.service.serf a.node.serf", "a.node.serf 10.0.0.1"]],
-    ["inside", "AAAA", ["inside.service.serf a.node.serf"]],
-    ["outside", "A", [toStore, "Store.example.test 10.9.0.2"]],
-    ["outside", "AAAA", [toStore, "Store.example.test fd00::2"]],
-    [
-      "chain",
-      "A",
-      ["chain.service.serf outside.service.serf", toStore, "Store.example.test 10.9.0.2"],
-    ],
-    ["chain", "CNAME", ["chain.service.serf outside.service.serf"]],
-    ["unknown", "A", ["unknown.service.serf nosuch.example.test"]],
-    ["loop", "A", ["loop.service.serf loop.service.serf"]],
-  ])("has its addresses behind the CNAME: %s %s", async (service, type, expected) => {
+    ["inside", "A", ["10.0.0.1"]],
+    ["outside", "A", ["10.9.0.2"]],
+    ["outside", "AAAA", ["fd00::2"]],
+    ["chain", "A", ["10.9.0.2"]],
+    ["mixed", "A", ["10.9.0.2"]],
+    ["families", "A", ["10.9.0.4"]],
+    ["families", "AAAA", ["fd00::6"]],
+    ["both", "A", ["10.9.0.2", "10.9.0.7"]],
+    ["both", "AAAA", ["fd00::2"]],
+    ["own", "A", ["10.0.0.1", "10.0.0.2"]],
+    ["local", "A", ["127.0.0.1"]],
+  ])("has its addresses under the name that was asked: %s %s", async (service, type, expected) => {
     expect(await ask(service, type)).toEqual(expected);
   });
 
-  it("is not said to have no address while the list is not complete", async () => {
-    expect(await ask("unknown", "A", { isTrusted: false })).toEqual([]);
-    expect(await ask("inside", "A", { isTrusted: false })).toHaveLength(2);
+  it.each([
+    ["inside", "AAAA"],
+    ["four", "AAAA"],
+    ["own", "AAAA"],
+    ["both", "CNAME"],
+  ])("has an empty answer for %s %s", async (service, type) => {
+    expect(await answerTo(service, type)).toMatchObject({
+      rcode: "NOERROR",
+      answers: [],
+      authorities: [{ type: "SOA" }],
+    });
   });
 
-  it("fails no client if its name is wrong, while another one is right", async () => {
-    const answers = await Promise.all(Array.from({ length: 50 }, () => ask("mixed")));
+  it.each([
+    ["chain", "CNAME", "outside.service.serf"],
+    ["families", "CNAME", expect.stringMatching(/^(?:four|six)\.example\.test$/) as string],
+    ["unknown", "A", "nosuch.example.test"],
+    ["loop", "A", "loop.service.serf"],
+  ])("has one CNAME for %s %s", async (service, type, data) => {
+    expect((await answerTo(service, type)).answers).toMatchObject([{ type: "CNAME", data }]);
+  });
 
-    expect(new Set(answers.map((answer) => answer.at(-1)))).toEqual(
-      new Set(["store.example.test 10.9.0.2"]),
-    );
+  it("sends no other machine to itself, if its member has only loopback", async () => {
+    expect(await ask("alone")).toEqual(["debian"]);
+    expect(await ask("alone", "A", { client: "::ffff:127.0.0.1" })).toEqual(["127.0.0.1"]);
+  });
+
+  it("is not said to have no address while the list is not complete", async () => {
+    expect(await answerTo("unknown", "A", { isTrusted: false })).toMatchObject({
+      rcode: "SERVFAIL",
+    });
+    expect(await ask("inside", "A", { isTrusted: false })).toEqual(["10.0.0.1"]);
   });
 
   it("delays no other question on its connection, and is answered though its name server is silent", async () => {
@@ -110,15 +160,24 @@ describe("an instance whose address is a host name", () => {
 });
 
 describe("the lookups of host names", () => {
-  function held(): { names: OutsideNames; asked: string[]; answer: (found: string[]) => void } {
+  function held() {
     const asked: string[] = [];
     let answer: (found: string[]) => void = () => {};
     const found = new Promise<string[]>((resolve) => (answer = resolve));
-    const names = new OutsideNames((host) => {
+    const outside = new OutsideNames((host) => {
       asked.push(host);
       return found;
     });
-    return { names, asked, answer };
+    const find = async (host: string): Promise<readonly unknown[]> => {
+      const records: unknown[] = [];
+      await outside.findAll(
+        [{ host }],
+        () => false,
+        (_, each) => records.push(...each),
+      );
+      return records;
+    };
+    return { names: { find }, asked, answer };
   }
 
   it("are shared by the questions for one name, of which only so many wait", async () => {

@@ -1,0 +1,79 @@
+/**
+ * Finds the addresses behind the host names of instances. They are given under the name that was
+ * asked: that name has SRV records too, and may have no CNAME beside them (RFC 1034 §3.6.2).
+ */
+import { dnsLimits } from "./dns-limits.ts";
+import {
+  addressRecords,
+  distinct,
+  type DnsRecord,
+  hostLabels,
+  isAddressType,
+  isAlias,
+  isLoopback,
+  type Labels,
+} from "./dns-records.ts";
+import type { OutsideNames } from "./outside-names.ts";
+import { shuffled } from "./record-choice.ts";
+
+/** Where host names are found. */
+export interface HostSources {
+  /** As `Zone.findHost`. */
+  readonly inside: (labels: Labels) => readonly DnsRecord[] | undefined;
+  readonly outside: OutsideNames;
+}
+
+/** Who asks for what. */
+export interface HostQuestion {
+  /** A or AAAA. */
+  readonly type: number;
+  /** Whether the client has a loopback address itself. */
+  readonly isLocal: boolean;
+}
+
+/** Source: RFC 6761 §6.3. */
+const LOCALHOST = /(?:^|\.)localhost\.?$/i;
+
+/**
+ * Looks up several names at once, so that one wrong name fails no client.
+ *
+ * @param records - the addresses of instances, and the CNAME records of those that have a host name.
+ * @returns addresses of both families.
+ */
+export async function hostAddresses(
+  records: readonly DnsRecord[],
+  { type, isLocal }: HostQuestion,
+  sources: HostSources,
+): Promise<readonly DnsRecord[]> {
+  const addresses: DnsRecord[] = [];
+  const outside: DnsRecord[] = [];
+  // An instance may name another service, or its own.
+  const chosen = new Set<DnsRecord>();
+  const take = (found: readonly DnsRecord[]): void => {
+    for (const record of found) if (isAddressType(record.type)) addresses.push(record);
+    for (const alias of shuffled(found.filter(isAlias))) {
+      if (chosen.size >= dnsLimits.triedHosts) return;
+      if (chosen.has(alias)) continue;
+      chosen.add(alias);
+      const inside = sources.inside(hostLabels(alias.host ?? ""));
+      if (inside === undefined) outside.push(alias);
+      else take(inside);
+    }
+  };
+  take(records);
+  const isEnough = (): boolean => addresses.some((each) => each.type === type);
+  await sources.outside.findAll(outside, isEnough, (alias, found) => {
+    addresses.push(...found.flatMap((record) => asMeant(record, alias, isLocal)));
+  });
+  return distinct(addresses);
+}
+
+/**
+ * Debian's hosts file gives the machine's own name the address 127.0.1.1. Such a name stands for its
+ * member. If that has only loopback too, another machine has no use for it.
+ */
+function asMeant(record: DnsRecord, alias: DnsRecord, isLocal: boolean): readonly DnsRecord[] {
+  if (!isLoopback(record) || LOCALHOST.test(alias.host ?? "")) return [record];
+  const ofMember = addressRecords(alias.memberAddress ?? new Uint8Array());
+  return ofMember.filter((each) => isLocal || !isLoopback(each));
+}
