@@ -20,8 +20,11 @@ if [ "$1" = redis-sentinel ]; then
   result 0 "$quorum"
 fi
 
-info=$(ask 127.0.0.1 6379 info server replication) || result 2 "Redis does not answer"
+info=$(ask 127.0.0.1 6379 info server persistence replication) || result 2 "Redis does not answer"
 own() { echo "$info" | tr -d '\r' | sed -n "s/^$1://p"; }
+
+# Until then it answers every read with an error, whatever its role.
+[ "$(own loading)" = 0 ] || result 2 "Redis is loading its data"
 
 if [ "$(own role)" = master ]; then
   # A primary that returns from a crash has this role for some seconds, though it has a successor.

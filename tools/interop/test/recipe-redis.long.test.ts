@@ -1,6 +1,10 @@
 /** The Redis recipe: the commands of its page on Debian's packages, and then a bad day. */
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { commandsOf } from "../src/recipe-cluster.ts";
+import { cpSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import { PrivateNetwork } from "../src/private-network.ts";
+import { commandsOf, recipes } from "../src/recipe-cluster.ts";
 import {
   canRunRedis,
   FAILOVER_MS,
@@ -68,3 +72,30 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILO
     );
   });
 });
+
+it.skipIf(!(await canRunRedis()))(
+  "gives no reads to a Redis that is loading its data",
+  async () => {
+    const folder = mkdtempSync(join(tmpdir(), "redis-loading-"));
+    const network = await PrivateNetwork.open();
+    onTestFinished(() => network.close().then(() => rmSync(folder, { recursive: true })));
+    cpSync(join(recipes, "redis"), folder, { recursive: true });
+    writeFileSync(join(folder, "password"), "pw");
+    const options = `--dir ${folder} --requirepass pw --enable-debug-command yes --key-load-delay 3000`;
+    await network
+      .start(
+        "redis-server",
+        ...options.split(" "),
+        "--loading-process-events-interval-bytes",
+        "1024",
+      )
+      .sees("Ready to accept");
+    const cli = ["redis-cli", "-a", "pw"];
+    await network.run(...cli, "debug", "populate", "10000");
+
+    network.start(...cli, "debug", "reload");
+
+    const check = (): Promise<string> => network.shell(`${folder}/check.sh redis || echo $?`);
+    await expect.poll(check, { timeout: FAILOVER_MS }).toBe("Redis is loading its data\n2\n");
+  },
+);
