@@ -13,7 +13,7 @@ import {
   type Metrics,
   type ReloadOutcome,
 } from "@x/agent";
-import { errnoText, limitLines } from "@x/agent/internal";
+import { brokenFileText, errnoText, limitLines } from "@x/agent/internal";
 import { FlagError } from "@x/agent/flags";
 import { agentFlags, flagAdvice } from "@x/agent/flags/internal";
 import { FullNode, SettingError } from "@x/gateway/node/internal";
@@ -56,6 +56,7 @@ export async function runAgentProgram(
   for (const fault of read.faults) output.say(fault, "ERR");
   if (read.faults.length > 0) return 1;
   for (const notice of read.notices) output.say(notice, "WARN");
+  for (const each of read.brokenFiles) output.say(brokenFileText(each), "ERR");
   const stopWarnings = output.isJson
     ? world.onWarning?.((text) => output.writeErr(text, "WARN"))
     : undefined;
@@ -92,6 +93,7 @@ async function startAndRun(
         return program.reload();
       },
     });
+    node.parts.agent.files.broken = read.brokenFiles.map(({ file }) => file);
     program = new AgentProgram(node, { world, output, signals, words });
   } catch (error) {
     signals.close();

@@ -1,10 +1,10 @@
 /** Reads the configuration of a command line, with the key that `-encrypt` points to. */
 import { hostname } from "node:os";
-import { examineConfig, type ExaminedConfig } from "@x/agent/internal";
+import { examineConfig, type ExaminedFiles } from "@x/agent/internal";
 import { readEncryptWord } from "@x/agent/flags/internal";
 
 /** A configuration that may have faults. */
-export interface ReadConfig extends ExaminedConfig {
+export interface ReadConfig extends ExaminedFiles {
   /** The command line with the key itself. A reload uses it, since standard input comes only once. */
   readonly words: readonly string[];
 }

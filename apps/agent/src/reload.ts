@@ -66,7 +66,11 @@ export class Reloader {
     const next = isLevelKnown ? examined.config : { ...examined.config, logLevel: log.level };
     const config = reloadedConfig(agent.config, next);
     const checks = startChecks.filter(({ isForReload }) => isForReload);
-    const ofNow = [...examined.faults, ...(await runChecks(checks, { ...examined, config }))];
+    const ofNow = [
+      ...examined.faults,
+      ...examined.brokenFiles.map(({ fault }) => fault),
+      ...(await runChecks(checks, { ...examined, config })),
+    ];
     const ofStart = (await startFaults({ ...examined, config: next })).filter(
       (text) => !ofNow.includes(text),
     );
@@ -98,6 +102,7 @@ export class Reloader {
     } catch (error) {
       return refused([...faults, ...placedFaults(error, examined.origin)]);
     }
+    agent.files.broken = [];
     log.setLevel(config.logLevel.toUpperCase() as LogLevel);
     try {
       await gateway?.reload(config);
@@ -105,12 +110,15 @@ export class Reloader {
       // Its files were valid a moment ago.
       faults.push(`Failed to reload the HTTP server: ${(error as Error).message}`);
     }
-    const tokenKeys = changedTokenFiles(agent.config, this.#parts);
+    const fileKeys = [
+      ...changedTokenFiles(agent.config, this.#parts),
+      ...((await agent.files.hasOtherKeys()) ? ["keyring_file"] : []),
+    ];
     return {
       notices,
       faults,
       reloadedKeys,
-      restartKeys: [...new Set([...restartKeys, ...tokenKeys])],
+      restartKeys: [...new Set([...restartKeys, ...fileKeys])],
     };
   }
 }

@@ -33,6 +33,7 @@ export async function validateConfig(words: readonly string[]): Promise<Validati
   return {
     faults: [
       ...faults,
+      ...read.brokenFiles.map(({ fault }) => fault),
       ...(await listenerClashes(read)),
       ...joinFaults(read, ["startJoin", "retryJoin"]),
     ],

@@ -1,6 +1,7 @@
 import { mkdirSync, mkdtempSync, readdirSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { diagnose } from "@x/agent/doctor";
 import { connectRpc } from "@x/agent/rpc-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { writeCertificate } from "../../../packages/gateway/test/support/certificates.ts";
@@ -26,9 +27,12 @@ function file(name: string, content: unknown): string {
 
 const words = ["-node=foo", "-bind=127.0.0.1:", "-rpc-addr=127.0.0.1:0", "-profile=local"];
 
-async function start(config: object, authKey = "") {
+async function start(config: object, authKey = "", more: readonly string[] = []) {
   const world = new FakeWorld();
-  const running = runAgentProgram([...words, `-config-file=${file("a.json", config)}`], world);
+  const running = runAgentProgram(
+    [...words, ...more, `-config-file=${file("a.json", config)}`],
+    world,
+  );
   await world.prints("EventMemberJoin: foo");
   const address = /RPC addr: '(.*?)'/.exec(world.stdout)?.[1] ?? "";
   const client = await connectRpc({ address, authKey });
@@ -156,6 +160,52 @@ describe("a reload", () => {
     expect(await client.reload()).toMatchObject({ restartKeys: [] });
     file("token", "new\n");
     expect(await client.reload()).toMatchObject({ restartKeys: ["rpc_auth_file"] });
+  });
+
+  it("names a keyring file that somebody else has changed", async () => {
+    const [a = "", b = "", c = ""] = [1, 2, 3].map((byte) =>
+      Buffer.alloc(32, byte).toString("base64"),
+    );
+    const { client } = await start({ keyring_file: file("keyring", [a, b]) });
+    const restartKeys = async (): Promise<unknown> => (await client.reload())?.restartKeys;
+
+    await client.installKey(c);
+    expect(await restartKeys()).toEqual([]);
+    for (const [content, keys] of [
+      [[a, c, b], []],
+      [[b, a, c], ["keyring_file"]],
+      [[a, b], ["keyring_file"]],
+      ["[", ["keyring_file"]],
+    ]) {
+      file("keyring", content);
+      expect(await restartKeys()).toEqual(keys);
+    }
+  });
+
+  it("fails for a typing error in the file of a check, with which a start goes on", async () => {
+    const flag = `-config-dir=${join(folder, "consul.d")}`;
+    mkdirSync(join(folder, "consul.d"));
+    const writeCheck = (end: string): string =>
+      file(
+        "consul.d/web-check.hcl",
+        `check {\n name = "up"\n service_id = "web"\n ttl = "5s${end}\n}`,
+      );
+    const fault = expect.stringMatching(/web-check\.hcl': line 4/) as string;
+    writeCheck("");
+    const { client, world } = await start({ services: [{ name: "web" }] }, "", [flag]);
+    const kinds = async (): Promise<unknown> =>
+      (await diagnose(client)).findings.map(({ kind }) => kind);
+    expect(world.stdout).toMatch(/web-check\.hcl.*may pass without its check/);
+    expect(await kinds()).toContain("broken-definition");
+
+    writeCheck('"');
+    expect((await client.reload())?.faults).toEqual([]);
+    expect(await kinds()).not.toContain("broken-definition");
+    writeCheck("");
+
+    expect((await client.reload())?.faults).toContainEqual(fault);
+    expect((await validateConfig([flag])).faults).toEqual([fault]);
+    expect((await client.services.list()).instances).toMatchObject([{ state: "critical" }]);
   });
 });
 

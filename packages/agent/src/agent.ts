@@ -16,7 +16,7 @@ import { type AgentStartOptions, completeParts } from "./start/agent-defaults.ts
 import { operatorCommands } from "./agent-operator.ts";
 import { openRpc } from "./agent-rpc.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
-import { setUpAgent } from "./start/agent-setup.ts";
+import { type AgentFiles, agentFiles, setUpAgent } from "./start/agent-setup.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 
 import { reloadedConfig } from "./config/running-config.ts";
@@ -32,6 +32,7 @@ import { agentLines, limitLines } from "./log/line-limit.ts";
 import { ServiceLog } from "./log/service-log.ts";
 import type { RpcServer } from "./rpc/server/session/rpc-server.ts";
 import type { ServiceCalls } from "@x/services/internal";
+import { fileFaultStats } from "./services/file-faults.ts";
 import { agentCalls } from "./services/member/agent-calls.ts";
 import { AgentServices } from "./services/member/agent-services.ts";
 import { futureAddress } from "./services/member/own-address.ts";
@@ -58,6 +59,7 @@ interface StartedParts {
   readonly own: AgentServices;
   readonly found: FoundMemory | undefined;
   readonly serviceLog: ServiceLog;
+  readonly files: AgentFiles;
 }
 
 /** A running agent. */
@@ -65,6 +67,8 @@ export class Agent {
   readonly backend: AgentBackend;
   /** Registers, drains and reports to the instances of this member. */
   readonly services: ServiceCalls;
+  /** @internal For the program that reloads it. */
+  readonly files: AgentFiles;
   readonly #parts: CompleteAgentParts;
   readonly #serf: LocalSerf;
   readonly #handlers: HandlerRunner;
@@ -84,13 +88,14 @@ export class Agent {
     parts: CompleteAgentParts,
     serf: LocalSerf,
     events: EventFanout,
-    { own, found, serviceLog }: StartedParts,
+    { own, found, serviceLog, files }: StartedParts,
   ) {
     this.#parts = parts;
     this.#config = parts.config;
     this.#serf = serf;
     this.#events = events;
     this.#own = own;
+    this.files = files;
     this.services = agentCalls(own, serf);
     const { config, log, metrics } = parts;
     this.#handlers = new HandlerRunner(config.eventHandlers.flatMap(parseHandlerSpec), {
@@ -124,7 +129,7 @@ export class Agent {
       handlers: () => this.#handlers.handlers,
       persistTags: () => {},
       changeTags: (next) => own.changeTags(next),
-      agentStats: () => own.stats,
+      agentStats: () => ({ ...own.stats, ...fileFaultStats({ broken: files.broken }) }),
       services: this.services,
       onJoined: () => this.#retries?.noteJoined(),
       onJoinOutcomes: (outcomes) => this.#readiness.noteAnswers(outcomes),
@@ -182,7 +187,8 @@ export class Agent {
       throw new AgentError("start-failed", text, { cause: error, field });
     }
     warnOfPlainGossip(serf, config, log);
-    const agent: Agent = new Agent(parts, serf, events, { own, found, serviceLog });
+    const files = agentFiles(config, setup.keyring);
+    const agent: Agent = new Agent(parts, serf, events, { own, found, serviceLog, files });
     follow = (report) => {
       agent.#readiness.handleReport(report);
       agent.#memory.handleReport(report);

@@ -13,3 +13,4 @@ export { findAddresses } from "./services/checks/host-connection.ts";
 export { RunningCheck } from "./services/checks/running-check.ts";
 export { readDefinitionFiles } from "./services/checks/service-files.ts";
 export { RemoteInstances } from "./services/member/remote-instances.ts";
+export { brokenFileText } from "./config/hcl-definitions.ts";

@@ -3,7 +3,6 @@
  * After each request both must answer alike, and the same waiting readers must wake. What this test
  * leaves out on purpose stands in docs/consul.md.
  */
-import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { patienceMs } from "../src/agent-process.ts";
@@ -33,6 +32,22 @@ const settings = fc.record(
   },
   { requiredKeys: ["TTL"] },
 );
+/** Nothing listens there, so it is critical before its first run and after it. */
+const probe = fc
+  .record(
+    {
+      HTTP: fc.constantFrom("http://127.0.0.1:1/up", "https://[::1]:1", "http://:1/up"),
+      TCP: fc.constantFrom("127.0.0.1:1", ":1"),
+      GRPC: fc.constant("127.0.0.1:1/shop"),
+      Timeout: fc.constant("2s"),
+      Method: fc.constant("POST"),
+      Header: fc.constant({ Host: ["shop.example.com"] }),
+      TLSSkipVerify: fc.boolean(),
+    },
+    { requiredKeys: [] },
+  )
+  .map((keys) => ({ ...keys, Interval: "1h" }))
+  .filter((keys) => "GRPC" in keys !== ("HTTP" in keys || "TCP" in keys));
 /** Each id belongs to one owner, since we refuse to move a check. */
 const checkIdsOf = (owner: string) => [
   `service:${owner}`,
@@ -50,7 +65,13 @@ const registration = id.chain((ID) =>
           Port: fc.constantFrom(80, 81),
           Tags: fc.subarray(["v1", "canary"]),
           Meta: fc.constantFrom({ version: "1" }, { version: "2" }),
-          Address: fc.constant("db.example.com"),
+          Address: fc.constant("db.localhost"),
+          Weights: fc.record(
+            { Passing: fc.constantFrom(1, 5), Warning: fc.constantFrom(0, 1, 5) },
+            { requiredKeys: ["Passing"] },
+          ),
+          EnableTagOverride: fc.boolean(),
+          Kind: fc.constant(""),
           TaggedAddresses: fc.constant({ grpc: { Address: "grpc://10.0.0.5:9000", Port: 9_000 } }),
         },
         { requiredKeys: [] },
@@ -58,6 +79,7 @@ const registration = id.chain((ID) =>
       fc.oneof(
         fc.constant({}),
         settings.map((Check) => ({ Check })),
+        probe.map((Check) => ({ Checks: [{ ...Check, CheckID: `${ID}-probe`, Name: "Probe" }] })),
         fc.tuple(settings, settings).map((Checks) => ({ Checks })),
         settings.map((check) => ({ Checks: [{ ...check, CheckID: `${ID}-disk`, Name: "Disk" }] })),
       ),
@@ -127,14 +149,19 @@ const READS = [
     "Service.Tags is not empty and Service.Address not matches `^db\\.`",
     'Service.Meta["version"] == "1" or Service.Meta is empty',
     "Service.TaggedAddresses.grpc.Port == 9000",
+    "Service.Kind == `` and Service.Weights.Warning == 1",
+    "Service.Kind != `connect-proxy` and Service.EnableTagOverride == true",
     "Checks.CheckID == `blue-disk` or Service.ID contains ee",
   ].map((filter) => `health/service/web?filter=${encodeURIComponent(filter)}`),
+  `agent/services?filter=${encodeURIComponent("Kind == `` and Weights.Passing != 1")}`,
+  `catalog/service/web?filter=${encodeURIComponent("ServiceKind == ``")}`,
+  ...["http", "tcp", "grpc"].map((kind) => `agent/checks?filter=Type==${kind}`),
   `agent/checks?filter=${encodeURIComponent("Status != passing and ServiceName == web")}`,
 ];
 
 /** tools/interop/test/consul-answers.long.test.ts compares the other fields. */
 const COMPARED =
-  /^(?:(?:Service)?(?:ID|Name|Tags|Port|Meta|Address|TaggedAddresses)|Service|Checks|CheckID|(?:Aggregated)?Status|Notes|version|grpc|web|order\.rpc)$/;
+  /^(?:(?:Service)?(?:ID|Name|Tags|Port|Meta|Address|TaggedAddresses|Weights|EnableTagOverride|Kind)|Passing|Warning|Service|Checks|CheckID|(?:Aggregated)?Status|Notes|version|grpc|web|order\.rpc)$/;
 
 /** The compared values, in an order that does not depend on the agent. */
 function essence(value: unknown): unknown {
@@ -156,6 +183,7 @@ function essence(value: unknown): unknown {
 
 function essenceOf(path: string, { status, text }: ApiAnswer): unknown {
   if (status === 404) return status;
+  if (!/^[[{]/.test(text)) throw new Error(`${path}: ${text}`);
   const body = JSON.parse(text) as object;
   const isById = /^agent\/(?:services|checks)/.test(path);
   return [status, essence(isById ? Object.values(body) : body)];
@@ -165,7 +193,6 @@ describe.skipIf(consul === "")("a random history", () => {
   const lab = new ConsulLab();
   let theirs: ConsulApi;
   let ours: ConsulApi;
-  let client: RpcClient;
 
   beforeAll(async () => {
     const [apis, members] = await Promise.all([
@@ -173,18 +200,8 @@ describe.skipIf(consul === "")("a random history", () => {
       lab.startOurs([NODE]),
     ]);
     [theirs, ours] = [apis[0] as ConsulApi, members[0]?.api as ConsulApi];
-    client = await connectRpc({ address: members[0]?.agent.rpc ?? "" });
   });
-  afterAll(async () => {
-    await client.close();
-    await lab.close();
-  });
-
-  async function isHeld(): Promise<boolean> {
-    return (await client.services.list()).instances.some(
-      ({ heldUntilMs }) => heldUntilMs !== undefined,
-    );
-  }
+  afterAll(() => lab.close());
 
   async function answersOf(api: ConsulApi): Promise<Record<string, unknown>> {
     const pairs = READS.map(async (path) => [path, essenceOf(path, await api.get(path))] as const);
@@ -250,8 +267,6 @@ describe.skipIf(consul === "")("a random history", () => {
         expect(found?.status === 200, `${story}\n${expected?.text} / ${found?.text}`).toBe(
           expected?.status === 200,
         );
-        // Consul has no hold for flapping.
-        if (await isHeld()) return;
         const after = await sameAnswers(story);
         const differs = (read: string): boolean =>
           JSON.stringify(after[read]) !== JSON.stringify(before[read]);

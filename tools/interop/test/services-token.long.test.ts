@@ -1,13 +1,24 @@
-/** What the token for services allows on each port, in the running program. */
-import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
+/** What the token for services allows on each port, beside the other two, in the running program. */
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, runCommand, until } from "../src/agent-process.ts";
+import { connectRpc } from "@x/agent/rpc-client";
+import { startSerf } from "@x/serf/node";
+import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
+import {
+  AgentGroup,
+  type AgentProcess,
+  freePort,
+  runCommand,
+  until,
+} from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
 
-const [FULL, SERVICES] = ["the-full-token", "für-dienste"];
+const [FULL, READ, SERVICES] = ["the-full-token", "only-reads", "für-dienste"];
 const KEY = Buffer.alloc(32, 7).toString("base64");
 const ours = ourProgram();
 const reference = referenceProgram();
@@ -145,6 +156,87 @@ describe("the token for services", () => {
     },
   );
 
+  it.skipIf(reference === undefined)(
+    "runs no handler for all queries, except on HashiCorp's agent",
+    async () => {
+      const flagsWith = (filter: string): string[] => [
+        secrets,
+        `-join=${agent.bind}`,
+        `-event-handler=${filter}=cat`,
+      ];
+      const members = await Promise.all([
+        group.start(ours, { node: "all", flags: flagsWith("*,query") }),
+        group.start(ours, { node: "named", flags: flagsWith("query:serf.check") }),
+        group.start(reference as Program, { node: "reference", flags: flagsWith("query") }),
+      ]);
+      await using program = await startSerf({
+        name: "program",
+        bind: "127.0.0.1:0",
+        encryptKey: KEY,
+        join: [agent.bind],
+      });
+      void (async () => {
+        for await (const event of program.events())
+          if (event.kind === "query") event.respond(event.payload);
+      })();
+      await using client = await connectRpc({ address: agent.rpc, authKey: SERVICES });
+      await until("all have joined", async () => (await client.members()).length === 6);
+
+      const answers = ["serf.check", "serf.instance", "serf.document"].map(async (name) => {
+        const { stdout } = await serf(ours, "query", "-timeout=3s", name, "any text");
+        return Array.from(
+          stdout.matchAll(/Response from '(.*)': any text/g),
+          ([, from]) => from,
+        ).sort();
+      });
+
+      expect(await Promise.all(answers)).toEqual([
+        ["named", "program", "reference"],
+        ["program", "reference"],
+        ["program", "reference"],
+      ]);
+      await Promise.all(members.map((each) => each.kill()));
+    },
+  );
+
+  it("sends the secret of a check to no other address, on any port", async () => {
+    const seen: string[] = [];
+    const server = createServer(({ url, headers }, response) => {
+      seen.push(`${url} ${headers.authorization}`);
+      response.end();
+    });
+    onTestFinished(() => void server.close());
+    await once(server.listen(0, "::1"), "listening");
+    const moved = { name: "admin", address: "::1", port: (server.address() as AddressInfo).port };
+    const check = { http: "/up", header: { Authorization: ["secret"] } };
+    await using full = await connectRpc({ address: agent.rpc, authKey: FULL });
+    await full.services.register([{ name: "admin", port: await freePort(), check }]);
+    const ui = RunningProgram.serf(ours, [
+      "ui",
+      `-rpc-addr=${agent.rpc}`,
+      `-rpc-auth=${FULL}`,
+      tokenFlag,
+      ...ADDRESSES,
+    ]);
+    agent.companions.push(ui);
+    const urls = [
+      await agent.sees(/Consul API: (http:\S+)/),
+      await ui.sees(/Consul's API at (http:\S+)/),
+    ].map((base) => `${base}v1/agent/service/register`);
+
+    for (const url of urls) expect(await statusOf("PUT", url, moved)).toBe(400);
+    const { stdout } = await serf(ours, "register", file("moved.json", { service: moved }));
+    await statusOf("PUT", `${urls[0]}?replace-existing-checks`, {
+      ...moved,
+      check: { http: "/own" },
+    });
+
+    expect(stdout).toContain("this token may not send");
+    await until("its own check has run", () => seen.length > 0);
+    expect(new Set(seen)).toEqual(new Set(["/own undefined"]));
+    await full.services.deregister("admin");
+  });
+
   it("stays at a reload, which names a changed file", async () => {
     file("token", "another-one");
 
@@ -167,5 +259,71 @@ describe("the token for services", () => {
 
       expect({ exitCode, stdout }).toEqual({ exitCode: 1, stdout: expect.stringContaining(fault) });
     }
+  });
+});
+
+describe("the three tokens", () => {
+  async function start(settings: object): Promise<{ agent: AgentProcess; base: string }> {
+    const config = file("three.json", {
+      http_read_token: READ,
+      services_token: SERVICES,
+      ...settings,
+    });
+    const flags = [secrets, `-config-file=${config}`, ...ADDRESSES];
+    const agent = await group.start(ours, { node: "own", flags, token: FULL });
+    return { agent, base: await agent.sees(/HTTP: (http:\S+)/) };
+  }
+  const headersOf = (token: string): Record<string, string> => ({
+    authorization: `Bearer ${Buffer.from(token).toString("latin1")}`,
+    "content-type": "application/json",
+  });
+
+  it("shows members, tags, events, outputs and the addresses of a command to the two lesser ones", async () => {
+    const seed = `127.0.0.1:${await freePort()}`;
+    const { agent, base } = await start({
+      tags: { rack: "r7" },
+      retry_join: [`exec:echo ${seed}`],
+      ready_timeout: "1h",
+      services: [{ name: "job", check: { script: "echo disk full; exit 2" } }],
+    });
+    await agent.sees("Join failed");
+
+    for (const token of [READ, SERVICES]) {
+      const get = (path: string): Promise<Response> =>
+        fetch(`${base}v1/${path}`, { headers: headersOf(token) });
+      const events = await get("events?filter=user");
+      await agent.command(ours, ["event", "-coalesce=false", "deploy", "v2.4.1"]);
+      let text = "";
+      for await (const chunk of events.body ?? []) {
+        text += Buffer.from(chunk as Uint8Array).toString();
+        if (text.includes("v2.4.1")) break;
+      }
+      for (const path of ["members", "services/job", "status"])
+        text += await (await get(path)).text();
+
+      expect(["v2.4.1", "r7", "disk full", seed].filter((each) => !text.includes(each))).toEqual(
+        [],
+      );
+    }
+  });
+
+  it("gives the keys, the handlers and the agent's end to the RPC token, on both ports", async () => {
+    const handled = join(folder, "handled");
+    const { agent, base } = await start({ event_handlers: [`user=cat >> ${handled}`] });
+    const headers = headersOf(FULL);
+    const newKey = Buffer.alloc(32, 8).toString("base64");
+
+    await agent.command(ours, ["keys", `-install=${newKey}`]);
+    await agent.command(ours, ["event", "-coalesce=false", "deploy", "by RPC"]);
+    const body = JSON.stringify({ name: "deploy", payload: "by HTTP", coalesce: false });
+    await fetch(`${base}v1/events`, { method: "POST", headers, body });
+
+    expect((await agent.command(ours, ["keys", "-list"])).stdout).toContain(KEY);
+    expect(await (await fetch(`${base}v1/keys`, { headers })).text()).toContain(newKey);
+    await until("the handler has run", () =>
+      readFileSync(handled, { encoding: "utf8", flag: "a+" }).includes("by RPC\nby HTTP"),
+    );
+    await agent.command(ours, ["leave"]);
+    await agent.sees("shutdown complete");
   });
 });

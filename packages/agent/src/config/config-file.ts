@@ -12,7 +12,9 @@ import { ConfigDecodeError, decodeConfig } from "./config-decode.ts";
 import { defaultAgentConfig } from "./config-keys.ts";
 import { mergeConfig, type PartialAgentConfig } from "./config-merge.ts";
 import {
+  type BrokenFile,
   type EntryUser,
+  hasDefinitions,
   type OptionalEntry,
   readHclEntries,
   refusedEntries,
@@ -25,6 +27,8 @@ export interface ConfigFiles {
   readonly faults: readonly string[];
   /** Files that contain bytes that are not text, or a key twice; what is left out of `.hcl` files. */
   readonly notices: readonly string[];
+  /** Files that stop no start, but without which a dead service may pass. All else must fail for them. */
+  readonly brokenFiles: readonly BrokenFile[];
 }
 
 /**
@@ -42,6 +46,7 @@ export function readConfigFiles(
   const configs: { file: string; config: PartialAgentConfig }[] = [];
   const faults: string[] = [];
   const notices: string[] = [];
+  const brokenFiles: BrokenFile[] = [];
   const optional: OptionalEntry[] = [];
   for (const path of paths) {
     for (const file of filesAt(path, faults)) {
@@ -70,21 +75,21 @@ export function readConfigFiles(
         if (error instanceof ConfigDecodeError) configs.push({ file, config: error.decoded });
         const advice = file === path ? "" : foreignFileAdvice(error, path);
         const whys = error instanceof ConfigDecodeError ? error.faults : [(error as Error).message];
-        for (const why of whys) report(`Error decoding '${file}': ${why}${advice}`);
+        for (const fault of whys.map((why) => `Error decoding '${file}': ${why}${advice}`)) {
+          if (isOptional && hasDefinitions(decoded.text)) brokenFiles.push({ file, fault });
+          else report(fault);
+        }
       }
     }
   }
-  if (optional.length === 0) return { configs, faults, notices };
+  if (optional.length === 0) return { configs, faults, notices, brokenFiles };
   const required = without(configs, new Set(optional.map(({ entry }) => entry)));
   const rest = [...required.map(({ config }) => config), flags].reduce(
     mergeConfig,
     defaultAgentConfig,
   );
-  return {
-    configs: without(configs, refusedEntries(optional, { ...rest, refusesTtl }, notices)),
-    faults,
-    notices,
-  };
+  const refused = refusedEntries(optional, { ...rest, refusesTtl }, { notices, brokenFiles });
+  return { configs: without(configs, refused), faults, notices, brokenFiles };
 }
 
 const HCL_FILE = /\.hcl$/i;

@@ -2,7 +2,8 @@
  * The services and checks of `.hcl` files.
  *
  * Earlier releases did not read such files in a folder, so nothing in them may stop a start. What the
- * agent would refuse there is left out with a warning.
+ * agent would refuse there is left out with a warning. If an instance may lose a check that way, it
+ * is an error, for which a validation and a reload fail.
  */
 import { type JsonValue, readFirstJson } from "@x/serf/node/internal";
 import {
@@ -24,6 +25,9 @@ const ENTRY_LIMIT = 512;
 /** How many other keys a warning names. */
 const NAMED_KEY_LIMIT = 20;
 
+/** The brace may be what is missing. */
+const DEFINITION_START = /(?:^|[\s{},"])(?:service|check)s?"?\s{0,80}(?:[=:]\s{0,80})?(?:[{[]|$)/i;
+
 /** Who the entries are for. */
 export interface EntryUser {
   /** As `serf check`, which gets no reports. */
@@ -34,6 +38,25 @@ export interface EntryUser {
 export interface OptionalEntry {
   readonly file: string;
   readonly entry: ServiceEntry;
+}
+
+/** An `.hcl` file in a folder whose services or checks are left out. */
+export interface BrokenFile {
+  readonly file: string;
+  /** It names the file. */
+  readonly fault: string;
+}
+
+/** For a start, which goes on. */
+export function brokenFileText({ fault }: BrokenFile): string {
+  return `${fault}. That is left out, so a service may pass without its check`;
+}
+
+/** Whether a text that cannot be parsed seems to have a block `service` or `check`, outside of comments. */
+export function hasDefinitions(text: string): boolean {
+  return text
+    .split("\n")
+    .some((line) => !/^\s*(?:#|\/\/)/.test(line) && DEFINITION_START.test(line));
 }
 
 /**
@@ -72,13 +95,13 @@ export function readHclEntries(
  * it is dead.
  *
  * @param config - all else that the agent has. If that is refused, only the entries are compared.
- * @param notices - gets a warning for each fault.
+ * @param found - gets each fault: as a warning, unless a check is left out and its instance is not.
  * @returns the entries that a start would refuse.
  */
 export function refusedEntries(
   optional: readonly OptionalEntry[],
   config: Pick<CompleteAgentConfig, "tags" | "protocol" | "services"> & EntryUser,
-  notices: string[],
+  found: { readonly notices: string[]; readonly brokenFiles: BrokenFile[] },
 ): ReadonlySet<ServiceEntry> {
   const { tags, protocol, refusesTtl = false } = config;
   const faultsOf = (services: readonly unknown[]): readonly string[] => {
@@ -107,8 +130,13 @@ export function refusedEntries(
     else for (const entry of entriesOf(group)) refused.add(entry);
     const files = [...new Set(group.map(({ file }) => `'${file}'`))].join(" and ");
     const what = group.length > 1 ? "a service and its checks in" : "an entry of";
-    for (const fault of faults)
-      notices.push(`Warning: the agent leaves out ${what} ${files}: ${fault}`);
+    const [check] = group.every(isCheck) ? group : [];
+    for (const why of faults) {
+      if (check === undefined)
+        found.notices.push(`Warning: the agent leaves out ${what} ${files}: ${why}`);
+      else
+        found.brokenFiles.push({ file: check.file, fault: `Error in a check of ${files}: ${why}` });
+    }
   }
   return refused;
 }
@@ -117,7 +145,6 @@ export function refusedEntries(
 function grouped(optional: readonly OptionalEntry[]): readonly (readonly OptionalEntry[])[] {
   const groups: OptionalEntry[][] = [];
   const byId = new Map<unknown, OptionalEntry[]>();
-  const isCheck = ({ entry }: OptionalEntry): boolean => valueUnder("check", entry) !== undefined;
   for (const each of optional.filter((one) => !isCheck(one))) {
     const service = valueUnder("service", each.entry);
     const [id, group] = [givenValue(service, "id") ?? givenValue(service, "name"), [each]];
@@ -130,4 +157,8 @@ function grouped(optional: readonly OptionalEntry[]): readonly (readonly Optiona
     else group.push(each);
   }
   return groups;
+}
+
+function isCheck({ entry }: OptionalEntry): boolean {
+  return valueUnder("check", entry) !== undefined;
 }

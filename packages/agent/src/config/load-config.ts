@@ -11,6 +11,7 @@ import { readAgentFlags } from "./agent-flags.ts";
 import { findFaults, logLevelFault } from "./config-faults.ts";
 import { readConfigFiles } from "./config-file.ts";
 import { mergeConfig, type PartialAgentConfig } from "./config-merge.ts";
+import { type BrokenFile, brokenFileText } from "./hcl-definitions.ts";
 import { ValueOrigins } from "./value-origin.ts";
 import type { LogLevel } from "../log/log-level.ts";
 
@@ -48,6 +49,12 @@ export interface ExaminedConfig extends LoadedConfig {
   readonly faults: readonly string[];
 }
 
+/** The same, with the files that are left out. */
+export interface ExaminedFiles extends ExaminedConfig {
+  /** A start goes on without them. For a validation and a reload they are faults. */
+  readonly brokenFiles: readonly BrokenFile[];
+}
+
 const SHORTEST_RETRY_MS = 1_000;
 const SHORTEST_BROADCAST_TIMEOUT_MS = 1_000;
 
@@ -66,9 +73,10 @@ export function loadConfig(
   checkArgument("words", words, argumentKinds.texts);
   checkArgument("hostName", hostName, argumentKinds.callback);
   checkOptions("loadConfig", options, { keepLevel: argumentKinds.text });
-  const { faults, ...loaded } = examineConfig(words, hostName, options);
-  if (faults.length > 0) throw new ConfigError(faults);
-  return loaded;
+  const { faults, brokenFiles, ...loaded } = examineConfig(words, hostName, options);
+  const ofReload = options.keepLevel === undefined ? [] : brokenFiles.map(({ fault }) => fault);
+  if (faults.length + ofReload.length > 0) throw new ConfigError([...faults, ...ofReload]);
+  return { ...loaded, notices: [...loaded.notices, ...brokenFiles.map(brokenFileText)] };
 }
 
 /**
@@ -80,7 +88,7 @@ export function examineConfig(
   words: readonly string[],
   hostName: () => string,
   options: LoadOptions = {},
-): ExaminedConfig {
+): ExaminedFiles {
   const flags = readAgentFlags(words);
   const files = readConfigFiles(flags.configPaths, flags.config);
   const faults = [...flags.faults, ...files.faults];
@@ -118,5 +126,6 @@ export function examineConfig(
   }
   config = { ...config, ...changes };
   faults.push(...findFaults(config, origins));
-  return { config, faults, notices, origin: (field, item) => origins.of(field, item) };
+  const { brokenFiles } = files;
+  return { config, faults, notices, brokenFiles, origin: (field, item) => origins.of(field, item) };
 }

@@ -17,6 +17,17 @@ export const namedKinds: ReadonlySet<string> = new Set([
   "user-events-lost",
 ]);
 
+/**
+ * The queries that our own programs send. Only a filter with their name receives them: the token for
+ * services may send some of them with any text, and that must run nobody's script.
+ */
+const OWN_QUERIES: ReadonlySet<string> = new Set([
+  "serf.check",
+  "serf.document",
+  "serf.instance",
+  "serf.version",
+]);
+
 /** All kinds of events. */
 export const eventKinds: ReadonlySet<string> = new Set([
   "member-join",
@@ -57,6 +68,7 @@ export function isValidFilter({ event }: EventFilter): boolean {
 
 /** Whether the filter matches an event of this kind and name (empty for member events). */
 export function matchesFilter(filter: EventFilter, kind: string, name: string): boolean {
+  if (kind === "query" && filter.name === "" && OWN_QUERIES.has(name)) return false;
   if (filter.event === "*") return !namedKinds.has(kind);
   return filter.event === kind && (filter.name === "" || filter.name === name);
 }

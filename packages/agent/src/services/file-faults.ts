@@ -6,6 +6,7 @@ export const ASIDE_ENDING = ".damaged";
 
 const UNWRITTEN = "unwritten_file:";
 const SET_ASIDE = "damaged_file:";
+const BROKEN = "broken_file:";
 
 /** The faults of one agent. */
 export interface FileFaults {
@@ -13,13 +14,20 @@ export interface FileFaults {
   readonly unwritten: readonly { readonly path: string; readonly fault: string }[];
   /** The paths of files that were set aside, and are still there. */
   readonly setAside: readonly string[];
+  /** The paths of configuration files whose services or checks the start has left out. */
+  readonly broken?: readonly string[];
 }
 
 /** Keys for the group `agent`; none if nothing is wrong. */
-export function fileFaultStats({ unwritten, setAside }: FileFaults): Tags {
+export function fileFaultStats({
+  unwritten = [],
+  setAside = [],
+  broken = [],
+}: Partial<FileFaults>): Tags {
   return Object.fromEntries([
     ...unwritten.map(({ path, fault }) => [UNWRITTEN + path, fault]),
     ...setAside.map((path) => [SET_ASIDE + path, "set aside"]),
+    ...broken.map((path) => [BROKEN + path, "left out"]),
   ]);
 }
 
@@ -29,5 +37,6 @@ export function readFileFaults(stats: Tags): FileFaults {
     Object.entries(stats).flatMap(([key, fault]) =>
       key.startsWith(start) ? { path: key.slice(start.length), fault } : [],
     );
-  return { unwritten: having(UNWRITTEN), setAside: having(SET_ASIDE).map(({ path }) => path) };
+  const pathsOf = (start: string): readonly string[] => having(start).map(({ path }) => path);
+  return { unwritten: having(UNWRITTEN), setAside: pathsOf(SET_ASIDE), broken: pathsOf(BROKEN) };
 }

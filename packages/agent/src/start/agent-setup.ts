@@ -23,6 +23,14 @@ export interface AgentSetup {
   readonly keyKeeping: () => KeyKeeping | undefined;
 }
 
+/** Where the files of a running agent and the agent itself differ. */
+export interface AgentFiles {
+  /** The paths of the `BrokenFile`s of its start, for the doctor. Its program sets them. */
+  broken: readonly string[];
+  /** Whether a restart would find other keys in the keyring file than the member has, or none. */
+  hasOtherKeys(): Promise<boolean>;
+}
+
 type Log = (level: LogLevel, text: string) => void;
 
 /**
@@ -38,6 +46,25 @@ export async function setUpAgent(config: AgentConfig, log: Log): Promise<AgentSe
   const keyKeeping = (): KeyKeeping | undefined =>
     keyring && (keysText() === configured ? "configured" : "unsaved");
   return { tags, keyring, keyKeeping };
+}
+
+/** @param keyring - that of `setUpAgent`. */
+export function agentFiles({ keyringFile }: AgentConfig, keyring: Keyring | undefined): AgentFiles {
+  // Only the first key has a place of its own.
+  const textOf = (keys: readonly Uint8Array[] = []): string =>
+    [keys.slice(0, 1).map(encodeBase64), ...new Set(keys.map(encodeBase64).sort())].join();
+  return {
+    broken: [],
+    async hasOtherKeys() {
+      if (keyringFile === "") return false;
+      try {
+        return textOf(await readKeyringFile(keyringFile)) !== textOf(keyring?.keys);
+      } catch (error) {
+        if (error instanceof KeyringFileError) return true;
+        throw error;
+      }
+    },
+  };
 }
 
 function soleKeyring(encryptKey: string): Keyring | undefined {

@@ -1,6 +1,5 @@
 /** A small file that should always hold the newest version of something. */
-import { rm } from "node:fs/promises";
-import { errnoText, replaceFile } from "@x/serf/node/internal";
+import { errnoText, removeFile, replaceFile } from "@x/serf/node/internal";
 
 /** Only the agent's account may read it, since it may hold secrets. */
 const NEW_FILE_MODE = 0o600;
@@ -12,6 +11,8 @@ export interface KeptFileOptions {
   readonly path: string;
   /** The text that it should hold now; `undefined` = there should be no file. */
   readonly content: () => string | undefined;
+  /** A text that means the same as no file, for a file that cannot be removed. */
+  readonly empty: string;
   /** What it holds at first. */
   readonly written: string | undefined;
   /** Gets the system's words when writes begin to fail, and `undefined` when one has succeeded again. */
@@ -67,7 +68,7 @@ export class KeptFile {
   async #write(text: string | undefined): Promise<void> {
     // A write that has failed may have left anything.
     if (text === this.#written && this.#fault === undefined) return;
-    if (text === undefined) await rm(this.path, { force: true });
+    if (text === undefined) await removeFile(this.path, this.#options.empty);
     else await replaceFile(this.path, text, NEW_FILE_MODE);
     this.#written = text;
   }

@@ -118,8 +118,8 @@ function examine(
     if (text === "/") mkdirSync(join(folder, name));
     else writeFileSync(join(folder, name), text);
   }
-  const { config, faults, notices } = examineConfig(flags(folder), () => "host");
-  return { services: config.services, faults, notices: notices.join("\n") };
+  const { config, faults, notices, brokenFiles } = examineConfig(flags(folder), () => "host");
+  return { services: config.services, faults, notices: notices.join("\n"), brokenFiles };
 }
 
 describe("an .hcl file", () => {
@@ -134,6 +134,7 @@ describe("an .hcl file", () => {
         { check: { name: "c", ttl: "5s" } },
       ],
       faults: [],
+      brokenFiles: [],
       notices: expect.stringMatching(
         /a\.hcl' only services and checks are read, and not bind_addr.*use 'bind'/,
       ) as string,
@@ -141,7 +142,7 @@ describe("an .hcl file", () => {
   });
 
   it.each([
-    ["cannot be read", "service {", /line 1: expected a key/],
+    ["cannot be read", "# service {\nenable_script_check {", /line 2: expected a key/],
     ["is a folder", "/", /a\.hcl/],
     ["asks for the mesh", 'service { name = "a", connect { sidecar_service {} } }', /"connect"/],
     ["repeats a later file", 'service { name = "json" }', /json is declared twice/],
@@ -162,7 +163,24 @@ describe("an .hcl file", () => {
     expect(examine(files, (folder) => [`-config-dir=${folder}`, "-service=flag:80"])).toEqual({
       services: [{ service: { name: "hcl" } }, "json:80", "flag:80"],
       faults: [],
+      brokenFiles: [],
       notices: expect.stringMatching(warning) as string,
+    });
+  });
+
+  it.each([
+    'check {\n  name = "c"\n  ttl = "5s\n}',
+    'Services = [{ name = "a" ',
+    'check\n  name = "c"\n}',
+    '{"service": {"name": ',
+    'check { name = "c", service_id = "json", tcp = ":80", intervall = "5s" }',
+    'check { name = "c", service_id = "jsn", ttl = "5s" }',
+    'check { name = "c", udp = ":53" }',
+  ])("in a folder is broken, though it stops no start, if a check may be lost: %j", (text) => {
+    expect(examine({ "a.hcl": text, "c.json": '{"services": ["json:80"]}' })).toMatchObject({
+      services: ["json:80"],
+      faults: [],
+      brokenFiles: [{ fault: expect.stringContaining("a.hcl") as string }],
     });
   });
 

@@ -1,5 +1,7 @@
 import { describe, expect, it } from "vitest";
 import { isValidFilter, matchesFilter, parseEventFilters } from "../../src/formats/event-filter.ts";
+import { SERVICE_QUERIES } from "../../src/services/instance-query.ts";
+import { VERSION_QUERY } from "../../src/telemetry/version-query.ts";
 
 describe("isValidFilter", () => {
   it.each([
@@ -29,7 +31,16 @@ describe("matchesFilter", () => {
     ["user:deploy", "query", "deploy", false],
     ["user:", "user", "any", true],
     ["query:load", "query", "load", true],
+    ["query:serf.check", "query", "serf.check", true],
+    ["*", "user", "serf.check", true],
+    ["*", "query", "serf.deploy", true],
   ])("lets filter %j pass %s %s: %s", (filter, event, name, passes) => {
     expect(parseEventFilters(filter).some((item) => matchesFilter(item, event, name))).toBe(passes);
+  });
+
+  it.each([...SERVICE_QUERIES, VERSION_QUERY])("keeps %s from filters for all queries", (name) => {
+    const filters = parseEventFilters("*,query,query:");
+
+    expect(filters.filter((item) => matchesFilter(item, "query", name))).toEqual([]);
   });
 });

@@ -1,4 +1,5 @@
 /** Instances in a real agent, through its RPC port: register, heartbeat, drain, hold and restart. */
+import { once } from "node:events";
 import {
   existsSync,
   mkdirSync,
@@ -6,8 +7,10 @@ import {
   readFileSync,
   rmSync,
   statSync,
+  symlinkSync,
   writeFileSync,
 } from "node:fs";
+import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
@@ -20,7 +23,7 @@ import {
   instanceOn,
   type ServiceCalls,
 } from "@x/agent/services";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { rpcEnvironment } from "../../src/handler/rpc-environment.ts";
 import { askMember } from "../../src/rpc/client/check-query.ts";
@@ -143,6 +146,28 @@ describe("registered instances", () => {
     expect([warnings, letters()]).toEqual([[text], isDrained ? "d" : "p"]);
   });
 
+  it("apply at once and in order, while their answers wait for the first results", async () => {
+    const silent = createServer((socket) => void socket.resume().on("error", () => {}));
+    onTestFinished(() => void silent.close());
+    await once(silent.listen(0, "127.0.0.1"), "listening");
+    const { port } = silent.address() as AddressInfo;
+    const { services } = (await start()).agent;
+    const check = { http: "/", timeout: "1h" };
+    const entries = Array.from({ length: 20 }, (_, n) => ({
+      name: "web",
+      id: `w${n}`,
+      port,
+      check,
+    }));
+    let answerCount = 0;
+
+    const calls = entries.map((each) => services.register([each]).then(() => (answerCount += 1)));
+    await services.deregister("w19");
+
+    expect([(await services.list()).instances.length, answerCount]).toEqual([19, 0]);
+    await Promise.all(calls);
+  });
+
   it("go when they have been critical for their time", async () => {
     const { services, tags } = await start();
     const check = {
@@ -186,6 +211,19 @@ describe("a restart", () => {
       expect(existsSync(file)).toBe(false);
     },
   );
+
+  it("finds no removed instance behind a link, and writes there again", async () => {
+    const target = join(folder, "elsewhere");
+    symlinkSync(target, join(folder, "s.instances"));
+    const { services } = await start({ snapshotPath: join(folder, "s") });
+
+    await services.register([blue]);
+    await services.deregister("blue");
+    expect(existsSync(target)).toBe(false);
+    await services.register([green]);
+
+    expect(readFileSync(target, "utf8")).toContain("green");
+  });
 
   it("ends a drain whose time has passed meanwhile", async () => {
     const [config, file] = [{ snapshotPath: join(folder, "s") }, join(folder, "s.instances")];

@@ -17,6 +17,7 @@ afterEach(() => {
 
 async function writeTagsFile(to: string, tags: Record<string, string>): Promise<void> {
   await new KeptFile({
+    empty: "{}",
     path: to,
     written: undefined,
     content: () => tagsText(tags),

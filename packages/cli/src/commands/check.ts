@@ -45,23 +45,27 @@ export const checkCommand: Command = {
 
 async function runChecks(invocation: Invocation): Promise<number> {
   const { terminal, flags } = invocation;
-  const { readDefinitionFiles, RemoteInstances } = await import("@x/agent/services/internal");
+  const { brokenFileText, readDefinitionFiles, RemoteInstances } =
+    await import("@x/agent/services/internal");
   const log = (level: string, text: string): void =>
     terminal.writeErr(`[${level}] ${harmless(text)}\n`);
-  const read = (): ReturnType<typeof readDefinitionFiles>["definitions"] => {
+  const read = (): ReturnType<typeof readDefinitionFiles> => {
     const [paths = [], texts = []] = [flags.lists.get(CONFIG_LIST), flags.lists.get("service")];
-    const { definitions, notices } = readDefinitionFiles(paths, texts, { refusesTtl: true });
-    for (const notice of notices) log("WARN", notice);
-    return definitions;
+    const files = readDefinitionFiles(paths, texts, { refusesTtl: true });
+    for (const notice of files.notices) log("WARN", notice);
+    return files;
   };
-  const services = read();
+  const { definitions: services, brokenFiles: leftOut } = read();
+  for (const each of leftOut) log("ERR", brokenFileText(each));
   if (services.length === 0) {
     return fail(terminal, `At least one service must be specified.\n\n${usage(checkCommand)}`);
   }
   const checks = new RemoteInstances(services, { ...(await agentAddress(invocation)), log });
   terminal.onHangUp?.(() => {
     try {
-      checks.reload(read());
+      const { definitions, brokenFiles } = read();
+      if (brokenFiles.length === 0) checks.reload(definitions);
+      for (const { fault } of brokenFiles) log("ERR", `Failed to reload: ${fault}`);
     } catch (error) {
       log("ERR", `Failed to reload: ${errorText(error)}`);
     }

@@ -47,6 +47,9 @@ export const registerCommand: Command = {
       return fail(terminal, `Error: ${errorText(error)}`);
     }
     for (const notice of read.notices) terminal.writeErr(`${harmless(notice)}\n`);
+    if (read.brokenFiles.length > 0) {
+      return fail(terminal, read.brokenFiles.map(({ fault }) => harmless(fault)).join("\n"));
+    }
     return withAgent(invocation, "Error registering", async (client) => {
       const entries = read.definitions.map(({ entry }) => entry);
       const { ids, warnings } = await client.services.register(entries);

@@ -73,8 +73,8 @@ export const agentRoutes: readonly ConsulRoute[] = [
     path: "/v1/agent/health/service/name/{name}",
     answer: (call) => ownHealth(call, "name"),
   },
-  read("/v1/status/leader", ownAddress),
-  read("/v1/status/peers", async (call) => [await ownAddress(call)]),
+  { ...read("/v1/status/leader", ownAddress), isOpen: true },
+  { ...read("/v1/status/peers", async (call) => [await ownAddress(call)]), isOpen: true },
 ];
 
 async function ownAddress({ localState }: ConsulCall): Promise<string> {

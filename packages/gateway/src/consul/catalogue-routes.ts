@@ -3,7 +3,6 @@ import type { CatalogueChange } from "@x/serf/services";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import type { ClusterInstance } from "../agent/served-instances.ts";
 import { requireTrust } from "../agent/trusted-list.ts";
-import { HttpProblem } from "../http/problem.ts";
 import {
   CatalogueReading,
   findMember,
@@ -11,7 +10,7 @@ import {
   registrationsMark,
 } from "./catalogue-reading.ts";
 import { catalogServiceJson, nodeJson, serviceJson, servicesJson } from "./consul-json.ts";
-import type { ConsulCall, ConsulRoute } from "./consul-route.ts";
+import { type ConsulCall, type ConsulRoute, plainAnswer } from "./consul-route.ts";
 import { everyItem, type ItemFilter, itemFilter, type Shape } from "./filter.ts";
 import { allChecksOn, entryChecks, instanceChecks } from "./health-checks.ts";
 import {
@@ -209,31 +208,34 @@ function constant(key: string, body: string): Parameters<ConsulCall["block"]>[0]
   return { key, dependsOn: () => false, answer: () => Promise.resolve(body) };
 }
 
-/** The key/value store is empty for ever. Fabio and Spring Cloud look for their settings there. */
-const storeRoutes = ["/v1/kv/", "/v1/kv/{name}"].flatMap((path): readonly ConsulRoute[] => [
-  {
-    method: "get",
-    path,
-    async answer({ block }) {
-      const { "content-type": _, ...headers } = (await block(constant("kv", ""))).headers ?? {};
-      return { status: 404, headers };
-    },
+/**
+ * The key/value store is empty for ever. Fabio and Spring Cloud look for their settings there, and
+ * take their defaults without a word.
+ */
+const storeRoutes = ["/v1/kv/", "/v1/kv/{name}"].map((path): ConsulRoute => ({
+  method: "get",
+  path,
+  async answer({ block, name, log }) {
+    log.warnOnce(
+      "keys",
+      `A client reads ${JSON.stringify(name.slice(0, 200))} from Consul's key/value store, which is always empty here. It may run on its defaults`,
+    );
+    const { "content-type": _, ...headers } = (await block(constant("kv", ""))).headers ?? {};
+    return { status: 404, headers };
   },
-  { method: "put", path, answer: refuseWrite },
-  { method: "delete", path, answer: refuseWrite },
-]);
-
-function refuseWrite(): never {
-  const text = "Serf has no key/value store: it is always empty, and cannot be written";
-  throw new HttpProblem(405, text, { headers: { allow: "GET, HEAD" } });
-}
+}));
 
 export const catalogueRoutes: readonly ConsulRoute[] = [
   ...readRoutes,
   {
     method: "get",
     path: "/v1/catalog/datacenters",
-    answer: ({ block, datacenter }) => block(constant("datacenters", JSON.stringify([datacenter]))),
+    isOpen: true,
+    // Strangers must not take the places of requests that wait.
+    answer: async ({ block, datacenter, role }) =>
+      role === undefined
+        ? plainAnswer([datacenter])
+        : block(constant("datacenters", JSON.stringify([datacenter]))),
   },
   ...storeRoutes,
 ];

@@ -69,22 +69,22 @@ export function memberJson(member: ClusterMember): Record<string, unknown> {
 
 /** An instance. An empty address stands for that of the node. */
 export function serviceJson(instance: InstanceFields): Record<string, unknown> {
-  return {
-    ...shownFields({
-      id: { ID: instance.id },
-      service: { Service: instance.service },
-      serviceTags: { Tags: instance.serviceTags },
-      ownAddress: { Address: instance.ownAddress ?? "" },
-      taggedAddresses: {
-        TaggedAddresses: instance.taggedAddresses && addressesJson(instance.taggedAddresses),
-      },
-      meta: { Meta: instance.meta },
-      port: { Port: instance.port ?? 0 },
-      weight: { Weights: { Passing: instance.weight, Warning: instance.weight } },
-      failOpen: {},
-    }),
-    EnableTagOverride: false,
-  };
+  const { weight, warningWeight = weight } = instance;
+  return shownFields({
+    id: { ID: instance.id },
+    service: { Service: instance.service },
+    serviceTags: { Tags: instance.serviceTags },
+    ownAddress: { Address: instance.ownAddress ?? "" },
+    taggedAddresses: {
+      TaggedAddresses: instance.taggedAddresses && addressesJson(instance.taggedAddresses),
+    },
+    meta: { Meta: instance.meta },
+    port: { Port: instance.port ?? 0 },
+    weight: { Weights: { Passing: weight, Warning: warningWeight } },
+    warningWeight: {},
+    enablesTagOverride: { EnableTagOverride: instance.enablesTagOverride === true },
+    failOpen: {},
+  });
 }
 
 function addressesJson(addresses: NonNullable<InstanceFields["taggedAddresses"]>): object {

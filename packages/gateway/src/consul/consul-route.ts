@@ -1,7 +1,8 @@
 /** What the answer to one of Consul's requests is made from. */
 import type { CatalogueChange } from "@x/serf/services";
 import type { GatewayAgent, KeptCatalogue } from "../agent/gateway-agent.ts";
-import { type Answer, jsonHeaders } from "../http/exchange.ts";
+import { type Answer, jsonHeaders, type Role } from "../http/exchange.ts";
+import type { ServerLog } from "../http/server-log.ts";
 import type { Question } from "./blocking-reads.ts";
 import type { LocalState } from "./local-state.ts";
 
@@ -9,6 +10,8 @@ import type { LocalState } from "./local-state.ts";
 export interface ConsulCall {
   /** The agent, as far as this client may see it. */
   readonly agent: GatewayAgent;
+  /** `undefined` if the client has no token, which only an open route allows. */
+  readonly role: Role | undefined;
   readonly localState: LocalState;
   readonly datacenter: string;
   /** The part of the path that the route has in braces. */
@@ -16,8 +19,7 @@ export interface ConsulCall {
   readonly query: URLSearchParams;
   /** The header `Accept`. */
   readonly accept: string;
-  /** Writes a line to the operator's log. */
-  readonly warn: (text: string) => void;
+  readonly log: ServerLog;
   /** Reads the body as a JSON object. */
   readonly body: () => Promise<object>;
   /** The catalogue as far as it has got. Its changes reach the questions of `block`. */
@@ -29,7 +31,9 @@ export interface ConsulCall {
 }
 
 export interface ConsulRoute {
-  readonly method: "get" | "put" | "delete";
+  readonly method: "get" | "put";
+  /** It needs no token, as in Consul. The health page of Spring Cloud sends none. */
+  readonly isOpen?: true;
   /** Lets the token for services call it. Otherwise all but `get` need the right to change. */
   readonly needs?: "services";
   /** With at most one part in braces: `/v1/health/service/{name}`. */

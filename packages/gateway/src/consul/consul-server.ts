@@ -6,6 +6,7 @@
  *
  * Reading order: `catalogue-routes.ts`, `health-checks.ts`, `blocking-reads.ts`, `write-routes.ts`.
  */
+import { RpcError } from "@x/agent/rpc-client";
 import { ServiceError } from "@x/agent/services";
 import type { CatalogueChange } from "@x/serf/services";
 import type { GatewayAgent, KeptCatalogue } from "../agent/gateway-agent.ts";
@@ -28,13 +29,14 @@ import {
 } from "../http/server/http-server.ts";
 import { HttpProblem } from "../http/problem.ts";
 import { parseJson, readBody } from "../http/request-input.ts";
-import { parseTarget, RouteTable } from "../http/request-target.ts";
+import { type FoundRoute, parseTarget, RouteTable } from "../http/request-target.ts";
 import { agentRoutes } from "./agent-routes.ts";
 import { BlockingReads, type Question } from "./blocking-reads.ts";
 import { catalogueRoutes } from "./catalogue-routes.ts";
-import type { ConsulCall } from "./consul-route.ts";
+import type { ConsulCall, ConsulRoute } from "./consul-route.ts";
 import { LocalState } from "./local-state.ts";
 import { checkScope, readWait } from "./parameters.ts";
+import { refuseStoreWrite, shownPath, unknownPath } from "./refusals.ts";
 import { writeRoutes } from "./write-routes.ts";
 
 /**
@@ -44,6 +46,9 @@ import { writeRoutes } from "./write-routes.ts";
 const LIMITS = { streams: 4_096, connections: 5_120 } as const;
 /** The full token may have an eighth more requests waiting, so the read token cannot lock it out. */
 const FULL_TOKEN_ROOM = 9 / 8;
+
+/** As in a Compose file, and in DNS with Consul's domain. No public site can have such a name. */
+const CONSUL_NAME = /(?:^|\.)consul$/;
 
 /** The gate's own advice names a header, which users of Consul's tools do not set themselves. */
 const SEND_TOKEN =
@@ -106,27 +111,34 @@ class ConsulApp implements ServedApp {
     const { gate } = this;
     const { headers, client } = request;
     const { host, path, search } = parseTarget(request.target);
-    gate.sites.checkHost(host ?? headerText(headers, "host") ?? "");
+    gate.sites.checkHost(host ?? headerText(headers, "host") ?? "", CONSUL_NAME);
     gate.sites.checkCause(headers);
     const query = new URLSearchParams(search);
-    const { role, agent } = await gate.admit(client, authorizationOf(request, query));
-    const { route, params } = this.#routes.find(request.method, path);
+    const { route, params } = this.#find(request.method, path, query);
+    const admitted = await gate
+      .admit(client, authorizationOf(request, query))
+      .catch((error: unknown) => {
+        if (route.isOpen && error instanceof HttpProblem && error.status === 401) return undefined;
+        throw error;
+      });
+    const { role, agent } = admitted ?? gate.admission("reader");
     if (route.method !== "get") gate.tokens.checkRight(role, route.needs ?? "change");
-    checkScope(query, { datacenter: this.#datacenter, takesFilter: route.takesFilter === true });
     await gate.takeTurn();
     const call: ConsulCall = {
       agent,
+      role: admitted?.role,
       localState: this.#localState,
       datacenter: this.#datacenter,
       name: params["name"] ?? "",
       query,
       accept: headerText(headers, "accept") ?? "",
-      warn: (text) => gate.log.warn(text),
+      log: gate.log,
       body: async () => asObject(parseJson(await readBody(request, gate.limits.bodyBytes))),
       catalogue: () => this.#catalogue(agent),
       takeTurn: () => gate.takeTurn(),
       block: (question) => this.#block(question, query, client),
     };
+    if (admitted === undefined) return route.answer(call).catch(refuseWithoutDetails);
     if (route.method === "get") return route.answer(call);
     // The catalogue has only the state of each instance, and does not notice other changes of checks.
     const { answer, change } = await this.#localState.watchChecks(
@@ -135,6 +147,28 @@ class ConsulApp implements ServedApp {
     );
     if (change !== undefined) this.#reads.noteChange(change);
     return answer;
+  }
+
+  /**
+   * Refuses what no token would allow, so that nobody goes to fetch a greater one. Many programs hide
+   * such an answer, so the operator is told too.
+   */
+  #find(method: string, path: string, query: URLSearchParams): FoundRoute<ConsulRoute> {
+    try {
+      refuseStoreWrite(method, path);
+      const found = this.#routes.find(method, path);
+      const takesFilter = found.route.takesFilter === true;
+      checkScope(query, { datacenter: this.#datacenter, takesFilter });
+      return found;
+    } catch (error) {
+      if (!(error instanceof HttpProblem)) throw error;
+      const request = `${method} ${JSON.stringify(shownPath(path))}`;
+      this.gate.log.warnOnce(
+        "refusals",
+        `Refused ${request} on Consul's port: ${error.message.slice(0, 400)}`,
+      );
+      throw error;
+    }
   }
 
   async #catalogue(agent: GatewayAgent): Promise<KeptCatalogue> {
@@ -189,10 +223,7 @@ function asObject(value: unknown): object {
   throw new HttpProblem(400, "The body must be a JSON object");
 }
 
-function unknownPath(path: string): HttpProblem {
-  const text =
-    `Serf does not support ${path}. Find services with /v1/health/service/NAME, and register them ` +
-    "with /v1/agent/service/register. There are no sessions, locks, events, ACLs or mesh";
-  // Some clients take 404 for an empty answer, and hide the text.
-  return new HttpProblem(400, text);
+/** The error of an agent that is away may name its address. */
+function refuseWithoutDetails(error: unknown): never {
+  throw error instanceof RpcError ? new HttpProblem(503, "The agent does not answer") : error;
 }

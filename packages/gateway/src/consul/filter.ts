@@ -81,8 +81,12 @@ function fieldFilter(
     );
   }
   const inner = fieldFilter(test, { path: rest, shape: known }, patterns);
-  return (object) =>
-    inner(Object.hasOwn(Object(object), name) ? Reflect.get(Object(object), name) : undefined);
+  // A map may lack a key, but a field that an answer leaves out is an empty text.
+  const absent = known === "text" && !("*" in fields) ? "" : undefined;
+  return (object) => {
+    if (object === undefined) return inner(undefined);
+    return inner(Object.hasOwn(Object(object), name) ? Reflect.get(Object(object), name) : absent);
+  };
 }
 
 function valueFilter(test: FieldTest, shape: Shape, patterns: RequestFilters): ItemFilter {

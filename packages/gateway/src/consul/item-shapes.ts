@@ -22,7 +22,8 @@ const INSTANCE = {
 
 export const nodeShape: Shape = { ...PLACE, Meta: TEXTS };
 
-export const serviceShape: Shape = { ...INSTANCE, Service: "text" };
+/** `Kind` is empty outside the mesh, and Consul leaves it out of an answer then. */
+export const serviceShape: Shape = { ...INSTANCE, Service: "text", Kind: "text" };
 
 export const checkShape: Shape = {
   Node: "text",

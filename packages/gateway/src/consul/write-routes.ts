@@ -1,7 +1,8 @@
 /** The requests that change the services and checks of the answering agent. */
 import type { InstanceEntry } from "@x/agent";
 import type { CheckState } from "@x/serf/services";
-import type { Answer } from "../http/exchange.ts";
+import { givenValue } from "@x/services/internal";
+import { type Answer, isLimited } from "../http/exchange.ts";
 import { HttpProblem } from "../http/problem.ts";
 import type { ConsulCall, ConsulRoute } from "./consul-route.ts";
 import { readBoolean, readSwitch } from "./parameters.ts";
@@ -17,19 +18,20 @@ function write(path: string, change: (call: ConsulCall) => Promise<unknown>): Co
 
 export const writeRoutes: readonly ConsulRoute[] = [
   // The cast is safe: the agent checks every entry, and reads Consul's form as it does in files.
-  write("/v1/agent/service/register", async ({ localState, body, query }) =>
-    localState.calls.register([{ service: (await body()) as InstanceEntry }], {
+  write("/v1/agent/service/register", async ({ localState, body, query, role }) =>
+    localState.calls.register([{ service: withBothWeights(await body()) as InstanceEntry }], {
       replacesChecks: readSwitch(query, "replace-existing-checks"),
+      isLimited: isLimited(role),
     }),
   ),
-  write("/v1/agent/service/deregister/{name}", ({ localState, name, warn }) =>
-    localState.deregister(name, warn),
+  write("/v1/agent/service/deregister/{name}", ({ localState, name, log }) =>
+    localState.deregister(name, (text) => log.warn(text)),
   ),
   write("/v1/agent/check/register", async ({ localState, body }) =>
     localState.calls.register([{ check: await body() }]),
   ),
-  write("/v1/agent/check/deregister/{name}", ({ localState, name, warn }) =>
-    localState.deregisterCheck(name, warn),
+  write("/v1/agent/check/deregister/{name}", ({ localState, name, log }) =>
+    localState.deregisterCheck(name, (text) => log.warn(text)),
   ),
   write("/v1/agent/service/maintenance/{name}", async ({ localState, name, query }) => {
     const { isOn, reason } = readMaintenance(query);
@@ -48,6 +50,18 @@ export const writeRoutes: readonly ConsulRoute[] = [
     localState.calls.heartbeat({ check: name, ...readUpdate(await body()) }),
   ),
 ];
+
+/** In a request a missing `Weights.Warning` is 0, and in a file it is 1. */
+function withBothWeights(service: object): object {
+  const complete = ([key, value]: [string, unknown]): [string, unknown] => {
+    const isHalf =
+      key.toLowerCase() === "weights" &&
+      givenValue(value, "passing") !== undefined &&
+      givenValue(value, "warning") === undefined;
+    return [key, isHalf ? { ...(value as object), Warning: 0 } : value];
+  };
+  return Object.fromEntries(Object.entries(service).map(complete));
+}
 
 function readMaintenance(query: URLSearchParams): { isOn: boolean; reason: string } {
   const isOn = readBoolean(query, "enable");

@@ -11,10 +11,13 @@ export interface ServerLogOptions {
 
 /** How many faults, and how many warnings, are told in a minute. */
 const LINES_A_MINUTE = 10;
+/** How many different warnings of a kind are told once. */
+const ONCE_LIMIT = 100;
 
 export class ServerLog {
   readonly #options: ServerLogOptions;
   readonly #limit = new LineLimit(LINES_A_MINUTE, 60_000);
+  readonly #told = new Map<string, Set<string>>();
 
   constructor(options: ServerLogOptions) {
     this.#options = options;
@@ -27,6 +30,19 @@ export class ServerLog {
 
   warn(text: string): void {
     this.#tell("warnings", text, this.#options.onWarning ?? this.#options.onFault);
+  }
+
+  /**
+   * For what a client does again and again.
+   *
+   * @param kind - in the plural.
+   */
+  warnOnce(kind: string, text: string): void {
+    const told = this.#told.get(kind) ?? new Set();
+    if (told.size >= ONCE_LIMIT || told.has(text)) return;
+    this.#told.set(kind, told.add(text));
+    const end = told.size === ONCE_LIMIT ? `. Further ${kind} are not logged` : "";
+    (this.#options.onWarning ?? this.#options.onFault)(`HTTP: ${text}${end}`);
   }
 
   #tell(kind: string, text: string, write: (text: string) => void): void {

@@ -27,10 +27,13 @@ export class SiteRules {
     this.#names = new Set(names.map((name) => siteOf(name.trim()).name));
   }
 
-  /** @throws {HttpProblem} 403 for a name that is not ours. Load balancers send no `Host` at all. */
-  checkHost(host: string): void {
+  /**
+   * @param further - names that are ours on this port.
+   * @throws {HttpProblem} 403 for a name that is not ours. Load balancers send no `Host` at all.
+   */
+  checkHost(host: string, further?: RegExp): void {
     const { name } = siteOf(host);
-    if (host === "" || this.#isOurs(name)) return;
+    if (host === "" || this.#isOurs(name) || further?.test(name) === true) return;
     const text = `This gateway does not answer as ${JSON.stringify(name)}. Use its IP address, or add the name to http_names (-http-name).`;
     throw new HttpProblem(403, text);
   }

@@ -88,6 +88,8 @@ function instanceLabels(instance: ClusterInstance): Readonly<Record<string, stri
       },
       meta: labelsOf("__meta_serf_service_meta_", meta),
       taggedAddresses: {},
+      warningWeight: {},
+      enablesTagOverride: {},
       failOpen: {},
     }),
   };

@@ -2,12 +2,18 @@
  * Marks texts that members have chosen and that could break the syntax of a configuration file.
  *
  * Any member can choose its name and tags freely. A template may compare, split and quote such a
- * text. If it would be written to the file without quoting, the member is left out.
+ * text. If it would be written to the file without quoting, its instance or member is left out.
  */
 
-/** Which member chose a text, and for what. */
-export interface TextOrigin {
+/** A member, or one of its instances. */
+export interface TextOwner {
   readonly member: string;
+  /** The id; absent for the member itself. */
+  readonly instance?: string;
+}
+
+/** Whose a text is, and what it is for. */
+export interface TextOrigin extends TextOwner {
   /** `name` or `tag KEY`. */
   readonly place: string;
   readonly text: string;

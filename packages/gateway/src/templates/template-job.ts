@@ -6,7 +6,7 @@ import { replaceFile } from "@x/serf/node/internal";
 import { isDrained } from "@x/serf/services";
 import type { ClusterCatalogue, ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
 import { catalogueOf } from "../agent/trusted-list.ts";
-import type { TextOrigin } from "./member-text.ts";
+import type { TextOrigin, TextOwner } from "./member-text.ts";
 import { type CommandOutcome, runCommand } from "./shell-command.ts";
 import { dueMarkOf, readSource, statsOf, withCandidate } from "./template-files.ts";
 import type { TemplateSpec } from "./template-spec.ts";
@@ -231,14 +231,19 @@ async function readTemplate(spec: TemplateSpec): Promise<Template> {
   return new Template(await readSource(spec), spec.source, { isMarkup });
 }
 
-function refusalText({ member, place, text }: TextOrigin): string {
+function refusalText({ place, text, ...owner }: TextOrigin): string {
   return (
-    `member ${goQuote(member)} is left out: its ${goQuote(place).slice(1, -1)} is ${goQuote(text)}, ` +
+    `${ownerText(owner)} is left out: its ${goQuote(place).slice(1, -1)} is ${goQuote(text)}, ` +
     "which could be more than one word here. Quote it in the template " +
     "(| word for nginx and HAProxy, | shell for scripts, | json for JSON and YAML)"
   );
 }
 
-function failureText({ member, message }: MemberFailure): string {
-  return `member ${goQuote(member)} is left out: with its values, ${goQuote(message).slice(1, -1)}`;
+function failureText({ message, ...owner }: MemberFailure): string {
+  return `${ownerText(owner)} is left out: with its values, ${goQuote(message).slice(1, -1)}`;
+}
+
+function ownerText({ member, instance }: TextOwner): string {
+  const ofMember = `member ${goQuote(member)}`;
+  return instance === undefined ? ofMember : `instance ${goQuote(instance)} of ${ofMember}`;
 }

@@ -3,6 +3,7 @@ import type { LastResort } from "@x/serf/services";
 import { isDrainTag } from "@x/services/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import { asServed, type ClusterInstance, lastResortMembers } from "../agent/served-instances.ts";
+import type { TextOwner } from "./member-text.ts";
 
 /** A member with its instances. */
 export interface SceneMember {
@@ -41,6 +42,22 @@ export function sceneOf(catalogue: ClusterCatalogue): Scene {
 /** Without the members whose names are not kept. */
 export function only(scene: Scene, isKept: (name: string) => boolean): Scene {
   return { ...scene, members: scene.members.filter(({ member }) => isKept(member.name)) };
+}
+
+/** Without these members and instances. */
+export function without(scene: Scene, owners: readonly TextOwner[]): Scene {
+  const keyOf = (member: string, instance?: string): string => JSON.stringify([member, instance]);
+  const keys = new Set(owners.map(({ member, instance }) => keyOf(member, instance)));
+  return varied(
+    only(scene, (name) => !keys.has(keyOf(name))),
+    (shown) => withInstances(shown, (id) => !keys.has(keyOf(shown.member.name, id))),
+  );
+}
+
+/** The member with those instances whose ids are kept. */
+export function withInstances(shown: SceneMember, isKept: (id: string) => boolean): SceneMember {
+  const instances = shown.instances.filter(({ id }) => isKept(id));
+  return { ...shown, instances, serving: shown.serving.filter(([{ id }]) => isKept(id)) };
 }
 
 /** With some members replaced. */

@@ -4,9 +4,8 @@ import { memberJson, type MemberJson } from "@x/agent/rpc-client";
 import { instanceAddress, type LastResort } from "@x/serf/services";
 import { isIpAddress, shownFields } from "@x/services/internal";
 import { addressBytes, addressText } from "@x/swim/wire/internal";
-import type { ClusterMember } from "../agent/gateway-agent.ts";
 import type { ClusterInstance } from "../agent/served-instances.ts";
-import { guarded, type MemberText, type TextOrigin } from "./member-text.ts";
+import { guarded, type MemberText, type TextOrigin, type TextOwner } from "./member-text.ts";
 import type { MissingFields } from "./missing-fields.ts";
 import type { Scene, SceneMember } from "./template-scene.ts";
 
@@ -118,14 +117,19 @@ function templateMember(
   missing: MissingFields,
 ): TemplateMember {
   const json = memberJson(member);
-  const tags = markedTable(member, json.tags, "tag");
+  const owner = { member: member.name };
+  const tags = markedTable(owner, json.tags, "tag");
   const services = instances.map((instance) =>
-    templateInstance(instance, { name: mark(member, instance.service, "role"), tags }, missing),
+    templateInstance(
+      instance,
+      { name: mark(ownerOf(instance), instance.service, "role"), tags },
+      missing,
+    ),
   );
   return missing.watch("a member", {
     ...json,
     protocol: missing.watch("a member's protocol", json.protocol),
-    name: mark(member, member.name, "name"),
+    name: mark(owner, member.name, "name"),
     tags,
     ip: member.address,
     services: new MemberServices(services),
@@ -140,13 +144,15 @@ function templateServices(
 ): Table<readonly TemplateInstance[]> {
   const groups = new Map<string, { origins: TextOrigin[]; given: TemplateInstance[] }>();
   for (const { member, instances, serving } of members) {
-    for (const text of new Set(instances.map(({ service }) => service.toLowerCase()))) {
+    for (const instance of instances) {
+      const text = instance.service.toLowerCase();
       const group = groups.get(text) ?? { origins: [], given: [] };
-      group.origins.push({ member: member.name, place: "role", text });
+      group.origins.push({ ...ownerOf(instance), place: "role", text });
       groups.set(text, group);
     }
-    const name = mark(member, member.name, "name");
-    const tags = markedTable(member, member.tags, "tag");
+    const owner = { member: member.name };
+    const name = mark(owner, member.name, "name");
+    const tags = markedTable(owner, member.tags, "tag");
     for (const [instance, lastResort] of serving) {
       const given = templateInstance(instance, { name, tags, lastResort }, missing);
       groups.get(instance.service.toLowerCase())?.given.push(given);
@@ -166,10 +172,12 @@ function templateServices(
 }
 
 function templateInstance(
-  { member, id, host: declared, port, state, weight, serviceTags, meta }: ClusterInstance,
+  instance: ClusterInstance,
   shown: Pick<TemplateInstance, "name" | "tags"> & { readonly lastResort?: LastResort | undefined },
   missing: MissingFields,
 ): TemplateInstance {
+  const { member, id, host: declared, port, state, weight, serviceTags, meta } = instance;
+  const owner = ownerOf(instance);
   const isMembers = declared === member.address;
   const isName = !isMembers && !isIpAddress(declared);
   // nginx refuses some spellings of IPv6, such as `1:2:3:4:5:6:7::`.
@@ -178,7 +186,7 @@ function templateInstance(
     name: shown.name,
     ...shownFields({
       service: {},
-      id: { id: mark(member, id, "id of an instance") },
+      id: { id: mark(owner, id, "id") },
       ownAddress: { ip: host, host_name: isName ? host : null },
       // A template may add a port of its own, so IPv6 has its brackets in any case.
       port: {
@@ -187,10 +195,12 @@ function templateInstance(
       },
       weight: { weight },
       serviceTags: {
-        service_tags: serviceTags.map((tag) => mark(member, tag, "tag of an instance")),
+        service_tags: serviceTags.map((tag) => mark(owner, tag, "tag")),
       },
-      meta: { meta: markedTable(member, meta, "meta") },
+      meta: { meta: markedTable(owner, meta, "meta") },
       taggedAddresses: {},
+      warningWeight: {},
+      enablesTagOverride: {},
       failOpen: {},
     }),
     state,
@@ -199,15 +209,19 @@ function templateInstance(
   });
 }
 
+function ownerOf({ member, id }: ClusterInstance): TextOwner {
+  return { member: member.name, instance: id };
+}
+
 function markedTable(
-  member: ClusterMember,
+  owner: TextOwner,
   texts: Readonly<Record<string, string>>,
   kind: "tag" | "meta",
 ): Table<Text> {
   return table(
     Object.entries(sortedKeys(texts)).map(([key, value]) => [
-      mark(member, key, `name of a ${kind}`),
-      mark(member, value, `${kind} ${key}`),
+      mark(owner, key, `name of a ${kind}`),
+      mark(owner, value, `${kind} ${key}`),
     ]),
   );
 }
@@ -217,6 +231,6 @@ function table<Value>(entries: readonly (readonly [Text, Value])[]): Table<Value
   return Object.assign(values, { [Symbol.iterator]: () => entries[Symbol.iterator]() });
 }
 
-function mark(member: ClusterMember, text: string, place: string): Text {
-  return guarded(text, [{ member: member.name, place, text }]);
+function mark(owner: TextOwner, text: string, place: string): Text {
+  return guarded(text, [{ ...owner, place, text }]);
 }

@@ -3,13 +3,14 @@
  * files.
  *
  * No member can break the file or stop its updates. It is left out if its text would reach the file
- * unquoted (`member-text.ts`), or if the template fails for it alone.
+ * unquoted (`member-text.ts`), or if the template fails for it alone. If the cause is one of its
+ * instances, only that is left out.
  */
 import { isDrained } from "@x/serf/services";
 import { Liquid, type Template as ParsedTemplate } from "liquidjs";
 import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
 import { registerGuardedFilters } from "./guarded-filters.ts";
-import { originsIn, type TextOrigin } from "./member-text.ts";
+import { originsIn, type TextOrigin, type TextOwner } from "./member-text.ts";
 import { MissingFields } from "./missing-fields.ts";
 import { limitedContext, templateLimits } from "./render-limits.ts";
 import { checkLanguage, checkNames, doubtsAbout, type TemplateNames } from "./template-mistakes.ts";
@@ -19,8 +20,11 @@ import {
   asUndrained,
   only,
   type Scene,
+  type SceneMember,
   sceneOf,
   varied,
+  withInstances,
+  without,
 } from "./template-scene.ts";
 import { templateScope } from "./template-scope.ts";
 
@@ -41,11 +45,12 @@ export interface TemplateOptions {
   readonly renderMs?: number;
 }
 
-/** A member for which the template fails. */
-export interface MemberFailure {
-  readonly member: string;
+/** A member or an instance for which the template fails. */
+export interface MemberFailure extends TextOwner {
   readonly message: string;
 }
+
+type OwnedError = TextOwner & { readonly error: Error };
 
 /** The text for the file, and why members were left out. */
 export interface RenderedTemplate {
@@ -130,40 +135,57 @@ export class Template {
     } catch (error) {
       const nobody = this.#renderGuarded(only(scene, () => false));
       const errors = this.#findErrors(scene);
-      if (errors.size === 0) throw error;
-      const rest = this.#renderGuarded(only(scene, (name) => !errors.has(name)));
+      if (errors.length === 0) throw error;
+      const rest = this.#renderGuarded(without(scene, errors));
       // If it reaches a limit for every member that it lists, the mistake may be in the template.
-      const isByText = [...errors.values()].every(isDecodedText);
+      const isByText = errors.every((each) => isDecodedText(each.error));
       if (!isByText && rest.text === nobody.text) throw error;
-      const failures = Array.from(errors, ([member, { message }]) => ({ member, message }));
+      const failures = errors.map(({ error: { message }, ...owner }) => ({ ...owner, message }));
       return { ...rest, failures };
     }
   }
 
-  /** Renders each member alone. @returns the errors by member; none if that takes too long. */
-  #findErrors({ members, self }: Scene): ReadonlyMap<string, Error> {
+  /** Renders each member alone, and the instances of one that fails. @returns nothing if that takes too long. */
+  #findErrors({ members, self }: Scene): readonly OwnedError[] {
     const endMs = performance.now() + SEARCH_RENDERINGS * this.#renderMs;
-    const errors = new Map<string, Error>();
-    for (const shown of members) {
-      if (performance.now() > endMs) return new Map();
+    const errorOf = (shown: SceneMember): Error | undefined => {
       try {
         this.#renderGuarded({ members: [asAlive(shown)], self });
+        return undefined;
       } catch (error) {
-        errors.set(shown.member.name, error as Error);
+        return error as Error;
       }
+    };
+    const errors: OwnedError[] = [];
+    const failing: (readonly [SceneMember, Error])[] = [];
+    for (const shown of members) {
+      if (performance.now() > endMs) return [];
+      const error = errorOf(shown);
+      if (error !== undefined) failing.push([shown, error]);
+    }
+    for (const [shown, error] of failing) {
+      // The whole member goes if there is no time to find out more.
+      const errorWith = (isKept: (id: string) => boolean): Error | undefined =>
+        performance.now() > endMs ? error : errorOf(withInstances(shown, isKept));
+      const member = shown.member.name;
+      const ofInstances = (errorWith(() => false) ? [] : shown.instances).flatMap(({ id }) => {
+        const own = errorWith((other) => other === id);
+        return own === undefined ? [] : { member, instance: id, error: own };
+      });
+      const isExplained = !errorWith((id) => !ofInstances.some(({ instance }) => instance === id));
+      errors.push(...(isExplained ? ofInstances : [{ member, error }]));
     }
     return errors;
   }
 
-  /** Renders the template, without the members whose texts would reach the file unquoted. */
+  /** Renders the template, without the members and instances whose texts would reach the file unquoted. */
   #renderGuarded(scene: Scene): Omit<RenderedTemplate, "failures"> {
     const refused: TextOrigin[] = [];
     for (let left = scene; ;) {
       const text = this.#renderList(left);
       if (this.#refused.length === 0) return { text, refused };
-      const names = new Set(this.#refused.map(({ member }) => member));
       for (const origin of this.#refused) refused.push(origin);
-      left = only(left, (name) => !names.has(name));
+      left = without(left, this.#refused);
     }
   }
 

@@ -19,7 +19,7 @@ interface Reply {
 async function serve(more: Partial<ConsulApiOptions> = {}) {
   const kept = { catalogue: new Catalogue<ClusterMember>(), isTrusted: true };
   const agent = Object.assign(new ScriptedAgent(), { catalogue: () => Promise.resolve(kept) });
-  const faults: string[] = [];
+  const [faults, warnings]: [string[], string[]] = [[], []];
   const server = await startConsulApi({
     agent,
     listen: parseListenAddress("127.0.0.1:0", 1),
@@ -27,6 +27,7 @@ async function serve(more: Partial<ConsulApiOptions> = {}) {
     token: "",
     names: [],
     onFault: (text) => void faults.push(text),
+    onWarning: (text) => void warnings.push(text),
     ...more,
   });
   const ending = new AbortController();
@@ -48,7 +49,7 @@ async function serve(more: Partial<ConsulApiOptions> = {}) {
         .end();
     });
   const json = async (path: string): Promise<unknown> => JSON.parse((await ask(path)).text);
-  return { agent, kept, catalogue: kept.catalogue, ask, json };
+  return { agent, kept, catalogue: kept.catalogue, ask, json, warnings };
 }
 
 describe("the reads of Consul's API", () => {
@@ -189,6 +190,8 @@ describe("Consul's API", () => {
     "catalog/service/web?passing&filter=ServicePort==81",
     "catalog/services?filter=ServicePort==81",
     "catalog/node/HOST-a?filter=Port==81",
+    "catalog/node/HOST-a?filter=Port==81+and+Kind==``",
+    "health/service/web?filter=Service.Port==81+and+Service.Kind!=`connect-proxy`",
   ])("selects in %s", async (path) => {
     const { catalogue, ask } = await serve();
     enter(catalogue, member("host-A"), [
@@ -238,6 +241,71 @@ describe("Consul's API", () => {
       status,
       text: expect.stringContaining(words) as string,
     });
+  });
+
+  it.each([
+    ["PUT", "agent/reload", "Run 'serf reload'"],
+    ["PUT", "agent/join/10.0.0.1:8301", "Run 'serf join'"],
+    ["PUT", "agent/leave", "Run 'serf leave'"],
+    ["PUT", "agent/force-leave/db-1?prune", "Run 'serf force-leave'"],
+    ["GET", "coordinate/nodes", "Run 'serf rtt'"],
+    ["PUT", "session/create", "no sessions"],
+    ["PUT", "kv/lock?acquire=1", "no key/value store"],
+    ["PUT", "agent/maintenance?enable=true&dc=dc2", "the only one is"],
+    ["GET", "acl/info/s3cret", "ACLs"],
+  ])("refuses %s %s whatever the token is, and logs that once", async (method, path, words) => {
+    const { ask, warnings } = await serve({ token: "all", readToken: "read" });
+
+    for (const token of ["", "read", "all"]) {
+      const { text } = await ask(path, { method, headers: { "x-consul-token": token } });
+      expect(text).toContain(words);
+    }
+
+    expect(warnings).toEqual([expect.stringContaining(words)]);
+    expect(warnings.join()).not.toContain("s3cret");
+  });
+
+  it("logs each key that is read from the empty store once, up to a limit", async () => {
+    const { ask, warnings } = await serve();
+
+    for (const key of ["config/shop/?recurse", "config/shop/?recurse&stale"])
+      await ask(`kv/${key}`);
+    expect(warnings).toEqual([expect.stringMatching(/"config\/shop\/".*its defaults/)]);
+    await Promise.all(Array.from({ length: 110 }, (_, number) => ask(`kv/${number}`)));
+
+    expect(warnings).toHaveLength(100);
+    expect(warnings.at(-1)).toContain("Further keys are not logged");
+  });
+
+  it("answers three requests without a valid token, and lets none of them wait", async () => {
+    const { agent, ask } = await serve({ token: "all", limits: { wrongTokenMs: 0 } });
+    agent.list = [member("own")];
+    const { index } = await ask("catalog/datacenters?token=all");
+    const paths = [
+      "status/leader",
+      "status/peers",
+      "catalog/datacenters",
+      "catalog/services",
+      "kv/a",
+    ];
+
+    for (const token of ["", "wrong"]) {
+      const answers = paths.map((path) => ask(`${path}?index=${index}&token=${token}`));
+      expect((await Promise.all(answers)).map(({ status }) => status)).toEqual([
+        200, 200, 200, 401, 401,
+      ]);
+    }
+  });
+
+  it.each([
+    ["consul", 200],
+    ["Consul.service.consul.:8500", 200],
+    ["consul.example.com", 403],
+    ["myconsul", 403],
+  ])("answers as %s with %i", async (host, status) => {
+    const { ask } = await serve();
+
+    expect(await ask("catalog/nodes", { headers: { host } })).toMatchObject({ status });
   });
 
   it("refuses foreign pages and host names, and takes a token in any of its places", async () => {

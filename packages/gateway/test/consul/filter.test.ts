@@ -85,7 +85,7 @@ describe("a filter", () => {
 
   it.each<[Shape, object]>([
     [nodeShape, entry.Node],
-    [serviceShape, entry.Service],
+    [serviceShape, { ...entry.Service, Kind: "" }],
     [catalogServiceShape, catalogServiceJson({ ...fields, member: node }, "dc1")],
   ])("can name every field of an answer, and no other (%#)", (shape, item) => {
     expect(Object.keys(shape).toSorted()).toEqual(Object.keys(item).toSorted());

@@ -130,6 +130,7 @@ describe("instances in a template", () => {
   ]);
   enter(catalogue, member("odd"), [
     { service: "app", id: "a; b", port: 84, serviceTags: ["Host(`x`)"], meta: { k: "}" } },
+    { service: "app", id: "ok", port: 85, serviceTags: ["ok"], meta: { k: "ok" } },
   ]);
 
   it.each([
@@ -145,13 +146,17 @@ describe("instances in a template", () => {
     expect(render(source, catalogue)).toBe(text);
   });
 
-  it.each(["id", "service_tags", "meta.k"])("leave out a member whose %s is no word", (field) => {
-    const source = `{% for s in services.app %}{{ s.${field} }}{% endfor %}`;
+  it.each(["id", "service_tags", "meta.k", "meta.k | url_encode | url_decode"])(
+    "leave out only the one whose %s is no word",
+    (field) => {
+      const source = `{% for s in services.app %}{{ s.${field} }}{% endfor %} {{ members.size }}`;
 
-    const { text, refused } = new Template(source, "t").render(catalogue);
+      const { text, refused, failures } = new Template(source, "t").render(catalogue);
 
-    expect([text, refused.map((origin) => origin.member)]).toEqual(["", ["odd"]]);
-  });
+      expect(text).toBe("ok 2");
+      expect([...refused, ...failures]).toMatchObject([{ member: "odd", instance: "a; b" }]);
+    },
+  );
 });
 
 it.each([

@@ -7,7 +7,7 @@ export { errnoText } from "./errno-text.ts";
 export { JsonError, type JsonValue, readFirstJson, readJson } from "./json-reader.ts";
 export { parseKeyringFile } from "./keyring-file.ts";
 export { readTextFile } from "./read-text-file.ts";
-export { replaceFile } from "./replace-file.ts";
+export { removeFile, replaceFile } from "./replace-file.ts";
 export { RequestFilters } from "./request-filters.ts";
 export { searchingSerf } from "./searching-serf.ts";
 export { refuseSpecialFile } from "./special-file.ts";

@@ -21,6 +21,7 @@ import {
   rename,
   rm,
   stat,
+  unlink,
 } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { errorCode } from "@x/swim/internal";
@@ -109,6 +110,29 @@ async function replaceNow(path: string, content: Buffer, newFileMode: number): P
   await syncDirectory(dirname(target));
   // If the directory cannot be listed, old temporary files stay. The file itself is written.
   await removeLeftovers(target, LEFTOVER_AGE_MS).catch(() => undefined);
+}
+
+/**
+ * Removes the file that `path` leads to, so that a loss of power does not bring it back. A link stays,
+ * and the next `replaceFile` follows it.
+ *
+ * @param emptyContent - written instead where the file cannot be removed, as where it cannot be renamed.
+ * @throws the system's error.
+ */
+export async function removeFile(path: string, emptyContent: string): Promise<void> {
+  if (await isNullDevice(path)) return;
+  await refuseSpecialFile(path);
+  const target = await followLinks(path);
+  if ((await statOf(target)) === undefined) return;
+  try {
+    await unlink(target);
+  } catch (error) {
+    if (!isRenameRefused(error)) throw error;
+    return writeInPlace(target, Buffer.from(emptyContent));
+  }
+  // They have what the file had. If the directory cannot be listed, they stay.
+  await removeLeftovers(target, 0).catch(() => undefined);
+  await syncDirectory(dirname(target));
 }
 
 /** The file that a path leads to. If a link leads to a missing file, that file's path. */

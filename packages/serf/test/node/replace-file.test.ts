@@ -15,7 +15,7 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { isRenameRefused, replaceFile } from "../../src/node/replace-file.ts";
+import { isRenameRefused, removeFile, replaceFile } from "../../src/node/replace-file.ts";
 
 let directory = "";
 beforeEach(async () => {
@@ -128,5 +128,21 @@ describe("replaceFile", () => {
 
     expect(await read(path)).toBe("19");
     expect(await readdir(directory)).toEqual(["file"]);
+  });
+});
+
+describe("removeFile", () => {
+  it("removes what a link leads to, and what a killed process has left beside that", async () => {
+    const [link, target] = [join(directory, "link"), join(directory, "target")];
+    await symlink(target, link);
+    for (const path of [target, `${target}.${crypto.randomUUID()}.tmp`]) {
+      await writeFile(path, "secret");
+      await utimes(path, 1, 1);
+    }
+
+    await removeFile(link, "");
+    await removeFile(link, "");
+
+    expect(await readdir(directory)).toEqual(["link"]);
   });
 });

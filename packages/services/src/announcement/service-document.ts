@@ -11,7 +11,7 @@
  * `instances`. There a reader skips only the entry.
  */
 import { decodeName, encodeName } from "@x/swim/wire/internal";
-import { checkInstances, instanceFields } from "../instance/instance-fields.ts";
+import { checkInstances, instanceFields, isWarningWeight } from "../instance/instance-fields.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 
 /** The instances by their positions; `undefined` where there is none that this reader knows. */
@@ -40,6 +40,11 @@ const FORMATS: Readonly<Record<keyof InstanceFields, FieldFormat>> = {
     isValue: (value) => isObject(value) && Object.values(value).every(isTaggedAddress),
   },
   weight: { key: "weight", isValue: Number.isInteger },
+  warningWeight: { key: "warning_weight", isValue: isWarningWeight },
+  enablesTagOverride: {
+    key: "enable_tag_override",
+    isValue: (value) => typeof value === "boolean",
+  },
   failOpen: { key: "fail_open", isValue: (value) => typeof value === "boolean" },
 };
 const FIELDS = Object.keys(FORMATS) as readonly (keyof InstanceFields)[];

@@ -4,6 +4,7 @@
  * To add a kind, add it to `CheckKind`. The compiler then names every place that must know it.
  */
 import { isMalformedIpv4, joinHostPort, splitAddress } from "@x/swim/address/internal";
+import { wordOf } from "../instance/instance-names.ts";
 import { type CheckState, isCheckState, readPort } from "../instance/service-tags.ts";
 import { EntryFields, isObject, isTexts, isUnset, type KnownKeys } from "./entry-fields.ts";
 import { type EntryForm, FORM_DEFAULTS } from "./entry-form.ts";
@@ -20,7 +21,7 @@ export interface TlsSettings {
 /** An HTTP request. */
 export interface HttpProbe extends TlsSettings {
   readonly kind: "http";
-  /** One that starts with `/` is a path at the instance's address and port. */
+  /** One that starts with `/` is a path at the instance's address and port. One without a host has its address. */
   readonly url: string;
   readonly method: string;
   readonly headers: readonly (readonly [name: string, value: string])[];
@@ -109,6 +110,9 @@ const HTTP_TOKEN = /^[\w!#$%&'*+.^`|~-]+$/;
 /** Go takes these brackets, and Fabio writes them. */
 const BRACKETED_IPV4 = /^(https?:\/\/(?:[^/?#]*@)?)\[([\d.]+)\]/i;
 
+/** What stands before the port in `http://:8080/health`. */
+const WITHOUT_HOST = /^https?:\/\/(?:[^/?#]*@)?(?=:\d+(?:[/?#]|$))/i;
+
 const READERS: { readonly [Kind in CheckKind as Kind["kind"]]: KindReader<Kind> } = {
   http: { keys: ["http"], read: readHttp },
   tcp: { keys: ["tcp"], read: readTcp },
@@ -173,7 +177,10 @@ export function readCheck(
   }
   const faultCount = faults.length;
   const fields = new EntryFields("its check", entry, KEYS, faults);
-  const [key = "", other] = KIND_KEYS.filter((each) => !isUnset(fields.value(each)));
+  const given = KIND_KEYS.filter((each) => !isUnset(fields.value(each)));
+  // Consul takes these two together, and runs the first.
+  const isHttp = defaults.form === "consul" && given.join() === "http,tcp";
+  const [key = "", other] = isHttp ? ["http"] : given;
   const reader = Object.values(READERS).find(({ keys }) => keys.includes(key));
   // A kind that was refused or misspelt is one fault, not two.
   if (other !== undefined || (reader === undefined && faults.length === faultCount)) {
@@ -200,19 +207,39 @@ export function readCheck(
   return kind && { check: { ...settings, ...kind }, understood: fields.understood };
 }
 
-/** The check, with the instance's host and port where it names none. */
+/**
+ * The check, with the instance's host and port where it names none.
+ *
+ * @throws {RangeError} if that gives no URL.
+ */
 export function atAddress(check: CheckDefinition, host: string, port = 0): CheckDefinition {
   switch (check.kind) {
     case "tcp":
     case "grpc":
       return check.host === "" ? { ...check, host } : check;
-    case "http":
-      if (!check.url.startsWith("/")) return check;
-      return { ...check, url: `http://${joinHostPort(host, port)}${check.url}` };
+    case "http": {
+      const isPath = check.url.startsWith("/");
+      const url = isPath
+        ? `http://${joinHostPort(host, port)}${check.url}`
+        : withHost(check.url, host);
+      if (URL.canParse(url)) return url === check.url ? check : { ...check, url };
+      throw new RangeError(
+        `The check ${wordOf(check.id)} needs a whole URL, since none can have the address ${JSON.stringify(host)}`,
+      );
+    }
     case "script":
     case "ttl":
       return check;
   }
+}
+
+/** Whether an HTTP check goes to its instance's address, but names its own scheme and port. */
+export function lacksHost(url: string): boolean {
+  return WITHOUT_HOST.test(url);
+}
+
+function withHost(url: string, host: string): string {
+  return url.replace(WITHOUT_HOST, (start) => start + joinHostPort(host, 0).replace(/:0$/, ""));
 }
 
 function readState(fields: EntryFields, key: string): CheckState | undefined {
@@ -230,7 +257,9 @@ function readCount(fields: EntryFields, keys: Record<EntryForm, string>, usual: 
 
 function readHttp(fields: EntryFields, defaults: CheckDefaults): HttpProbe | undefined {
   const url = fields.keep("http", fields.text("http")?.trim().replace(BRACKETED_IPV4, "$1$2"));
-  if (url?.startsWith("/") === false && !(/^https?:\/\//i.test(url) && URL.canParse(url))) {
+  const isWhole = (text: string): boolean =>
+    /^https?:\/\//i.test(text) && URL.canParse(withHost(text, "localhost"));
+  if (url?.startsWith("/") === false && !isWhole(url)) {
     const advice = /\[[^\]]*%/.test(url)
       ? "an IPv6 address in a URL cannot have a zone; use a tcp or script check"
       : "give one that starts with http:// or https://, or a path";

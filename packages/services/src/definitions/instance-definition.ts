@@ -4,6 +4,7 @@ import {
   INSTANCE_LIMIT,
   type InstanceFieldsInput,
   instanceFields,
+  isWarningWeight,
 } from "../instance/instance-fields.ts";
 import { findById, wordOf } from "../instance/instance-names.ts";
 import type { InstanceFields } from "../instance/instance.ts";
@@ -51,6 +52,8 @@ const FIELD_KEYS: Readonly<Record<keyof InstanceFields, keyof InstanceEntry>> = 
   meta: "meta",
   taggedAddresses: "tagged_addresses",
   weight: "weight",
+  warningWeight: "weights",
+  enablesTagOverride: "enable_tag_override",
   failOpen: "fail_open",
 };
 
@@ -59,9 +62,7 @@ const KEYS: KnownKeys = {
     ...Object.values(FIELD_KEYS),
     "check",
     "checks",
-    // Consul's. The last two have no effect, since there is no server that could use them.
-    "weights",
-    "enable_tag_override",
+    // Consul's. It has no effect, since there is no server that could use it.
     "token",
   ],
   refused: [
@@ -266,7 +267,11 @@ function readFields(values: EntryFields): InstanceFields | undefined {
     serviceTags: values.texts("tags"),
     meta: readMeta(values),
     taggedAddresses: readTaggedAddresses(values),
-    weight: values.wholeNumber("weight", 1, LARGEST_NUMBER) ?? readWeights(values),
+    ...readWeights(values),
+    enablesTagOverride: values.keep(
+      "enable_tag_override",
+      values.value("enable_tag_override") === true || undefined,
+    ),
     failOpen: values.flag("fail_open"),
   };
   if (service === undefined) return undefined;
@@ -308,8 +313,13 @@ function readTaggedAddresses(values: EntryFields): InstanceFields["taggedAddress
   return values.keep("tagged_addresses", Object.fromEntries(pairs));
 }
 
-/** An instance has one weight, whatever its state. */
-function readWeights(values: EntryFields): number | undefined {
+/** The weight for a warning has no effect, so a wrong one is no fault. Its default is Consul's. */
+function readWeights(values: EntryFields): Record<"weight" | "warningWeight", number | undefined> {
+  const own = values.wholeNumber("weight", 1, LARGEST_NUMBER);
+  if (own !== undefined) return { weight: own, warningWeight: undefined };
   const weights = values.inner("weights", { own: ["passing", "warning"] });
-  return weights?.wholeNumber("passing", 0, LARGEST_NUMBER) || undefined;
+  const weight = weights?.wholeNumber("passing", 0, LARGEST_NUMBER) || undefined;
+  const warning = weights?.value("warning");
+  const isGiven = isWarningWeight(warning) && (weight !== undefined || warning > 0);
+  return { weight, warningWeight: weights?.keep("warning", isGiven ? warning : undefined) ?? 1 };
 }

@@ -31,6 +31,8 @@ export interface InstanceEntry {
   readonly weight?: number;
   /** Consul's form of `weight`. Only `passing` has an effect. */
   readonly weights?: { readonly passing?: number; readonly warning?: number };
+  /** Only Consul's API shows it. */
+  readonly enable_tag_override?: boolean;
   /** It gets traffic although it is critical, if its service has no other instance for that. */
   readonly fail_open?: boolean;
   /** Without a check the instance always passes. */

@@ -49,6 +49,8 @@ export function instanceFields(input: InstanceFieldsInput): InstanceFields {
 
 /** As {@link instanceFields} without its checks: a tag `role` may have any text. */
 export function withDefaults(input: InstanceFieldsInput): InstanceFields {
+  const weight = input.weight ?? 1;
+  const warningWeight = input.warningWeight ?? weight;
   return {
     service: input.service,
     id: input.id ?? input.service,
@@ -57,7 +59,9 @@ export function withDefaults(input: InstanceFieldsInput): InstanceFields {
     serviceTags: input.serviceTags ?? [],
     meta: input.meta ?? {},
     ...(input.taggedAddresses && { taggedAddresses: input.taggedAddresses }),
-    weight: input.weight ?? 1,
+    weight,
+    ...(warningWeight !== weight && { warningWeight }),
+    ...(input.enablesTagOverride === true && { enablesTagOverride: true }),
     failOpen: input.failOpen ?? false,
   };
 }
@@ -102,6 +106,11 @@ export function isIpAddress(text: string): boolean {
     if (error instanceof RangeError) return false;
     throw error;
   }
+}
+
+/** Unlike the weight itself, it may be 0. */
+export function isWarningWeight(value: unknown): value is number {
+  return value === 0 || (typeof value === "number" && isInRange(value));
 }
 
 function isInRange(value: number): boolean {

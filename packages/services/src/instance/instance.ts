@@ -55,6 +55,10 @@ export interface InstanceFields {
     | undefined;
   /** 1 to 65,535. */
   readonly weight: number;
+  /** Consul's `Weights.Warning`, which only its API shows. Absent if it is the same as `weight`. */
+  readonly warningWeight?: number | undefined;
+  /** Consul's `EnableTagOverride`, which only its API shows. Absent unless it is set. */
+  readonly enablesTagOverride?: boolean | undefined;
   /** Whether it gets traffic while it is critical, if its service has nothing better. */
   readonly failOpen: boolean;
 }
@@ -124,6 +128,8 @@ export function instanceOn<Member extends TaggedMember>(
     meta,
     taggedAddresses: fields.taggedAddresses,
     weight,
+    warningWeight: fields.warningWeight,
+    enablesTagOverride: fields.enablesTagOverride,
     failOpen,
     drainReason: reason,
     ownDrainReason,

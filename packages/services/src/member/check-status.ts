@@ -6,6 +6,9 @@ import { cutOutput, isStandbyOutput } from "../instance/texts.ts";
 import { judge, type Judgement } from "./check-rules.ts";
 import type { Now } from "./now.ts";
 
+/** The output of a `ttl` check to which no program has said anything. */
+const NO_REPORT = "no report yet";
+
 /** What one run of a check has found. */
 export interface CheckResult {
   /** `undefined` if the run was not possible for a reason that says nothing of the service. */
@@ -14,7 +17,7 @@ export interface CheckResult {
   readonly output: string;
 }
 
-/** What a program has said to a `ttl` check. */
+/** What a program has said to a `ttl` check. It becomes critical when it expires. */
 export interface TtlReport {
   readonly state: CheckState;
   readonly output: string;
@@ -40,7 +43,12 @@ export interface CheckStatus extends Judgement {
   readonly reportDueMs: number;
 }
 
-/** @param earlier - from before a restart or a change of the check. It counts while it is valid. */
+/**
+ * The `status` of a `ttl` check counts as its first report, and never as a later one: a restart would
+ * otherwise make a dead service pass.
+ *
+ * @param earlier - the last report before a restart or a change of the check.
+ */
 export function newCheck(
   { key, definition }: Pick<CheckStatus, "key" | "definition">,
   earlier: TtlReport | undefined,
@@ -60,10 +68,9 @@ export function newCheck(
     reportDueMs: Infinity,
   };
   if (definition.kind !== "ttl") return check;
-  const isValid = earlier !== undefined && now.unixMs - earlier.timeMs < definition.ttlMs;
-  if (isValid) return withReport(check, earlier, now);
-  const reportDueMs = state === "critical" ? Infinity : now.monotonicMs + definition.ttlMs;
-  return { ...check, output: "no report yet", reportDueMs };
+  if (earlier !== undefined) return checkAt(withReport(check, earlier, now), now);
+  if (state === "critical") return { ...check, output: NO_REPORT };
+  return withReport(check, { state, output: NO_REPORT, timeMs: now.unixMs }, now);
 }
 
 /**
@@ -111,9 +118,12 @@ export function withReport(check: CheckStatus, given: TtlReport, now: Now): Chec
 /** A `ttl` check is critical when its report is overdue. */
 export function checkAt(check: CheckStatus, now: Now): CheckStatus {
   if (now.monotonicMs < check.reportDueMs) return check;
-  const last = check.report?.output ? `; the last one said: ${check.report.output}` : "";
+  const said = check.report?.output ?? "";
+  const last = said === "" || said === NO_REPORT ? "" : `; the last one said: ${said}`;
   const output = cutOutput(`no report within ${exactDuration(ttlOf(check))}${last}`);
-  return { ...inState(check, "critical", now), output, reportDueMs: Infinity };
+  // Neither a longer `ttl` nor a clock that was set back may make it count again.
+  const report = check.report && { ...check.report, state: "critical" as const };
+  return { ...inState(check, "critical", now), output, report, reportDueMs: Infinity };
 }
 
 /** When the check removes its instance, in monotonic milliseconds; `Infinity` if never. */
@@ -121,7 +131,8 @@ export function removalMs({ criticalSinceMs, definition }: CheckStatus): number 
   return criticalSinceMs + (definition.deregisterAfterMs ?? Infinity);
 }
 
-function inState(check: CheckStatus, state: CheckState, now: Now): CheckStatus {
+/** The check in this state, whatever its results are. */
+export function inState(check: CheckStatus, state: CheckState, now: Now): CheckStatus {
   if (state === check.state) return check;
   const criticalSinceMs = state === "critical" ? now.monotonicMs : Infinity;
   return { ...check, state, sinceMs: now.unixMs, criticalSinceMs };

@@ -9,6 +9,7 @@ import {
   checkAt,
   type CheckResult,
   type CheckStatus,
+  inState,
   newCheck,
   redeclaredCheck,
   removalMs,
@@ -36,7 +37,7 @@ export interface CheckedInstance {
   /** What its checks and a hold make of it, whether it is drained or not. */
   readonly state: OwnInstance["state"];
   readonly hold: FlapHold;
-  /** Whether its checks passed or warned; `undefined` if the next result is no change. */
+  /** Whether its checks in our form passed or warned; `undefined` if the next result is no change. */
   readonly wasUsable: boolean | undefined;
   /** From when on it may be announced as held again. */
   readonly heldNewsMs: number;
@@ -85,12 +86,33 @@ export function defineInstance(
   before: CheckedInstance | undefined,
   start: CheckStart,
 ): CheckedInstance {
-  const checks = defineChecks({ owner: definition.fields, declared }, before?.checks ?? [], start);
+  const defined = defineChecks({ owner: definition.fields, declared }, before?.checks ?? [], start);
+  const isInPlace =
+    start.isRegistration &&
+    before !== undefined &&
+    before.definition.fields.ownAddress === definition.fields.ownAddress &&
+    before.definition.fields.port === definition.fields.port;
+  const checks = isInPlace ? takingOver(defined, before.checks, start.now) : defined;
   // With other checks than before, the past no longer counts towards a hold.
   const isContinued = checks.some(({ key }) => before?.checks.some((each) => each.key === key));
   if (before !== undefined && isContinued) return { ...before, definition, declared, checks };
   const past = { hold: NO_HOLD, wasUsable: undefined, heldNewsMs: -Infinity };
   return { definition, declared, checks, memberChecks: [], state: "critical", ...past };
+}
+
+/**
+ * A registration applies before its new checks have run. So that it disturbs no healthy server, they
+ * have the state of the earlier ones until then. Consul's form has Consul's rule.
+ */
+function takingOver(
+  checks: readonly CheckStatus[],
+  earlier: readonly CheckStatus[],
+  now: Now,
+): readonly CheckStatus[] {
+  const state = worstState(earlier.map((each) => each.state));
+  const isWaiting = ({ definition: { form, kind }, results }: CheckStatus): boolean =>
+    form === "own" && kind !== "ttl" && results.length === 0;
+  return checks.map((check) => (isWaiting(check) ? inState(check, state, now) : check));
 }
 
 /** The instance with the state that its checks give it now. */
@@ -106,12 +128,16 @@ export function followChecks(
   const checks = instance.checks.map((check) => checkAt(check, now));
   const worst = worstChecks([...checks, ...memberChecks]);
   const checked = worst[0]?.state ?? "passing";
-  const isUsable = checked !== "critical";
+  // Consul has no hold, so nothing in its form counts towards one.
+  const isUsable = !checks.some(
+    (each) => each.state === "critical" && each.definition.form === "own",
+  );
   // A restart during a drain is what an operator should do, and disturbs nobody.
   const hasFlapped = instance.wasUsable === !isUsable && !isDrained;
-  const hold = holdAt(hasFlapped ? holdAfterChange(instance.hold, nowMs) : instance.hold, nowMs);
+  const counted = hasFlapped ? holdAfterChange(instance.hold, nowMs) : instance.hold;
+  const hold = instance.definition.form === "own" ? holdAt(counted, nowMs) : NO_HOLD;
   const next = { ...instance, checks, memberChecks, hold, wasUsable: isUsable };
-  if (!isUsable) {
+  if (checked === "critical") {
     const isStandby = worst.every(({ output }) => isStandbyOutput(output));
     return { ...next, state: isStandby ? "standby" : "critical" };
   }
@@ -122,8 +148,11 @@ export function followChecks(
 
 /** When time alone changes the instance or removes it; `Infinity` if never. */
 export function instanceDeadlineMs(instance: CheckedInstance): number {
-  const { checks, hold, state, wasUsable, heldNewsMs } = instance;
-  const hasNews = hold.releaseMs !== undefined && wasUsable === true && state !== "held";
+  const { checks, memberChecks, hold, state, heldNewsMs } = instance;
+  const hasNews =
+    hold.releaseMs !== undefined &&
+    state !== "held" &&
+    [...checks, ...memberChecks].every((check) => check.state !== "critical");
   return Math.min(
     hold.releaseMs ?? Infinity,
     hasNews ? heldNewsMs : Infinity,
@@ -153,7 +182,7 @@ export function outputOf(instance: CheckedInstance, now: Now): string {
   const said = worstChecks([...checks, ...memberChecks]).map((check) =>
     checks.includes(check)
       ? check.output
-      : `the member's check ${wordOf(check.definition.id)}: ${check.output}`,
+      : `the member's check ${wordOf(cutOutput(check.definition.id))}: ${check.output}`,
   );
   const output = said.length === 0 ? "it has no check" : said.join("; ");
   const until = timeText(heldUntilMs(instance, now))?.replace(/\.\d+/, "");

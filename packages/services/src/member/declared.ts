@@ -6,6 +6,7 @@ import {
   type InstanceDefinition,
   readDeclarations,
 } from "../definitions/instance-definition.ts";
+import type { LoneCheck } from "../definitions/lone-check.ts";
 import { findById, wordOf } from "../instance/instance-names.ts";
 import type { MemberState } from "./member-state.ts";
 
@@ -32,19 +33,33 @@ export function declaredChecks(
   definition: InstanceDefinition | undefined,
 ): readonly CheckDefinition[] {
   const owner = definition?.fields.id;
-  const owned = (list: MemberState["configuredChecks"]): readonly CheckDefinition[] =>
-    list.flatMap((lone) => (lone.owner === owner ? lone.check : []));
   const isRegistered = definition !== undefined && state.registered.includes(definition);
-  const hasConfigured = !isRegistered || state.heirs.includes(definition.fields.id);
   const configured = isRegistered
-    ? state.configured.find((each) => replacement(each, [definition]))
-    : definition;
+    ? state.heirs.includes(definition.fields.id) && inheritedChecks(state, definition)
+    : [...(definition?.checks ?? []), ...checksOwnedBy(owner, state.configuredChecks)];
   const checks = [
-    ...(hasConfigured ? [...(configured?.checks ?? []), ...owned(state.configuredChecks)] : []),
+    ...(configured || []),
     ...(isRegistered ? definition.checks : []),
-    ...owned(state.registeredChecks),
+    ...checksOwnedBy(owner, state.registeredChecks),
   ];
   return [...new Map(checks.map((check) => [check.id, check])).values()];
+}
+
+/** The checks of the configuration that a registered instance has if it is one of the `heirs`. */
+export function inheritedChecks(
+  { configured, configuredChecks }: MemberState,
+  heir: InstanceDefinition,
+): readonly CheckDefinition[] {
+  const hidden = configured.find((each) => replacement(each, [heir]));
+  return [...(hidden?.checks ?? []), ...checksOwnedBy(heir.fields.id, configuredChecks)];
+}
+
+/** @param owner - the id of an instance; `undefined` for the member. */
+export function checksOwnedBy(
+  owner: string | undefined,
+  list: readonly LoneCheck[],
+): readonly CheckDefinition[] {
+  return list.flatMap((lone) => (lone.owner === owner ? lone.check : []));
 }
 
 /** The earlier ones, each replaced by a later one with its id, and then the other later ones. */

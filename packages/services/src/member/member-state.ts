@@ -2,6 +2,7 @@
  * All that a member has to announce, as one value that never changes: its instances with the results
  * of their checks, its drains, and its other tags. `apply-change.ts` makes the next one.
  */
+import { encodeName } from "@x/swim/wire/internal";
 import type { HashedDocument } from "../announcement/document-query.ts";
 import { encodeDocument } from "../announcement/service-document.ts";
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
@@ -9,11 +10,15 @@ import type { LoneCheck } from "../definitions/lone-check.ts";
 import { findById } from "../instance/instance-names.ts";
 import type { InstanceFields } from "../instance/instance.ts";
 import type { Tags } from "../instance/service-tags.ts";
+import { cutOutput } from "../instance/texts.ts";
 import type { CheckStatus } from "./check-status.ts";
 import { type CheckedInstance, heldUntilMs, instanceDeadlineMs } from "./checked-instance.ts";
 import type { Now } from "./now.ts";
 import { NOTHING_SAVED, type SavedServices } from "./saved-services.ts";
 import type { Drain, OwnCheck, OwnInstance } from "./service-calls.ts";
+
+/** How much of a check's id and name a list has. Of its notes it has as much as of an output. */
+const LISTED_NAME_BYTES = 256;
 
 /** What stays the same during a member's life. */
 export interface MemberSettings {
@@ -123,12 +128,28 @@ export function listInstances(state: MemberState, now: Now): readonly OwnInstanc
     state: instance.state,
     isRegistered: state.registered.includes(instance.definition),
     heldUntilMs: heldUntilMs(instance, now),
-    checks: instance.checks.map(listedCheck),
+    checks: listChecks(state, instance.checks),
   }));
 }
 
-/** A check without its settings. */
-export function listedCheck({ definition, state, output }: CheckStatus): OwnCheck {
-  const { id, name, notes, kind } = definition;
-  return { id, name, notes, kind, state, output };
+/**
+ * Checks without their settings. Long texts are cut, since readers repeat the member's checks for each
+ * of its instances.
+ */
+export function listChecks(
+  { settings }: MemberState,
+  checks: readonly CheckStatus[],
+): readonly OwnCheck[] {
+  return checks.map(({ definition: { id, name, notes, kind }, state, output }) => {
+    const start = cutOutput(id, LISTED_NAME_BYTES);
+    return {
+      // Two ids may begin alike.
+      id: start === id ? id : `${start}~${settings.hash(encodeName(id))}`,
+      name: cutOutput(name, LISTED_NAME_BYTES),
+      notes: cutOutput(notes),
+      kind,
+      state,
+      output,
+    };
+  });
 }

@@ -1,6 +1,6 @@
 /** What a change has done, as lines for the member's log. */
 import { wordOf } from "../instance/instance-names.ts";
-import { timeText } from "../instance/texts.ts";
+import { cutOutput, timeText } from "../instance/texts.ts";
 import { type CheckedInstance, outputOf } from "./checked-instance.ts";
 import { targetFlag, targetKey, targetText } from "./drain-targets.ts";
 import type { MemberState } from "./member-state.ts";
@@ -43,7 +43,7 @@ export function memberCheckNotes(before: MemberState, after: MemberState): Membe
   return after.memberChecks
     .filter(({ definition, state }) => states.get(definition.id) !== state)
     .map(({ definition, state, output }) => {
-      const text = `The member's check ${wordOf(definition.id)} is ${state}: ${JSON.stringify(output)}`;
+      const text = `The member's check ${wordOf(cutOutput(definition.id))} is ${state}: ${JSON.stringify(output)}`;
       return { topic: "services", level: state === "passing" ? "INFO" : "WARN", text };
     });
 }

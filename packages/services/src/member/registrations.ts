@@ -1,4 +1,5 @@
 /** What registering and removing do to the lists of a member's instances and checks. */
+import { atAddress, type CheckDefinition } from "../definitions/check-definition.ts";
 import {
   type Declarations,
   type InstanceDefinition,
@@ -6,29 +7,41 @@ import {
 } from "../definitions/instance-definition.ts";
 import { type LoneCheck, loneCheck } from "../definitions/lone-check.ts";
 import { findById, wordOf } from "../instance/instance-names.ts";
-import { declaredInstances, merged, replacement } from "./declared.ts";
+import { cutOutput } from "../instance/texts.ts";
+import {
+  checksOwnedBy,
+  declaredInstances,
+  inheritedChecks,
+  merged,
+  replacement,
+} from "./declared.ts";
 import { drainOf, notFound, targetFlag } from "./drain-targets.ts";
 import { checksOf, fieldsOf, findInstance, type MemberState } from "./member-state.ts";
-import { ServiceError } from "./service-calls.ts";
+import { type RegisterOptions, ServiceError } from "./service-calls.ts";
+
+/** An instance, and the one that is registered in its place. */
+type Replacement = Record<"old" | "definition", InstanceDefinition>;
 
 /**
  * As in Consul, an instance in its form keeps the checks that it does not name. Otherwise a change
  * of one tag would make a dead service pass.
  *
- * @throws {ServiceError} `not-found` for a check of an unknown instance.
+ * @throws {ServiceError} `not-found` for a check of an unknown instance; `refused` as `isLimited` says.
  */
 export function withRegistered(
   before: MemberState,
   { instances, loneChecks }: Declarations,
-  { replacesChecks = false }: { readonly replacesChecks?: boolean | undefined },
+  { replacesChecks = false, isLimited = false }: RegisterOptions,
 ): MemberState {
   let state = before;
   for (const definition of instances) {
     const old = before.instances.find((each) => replacement(each.definition, [definition]));
     const keeps = definition.form === "consul" && !replacesChecks;
     if (old !== undefined) state = withoutAdditions(state, old.definition);
-    if (old !== undefined && keeps)
-      state = withKept(state, before, { old: old.definition, definition });
+    if (old === undefined || !keeps) continue;
+    const move = { old: old.definition, definition };
+    state = withKept(state, before, move);
+    if (isLimited) refuseMovedSecrets(state, move);
   }
   state = { ...state, registered: merged(state.registered, instances) };
   const known = declaredInstances(state).map(({ fields }) => fields);
@@ -104,7 +117,7 @@ function withoutAdditions(state: MemberState, { fields: { id } }: InstanceDefini
 function withKept(
   state: MemberState,
   before: MemberState,
-  { old, definition }: Record<"old" | "definition", InstanceDefinition>,
+  { old, definition }: Replacement,
 ): MemberState {
   const { id } = definition.fields;
   const wasRegistered = before.registered.includes(old);
@@ -120,6 +133,33 @@ function withKept(
     registeredChecks: [...state.registeredChecks, ...kept],
     heirs: isHeir ? [...state.heirs, id] : state.heirs,
   };
+}
+
+/** A configured check counts also while a registered one hides it: that one can be removed again. */
+function refuseMovedSecrets(state: MemberState, { old, definition }: Replacement): void {
+  const { id } = definition.fields;
+  const kept = [
+    ...(state.heirs.includes(id) ? inheritedChecks(state, definition) : []),
+    ...checksOwnedBy(id, state.registeredChecks),
+  ];
+  const urlAt = (check: CheckDefinition, { fields }: InstanceDefinition): string | false => {
+    const placed = atAddress(check, fields.ownAddress ?? state.host, fields.port);
+    return placed.kind === "http" && placed.url;
+  };
+  const moved = kept.find(
+    (check) => maySendSecret(check) && urlAt(check, old) !== urlAt(check, definition),
+  );
+  if (moved === undefined) return;
+  throw new ServiceError(
+    "refused",
+    `${wordOf(id)} would keep its check ${wordOf(cutOutput(moved.id))}, and this token may not send that check's ` +
+      "headers, body or query to another address or port. Register with ?replace-existing-checks and a check of your own, or with the RPC token",
+  );
+}
+
+function maySendSecret(check: CheckDefinition): boolean {
+  if (check.kind !== "http") return false;
+  return check.headers.length > 0 || check.body !== "" || /\?|^\w+:\/\/[^/]*@/.test(check.url);
 }
 
 /** Of two with one id, the later one counts. */

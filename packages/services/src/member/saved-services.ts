@@ -5,6 +5,7 @@
  * The first agents with this file do not start if `registered` has an entry that they refuse. Such
  * entries stand in `more_registered`, each with its position. Those agents skip lists that are new.
  */
+import { lacksHost } from "../definitions/check-definition.ts";
 import { givenValue, isObject, isTexts } from "../definitions/entry-fields.ts";
 import { type EntryForm, FORM_DEFAULTS, valueUnder } from "../definitions/entry-form.ts";
 import { isCheckState } from "../instance/service-tags.ts";
@@ -51,6 +52,9 @@ export const NOTHING_SAVED: SavedServices = {
   drains: [],
   reports: [],
 };
+
+/** A file that means the same as none. */
+export const NOTHING_SAVED_TEXT: string = `{"version": ${VERSION}, "registered": [], "drains": [], "reports": []}\n`;
 
 type FieldTests<Item> = { readonly [Key in keyof Item]-?: (value: unknown) => boolean };
 
@@ -126,8 +130,12 @@ function suitsEveryAgent(entry: unknown): boolean {
   return (
     !(typeof name === "string" && name.includes(".")) &&
     givenValue(service, "tagged_addresses") === undefined &&
-    [givenValue(service, "checks")].flat().every((check) => givenValue(check, "grpc") === undefined)
+    [givenValue(service, "checks")].flat().every(isEarlyCheck)
   );
+}
+
+function isEarlyCheck(check: unknown): boolean {
+  return givenValue(check, "grpc") === undefined && !lacksHost(String(givenValue(check, "http")));
 }
 
 function parsed(text: string): Readonly<Record<string, unknown>> {

@@ -64,7 +64,7 @@ export interface Heartbeat {
   readonly output?: string | undefined;
 }
 
-/** One check of an instance, without its settings, which may hold secrets. */
+/** One check of an instance, without its settings, which may hold secrets. Long texts are cut. */
 export interface OwnCheck {
   readonly id: string;
   readonly name: string;
@@ -90,6 +90,11 @@ export interface OwnInstance extends InstanceFields {
 export interface RegisterOptions {
   /** An instance in Consul's form loses the checks that it does not name, as one in ours does. */
   readonly replacesChecks?: boolean | undefined;
+  /**
+   * The caller may not know the secrets of checks, so it may not take a kept check that can hold one
+   * to another address or port. Always so with the token for services.
+   */
+  readonly isLimited?: boolean | undefined;
 }
 
 /** What the operator should know of a call that has worked. */

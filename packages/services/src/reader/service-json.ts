@@ -124,6 +124,8 @@ export function instanceJson(
       serviceTags: { service_tags: serviceTags },
       meta: { meta: sorted(meta) },
       taggedAddresses: {},
+      warningWeight: {},
+      enablesTagOverride: {},
       failOpen: {},
     }),
     state,

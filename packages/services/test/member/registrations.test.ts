@@ -1,4 +1,6 @@
 import { checksOf, type MemberChange, savedText } from "@x/services";
+import { listChecks } from "@x/services/internal";
+import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { TestMember } from "../support/test-member.ts";
 
@@ -196,4 +198,191 @@ describe("the saved file", () => {
     expect(checksIn(member)).toBe("good critical");
     expect(member.log).toContainEqual(expect.stringMatching(/^ERR .* bad has a script check/));
   });
+});
+
+describe("the status of a ttl check", () => {
+  it("passes exactly while it or a report is valid, whatever restarts come between", () => {
+    const entry = service({ Check: { TTL: "1m", Status: "passing" } });
+    const step = fc.oneof(fc.constantFrom("restart", "report"), fc.integer({ min: 1, max: 70 }));
+
+    fc.assert(
+      fc.property(fc.boolean(), fc.array(step, { maxLength: 12 }), (isConfigured, steps) => {
+        const member = new TestMember({ services: isConfigured ? [entry] : [] });
+        if (!isConfigured) member.apply(register(entry));
+        let reportMs = 0;
+        for (const each of steps) {
+          if (typeof each === "number") member.wait(each * 1_000);
+          if (each === "restart") member.restart();
+          if (each === "report") member.apply({ kind: "heartbeat", id: "web" });
+          if (each === "report") reportMs = member.nowMs;
+          expect(member.states === "web passing").toBe(member.nowMs - reportMs < 60_000);
+        }
+      }),
+    );
+  });
+
+  it.each([
+    [
+      "a longer ttl",
+      (member: TestMember) => member.apply(register(service({ Check: { TTL: "1h" } }))),
+    ],
+    ["a clock that was set back", (member: TestMember) => void (member.nowMs = -1e9)],
+  ])("does not count again at a restart after %s", (_, change) => {
+    const member = new TestMember({ services: [] });
+    member.apply(register(service({ Check: { TTL: "1m", Status: "passing" } })));
+    member.wait(61_000);
+
+    change(member);
+    member.restart();
+
+    expect(member.states).toBe("web critical");
+  });
+});
+
+describe("a report that is always a little late", () => {
+  const own = { name: "web", port: 80 };
+
+  it.each([
+    ["passing", [service({ Check: { TTL: "10s", ID: "up" } })]],
+    ["passing", [own, check("up", { ...ofWeb, TTL: "10s" })]],
+    ["passing", [own, check("up", { TTL: "10s" })]],
+    ["held", [{ ...own, check: { ttl: "10s", id: "up" } }]],
+  ])("leaves its instance %s for %j", (state, services) => {
+    const member = new TestMember({ services });
+
+    for (let round = 0; round < 10; round += 1) {
+      member.wait(10_050);
+      member.apply({ kind: "heartbeat", check: "up" });
+    }
+
+    expect(member.states).toBe(`web ${state}`);
+  });
+});
+
+describe("a registration with a new check", () => {
+  it.each([
+    [{ port: 80 }, "passing"],
+    [{ port: 81 }, "critical"],
+    [{ port: 80, address: "10.0.0.9" }, "critical"],
+    [{ port: 80, weights: { passing: 1 } }, "critical"],
+  ])("makes the healthy instance at port 80 with %j %s until its first result", (keys, state) => {
+    const member = new TestMember({ services: [{ name: "web", port: 80 }] });
+
+    member.apply(register({ name: "web", ...keys, check: { http: "/up" } }));
+    expect(member.states).toBe(`web ${state}`);
+    const key = checksOf(member.state)[0]?.key ?? "";
+    member.apply({ kind: "result", key, state: "critical", output: "" });
+
+    expect(member.states).toBe("web critical");
+  });
+
+  it.each([
+    [{ HTTP: "http://:8080/up" }, { kind: "http", url: "http://[fd00::5]:8080/up" }],
+    [{ HTTP: "https://me:$1@:8443" }, { url: "https://me:$1@[fd00::5]:8443" }],
+    [
+      { TCP: "db:80", HTTP: "/up" },
+      { kind: "http", url: "http://[fd00::5]:80/up" },
+    ],
+  ])("takes %j, also after a restart", (Check, definition) => {
+    const member = new TestMember({ services: [] });
+
+    member.apply(register(service({ Address: "fd00::5", Check })));
+    member.restart();
+
+    expect(checksOf(member.state)).toMatchObject([{ definition }]);
+  });
+
+  it("is refused if no URL can have its address, also for a check that it keeps", () => {
+    const member = new TestMember({ services: [service({ Check: { HTTP: "/up" } })] });
+    const label = fc.constantFrom("db", "0x1", "0x", "1", "09", "xn--", "xn--a", "-", "_");
+
+    expect(member.attempt(register(service({ Address: "db.0x1" })))).toContain("needs a whole URL");
+    fc.assert(
+      fc.property(fc.array(label, { minLength: 1, maxLength: 4 }), (labels) => {
+        member.attempt(register(service({ Address: labels.join(".") })));
+        const [{ definition } = {}] = checksOf(member.state);
+        expect(definition?.kind === "http" && URL.canParse(definition.url)).toBe(true);
+      }),
+    );
+  });
+});
+
+describe("a limited registration", () => {
+  const secret = { http: "/up", header: { Authorization: ["secret"] } };
+  const limited = (...services: unknown[]): MemberChange => ({
+    kind: "register",
+    services,
+    isLimited: true,
+  });
+
+  it.each([
+    [secret, true],
+    [{ http: "/up", body: "secret" }, true],
+    [{ http: "/up?token=secret" }, true],
+    [{ http: "http://ops:secret@:80/up" }, true],
+    [{ ...secret, http: "http://127.0.0.1/up" }, false],
+    [{ http: "/up" }, false],
+  ])("that moves the instance of %j is refused: %s", (given, isRefused) => {
+    const member = new TestMember({ services: [service({ Check: given })] });
+    member.apply(limited(service({ Tags: ["v2"] })));
+
+    const fault = member.attempt(limited(service({ Address: "10.0.0.9" })));
+
+    expect(fault.includes("?replace-existing-checks")).toBe(isRefused);
+    expect(member.attempt(register(service({ Address: "10.0.0.9" })))).toBe("");
+  });
+
+  it("brings a secret to no other place, in whatever steps", () => {
+    const ID = fc.constantFrom("web", "WEB");
+    const Check = fc.constantFrom(undefined, { TCP: ":1" }, { TCP: ":1", ID: "lone" });
+    const Address = fc.constantFrom(undefined, "10.0.0.9");
+    const id = fc.constantFrom("service:web", "lone");
+    const change: fc.Arbitrary<MemberChange> = fc.oneof(
+      fc
+        .tuple(fc.record({ ID, Check, Address, Port: fc.constantFrom(80, 81) }), fc.nat(3))
+        .map(([keys, chance]) => ({ ...limited(service(keys)), replacesChecks: chance === 0 })),
+      id.map((name) => limited(check(name, ofWeb))),
+      fc.record({ kind: fc.constant("deregister-check" as const), id }),
+      fc.record({ kind: fc.constant("deregister" as const), id: ID }),
+    );
+    const entries = [
+      service({ Check: secret }),
+      { check: { ...secret, ...ofWeb, name: "lone", http: "http://:80/up" } },
+    ];
+
+    fc.assert(
+      fc.property(fc.boolean(), fc.array(change, { maxLength: 6 }), (isConfigured, changes) => {
+        const member = new TestMember({ services: isConfigured ? entries : [] });
+        if (!isConfigured) member.apply(register(...entries));
+        for (const each of changes) {
+          member.attempt(each);
+          member.restart();
+          const keys = checksOf(member.state).map(({ key }) => key);
+          expect(keys.filter((key) => /secret/.test(key) && !/127.0.0.1:80/.test(key))).toEqual([]);
+        }
+      }),
+      { numRuns: 200 },
+    );
+  });
+
+  it("inherits what a reload adds to the configured check", () => {
+    const member = new TestMember({ services: [service({ Check: { http: "/up" } })] });
+    member.apply(limited(service({ Port: 81 })));
+
+    member.apply({ kind: "reload", services: [service({ Check: secret })] });
+
+    expect(checksOf(member.state)[0]?.key).toMatch(/:81.*secret/);
+  });
+});
+
+it("lists checks with long texts cut, and with ids that still differ", () => {
+  const long = "é".repeat(50_000);
+  const member = new TestMember({ services: [] });
+  member.apply(register(check(`${long}1`, { Notes: long }), check(`${long}2`), check("short")));
+
+  const listed = listChecks(member.state, member.state.memberChecks);
+
+  expect(JSON.stringify(listed).length).toBeLessThan(1_500);
+  expect(new Set(listed.map(({ id }) => id)).size).toBe(3);
+  expect(listed[2]).toMatchObject({ id: "short", name: "short" });
 });

@@ -24,6 +24,7 @@ export type FindingKind =
   | "merged"
   | "file-not-writable"
   | "damaged-file"
+  | "broken-definition"
   | "clock-jump"
   | "certificate"
   | "system-limit";

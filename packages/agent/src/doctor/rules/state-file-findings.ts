@@ -4,9 +4,9 @@ import { quoted, shellWord, shown } from "../facts/wording.ts";
 import type { Finding } from "./finding.ts";
 import { remedy } from "./remedies.ts";
 
-/** A file that is behind the agent's state, and one that a start has set aside. */
+/** A file that is behind the agent's state, and those that a start has set aside or left out. */
 export function stateFileFindings({ fileFaults, host, self }: Examination): readonly Finding[] {
-  const { unwritten = [], setAside = [] } = fileFaults ?? {};
+  const { unwritten = [], setAside = [], broken = [] } = fileFaults ?? {};
   // The finding about the snapshot or tags file beside it has the cause, and a better remedy.
   const isExplained = (path: string): boolean =>
     host?.unwritable.some((each) => path.startsWith(each.path)) === true;
@@ -33,6 +33,13 @@ export function stateFileFindings({ fileFaults, host, self }: Examination): read
         `rm ${shellWord(path)}`,
         "here, when you have registered or drained again what is missing",
       ),
+    })),
+    ...broken.map((path): Finding => ({
+      kind: "broken-definition",
+      member: self.name,
+      problem: `The agent runs without services or checks of ${shown(path)}, so a dead service may pass.`,
+      evidence: "Its start has found a fault in that file, and has logged it.",
+      fix: remedy("serf reload", "here: it names the fault, and applies the file once it is right"),
     })),
   ];
 }

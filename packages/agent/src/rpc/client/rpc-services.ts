@@ -26,10 +26,11 @@ export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls 
   };
   return {
     async register(entries, options = {}) {
-      checkNames("options", options, ["replacesChecks"]);
+      checkNames("options", options, ["replacesChecks", "isLimited"]);
       const body = {
         Json: JSON.stringify(entries),
         ReplaceChecks: options.replacesChecks === true,
+        Limited: options.isLimited === true,
       };
       return need("Registering", send("register", body));
     },

@@ -195,7 +195,10 @@ export const commandBodies = {
   config: { request: null, response: { Json: "text" } },
   doctor: { request: { RpcAddr: "text" }, response: { Json: "text" } },
   /** For the agent's own instances, and not in the reference. An empty text or a 0 means absent. */
-  register: { request: { Json: "text", ReplaceChecks: "boolean" }, response: "serviceResult" },
+  register: {
+    request: { Json: "text", ReplaceChecks: "boolean", Limited: "boolean" },
+    response: "serviceResult",
+  },
   deregister: { request: { ID: "text" }, response: "serviceResult" },
   "deregister-check": { request: { ID: "text" }, response: "serviceResult" },
   heartbeat: {

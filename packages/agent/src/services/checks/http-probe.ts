@@ -72,7 +72,7 @@ async function send(request: HttpProbe, signal: AbortSignal): Promise<HttpRespon
   const url = new URL(request.url);
   const isSecure = url.protocol === "https:";
   const host = withoutBrackets(url.hostname);
-  const port = Number(url.port) || (isSecure ? 443 : 80);
+  const port = Number(url.port || (isSecure ? 443 : 80));
   const socket = await connectCheck({ host, port }, isSecure ? request : undefined, signal);
   socket.write(requestText(request, url));
   return readResponse(socket);

@@ -1,6 +1,6 @@
 /** Reads the services of configuration files and flags, for a program other than the agent. */
 import { readConfigFiles } from "../../config/config-file.ts";
-import type { EntryUser } from "../../config/hcl-definitions.ts";
+import type { BrokenFile, EntryUser } from "../../config/hcl-definitions.ts";
 import {
   type InstanceDefinition,
   type LoneCheck,
@@ -25,8 +25,10 @@ export function readDefinitionFiles(
 ): {
   readonly definitions: readonly (InstanceDefinition | LoneCheck)[];
   readonly notices: readonly string[];
+  /** Only a start may go on without them. */
+  readonly brokenFiles: readonly BrokenFile[];
 } {
-  const { configs, faults, notices } = readConfigFiles(paths, {
+  const { configs, faults, notices, brokenFiles } = readConfigFiles(paths, {
     ...user,
     services: more as readonly ServiceEntry[],
   });
@@ -37,7 +39,7 @@ export function readDefinitionFiles(
   }
   try {
     const { instances, loneChecks } = readDeclarations([...entries, ...more]);
-    return { definitions: [...instances, ...loneChecks], notices };
+    return { definitions: [...instances, ...loneChecks], notices, brokenFiles };
   } catch (error) {
     if (!(error instanceof AggregateError)) throw error;
     const lines = error.errors.map(({ message, entry }: ServiceEntryError) => {

@@ -5,7 +5,7 @@ import {
   type DrainTarget,
   fieldsOf,
   covers,
-  listedCheck,
+  listChecks,
   listInstances,
   type NamedInstance,
   type ServiceCalls,
@@ -19,11 +19,6 @@ import { now } from "./member-driver.ts";
 import { RefusedChange } from "./refused-change.ts";
 import type { Stored } from "./service-store.ts";
 
-/**
- * A registration waits only this long for the first results. The program that registers may not
- * answer its own check until the call has returned.
- */
-const REGISTER_WAIT_MS = 1_000;
 const FORGOTTEN =
   "a restart of the agent will forget this. To keep it, the agent needs a -snapshot or " +
   "-tags-file in a folder that it can write.";
@@ -46,18 +41,15 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
     (kind: "deregister" | "deregister-check"): ServiceCalls["deregister"] =>
     (id, options) =>
       refusing(async () => {
-        const { warnings } = await own.declare({ kind, id }, REGISTER_WAIT_MS);
+        const { warnings } = await own.register({ kind, id });
         const { instancesFault } = await own.save();
         for (const text of [...warnings, ...unwritten(instancesFault)]) options?.onWarning?.(text);
       });
   return {
-    register: (entries, { replacesChecks } = {}) =>
+    register: (entries, { replacesChecks, isLimited } = {}) =>
       refusing(async () => {
-        const services = copyOf(entries);
-        const { added, warnings } = await own.declare(
-          { kind: "register", services, replacesChecks },
-          REGISTER_WAIT_MS,
-        );
+        const change = { services: copyOf(entries), replacesChecks, isLimited };
+        const { added, warnings } = await own.register({ kind: "register", ...change });
         const { definitionWarnings } = await import("../../services-internal.ts");
         const { hasFiles, instancesFault } = await own.save();
         const lost = hasFiles ? unwritten(instancesFault) : [FORGOTTEN];
@@ -117,7 +109,7 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
       return {
         instances: listInstances(own.state, now()),
         drains,
-        ...(memberChecks.length > 0 && { memberChecks: memberChecks.map(listedCheck) }),
+        ...(memberChecks.length > 0 && { memberChecks: listChecks(own.state, memberChecks) }),
       };
     },
   };
@@ -132,7 +124,7 @@ function unwritten(fault: string | undefined, result = UNDONE): readonly string[
   return fault === undefined ? [] : [`${fault}. It keeps trying. Until then, ${result}.`];
 }
 
-/** The change waits for its turn, and the caller may reuse its objects meanwhile. */
+/** The first change waits for the code of checks, and the caller may reuse its objects meanwhile. */
 function copyOf(entries: readonly ServiceInput[]): readonly unknown[] {
   try {
     return structuredClone(entries);

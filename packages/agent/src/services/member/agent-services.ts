@@ -23,7 +23,7 @@ import type { WriteLine } from "../../log/line-limit.ts";
 import { detailsAnswer, INSTANCE_QUERY, SERVICE_QUERIES } from "../instance-query.ts";
 import { SURVIVES_KEY } from "../../rpc/client/tag-drains.ts";
 import { instanceAnswer } from "./member-answers.ts";
-import { type DeclaringChange, MemberDriver, newMember, tried } from "./member-driver.ts";
+import { MemberDriver, newMember, type RegisteringChange, tried } from "./member-driver.ts";
 import { ownAddress } from "./own-address.ts";
 import { RefusedChange } from "./refused-change.ts";
 import { readSavedFiles, type SavedFiles, type ServicesConfig, startOf } from "./saved-files.ts";
@@ -144,14 +144,12 @@ export class AgentServices {
     return this.#driver.apply(change);
   }
 
-  /** Applies a change when its new checks have run once. @throws {RefusedChange} */
-  declare(change: DeclaringChange, waitMs?: number): Promise<AcceptedChange> {
+  /** Applies a change at once, and resolves when its new checks have run. @throws {RefusedChange} */
+  register(change: RegisteringChange): Promise<AcceptedChange> {
     this.#adoptForeignTags();
-    const advertised = this.#running?.serf.localMember.endpoint.address;
     // Looking at the interfaces takes time, and only a reload or the first instance needs it.
-    const needsHost = change.kind === "reload" || this.state.instances.length === 0;
-    const host = needsHost && advertised !== undefined ? ownAddress(advertised) : undefined;
-    return this.#driver.declare({ ...change, host }, waitMs);
+    const host = this.state.instances.length === 0 ? this.#host() : undefined;
+    return this.#driver.register({ ...change, host });
   }
 
   /** Resolves when the cluster has been told of the present state. @throws {SerfError} */
@@ -202,7 +200,9 @@ export class AgentServices {
    * @throws {RefusedChange}
    */
   async reload({ tags, services }: ServicesConfig): Promise<readonly string[]> {
-    const { warnings } = await this.declare({ kind: "reload", tags, services });
+    this.#adoptForeignTags();
+    const host = this.#host();
+    const { warnings } = await this.#driver.declare({ kind: "reload", tags, services, host });
     await this.#store.save();
     return warnings;
   }
@@ -228,6 +228,10 @@ export class AgentServices {
     clearTimeout(this.#saveTimer);
     this.#running?.announcer.close();
     if (this.#running !== undefined) await this.#store.close();
+  }
+
+  #host(): string | undefined {
+    return this.#running && ownAddress(this.#running.serf.localMember.endpoint.address);
   }
 
   #follow(change: MemberChange, before: MemberState): void {

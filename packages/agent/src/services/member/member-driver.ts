@@ -30,10 +30,19 @@ import { RefusedChange } from "./refused-change.ts";
 /** A check with a long time-out delays a start or reload only this long. */
 const FIRST_RESULT_WAIT_MS = 10_000;
 
-/** A change that may bring new checks. */
-export type DeclaringChange = Extract<
+/**
+ * The answer to a registration waits only this long for the first results. The program that registers
+ * may not answer its own check until the call has returned.
+ */
+const REGISTER_WAIT_MS = 1_000;
+
+/** A whole configuration. */
+export type DeclaringChange = Extract<MemberChange, { readonly kind: "start" | "reload" }>;
+
+/** A client's change that may bring new checks. A removal may bring a configured one back. */
+export type RegisteringChange = Extract<
   MemberChange,
-  { readonly kind: "start" | "reload" | "register" | "deregister" | "deregister-check" }
+  { readonly kind: "register" | "deregister" | "deregister-check" }
 >;
 
 /** The code that runs checks. */
@@ -50,7 +59,7 @@ export interface MemberPorts {
   /** Called with each new state, before the call that has made it returns. */
   readonly onChange: (change: MemberChange, before: MemberState) => void;
   readonly environment: CheckPorts["environment"];
-  /** It is first called when the member gets an instance or a check. */
+  /** It is first called when the member may get an instance or a check. */
   readonly loadChecks: () => CheckCode | Promise<CheckCode>;
 }
 
@@ -80,6 +89,7 @@ export class MemberDriver {
   #state: MemberState;
   #coming: MemberState | undefined;
   #code: CheckCode | undefined;
+  #loading: Promise<void> | undefined;
   #lastDeclaration: Promise<unknown> = Promise.resolve();
   #timer: { readonly atMs: number; cancel(): void } | undefined;
   #isClosed = false;
@@ -112,18 +122,20 @@ export class MemberDriver {
   }
 
   /**
-   * Applies a change when its new checks have run once, so that it disturbs no healthy instance. Until
-   * then the state is as before. Such changes run one after the other.
+   * Applies a configuration when its new checks have run once, so that it disturbs no healthy instance.
+   * Until then the state is as before. Configurations apply one after the other.
    *
    * @throws {RefusedChange}
    */
-  declare(change: DeclaringChange, waitMs: number = FIRST_RESULT_WAIT_MS): Promise<AcceptedChange> {
+  declare(change: DeclaringChange): Promise<AcceptedChange> {
     const declared = this.#lastDeclaration.then(async () => {
       const { state } = tried(this.#state, change);
-      if (state.instances.length + state.memberChecks.length > 0)
-        this.#code ??= await this.#ports.loadChecks();
+      if (state.instances.length + state.memberChecks.length > 0) await this.#loadChecks();
       try {
-        return this.apply({ ...change, firstResults: await this.#firstResults(state, waitMs) });
+        this.#coming = state;
+        this.#runChecks();
+        await this.#awaitNewChecks(this.#state, state, FIRST_RESULT_WAIT_MS);
+        return this.apply({ ...change, firstResults: this.#lastResults() });
       } finally {
         this.#coming = undefined;
         this.#runChecks();
@@ -131,6 +143,20 @@ export class MemberDriver {
     });
     this.#lastDeclaration = declared.catch(() => undefined);
     return declared;
+  }
+
+  /**
+   * Applies a change at once, in the order of the calls. Only the answer waits for its new checks.
+   *
+   * @throws {RefusedChange}
+   */
+  async register(change: RegisteringChange): Promise<AcceptedChange> {
+    await this.#loadChecks();
+    const before = this.#state;
+    // A reload that waits may have run one of them already.
+    const accepted = this.apply({ ...change, firstResults: this.#lastResults() });
+    await this.#awaitNewChecks(before, accepted.state, REGISTER_WAIT_MS);
+    return accepted;
   }
 
   /** Runs the scripts that do not pass once more, as if for the first time. */
@@ -151,20 +177,34 @@ export class MemberDriver {
     this.#plan();
   }
 
-  async #firstResults(coming: MemberState, waitMs: number): Promise<NewChecks["firstResults"]> {
-    this.#coming = coming;
-    const started = this.#runChecks();
-    await allWithin(
-      started.map(([, check]) => check.firstResult),
+  /** All callers wait for one promise, and so go on in their order. */
+  #loadChecks(): Promise<void> {
+    return (this.#loading ??= Promise.resolve(this.#ports.loadChecks()).then(
+      (code) => void (this.#code = code),
+      (error: unknown) => {
+        this.#loading = undefined;
+        throw error;
+      },
+    ));
+  }
+
+  #awaitNewChecks(before: MemberState, after: MemberState, waitMs: number): Promise<void> {
+    const known = new Set(checksOf(before).map(({ key }) => key));
+    const added = checksOf(after).filter(({ key }) => !known.has(key));
+    return allWithin(
+      added.flatMap(({ key }) => this.#running.get(key)?.firstResult ?? []),
       waitMs,
     );
+  }
+
+  #lastResults(): NewChecks["firstResults"] {
     const results = new Map<string, CheckResult>();
-    for (const [key, { lastResult }] of started) if (lastResult) results.set(key, lastResult);
+    for (const [key, { lastResult }] of this.#running) if (lastResult) results.set(key, lastResult);
     return results;
   }
 
-  /** Starts and stops checks, so that those of the states run. @returns the ones that it has started. */
-  #runChecks(): readonly (readonly [key: string, check: RunningCheck])[] {
+  /** Starts and stops checks, so that those of the states run. */
+  #runChecks(): void {
     const states = this.#isClosed ? [] : [this.#state, this.#coming ?? []].flat();
     const wanted = new Map(
       states.flatMap(checksOf).map(({ key, definition }) => [key, definition]),
@@ -174,9 +214,8 @@ export class MemberDriver {
       check.close();
       this.#running.delete(key);
     }
-    return [...wanted].flatMap(([key, definition]) => {
-      if (definition.kind === "ttl" || this.#running.has(key) || this.#code === undefined)
-        return [];
+    for (const [key, definition] of wanted) {
+      if (definition.kind === "ttl" || this.#running.has(key) || this.#code === undefined) continue;
       const check = new this.#code.RunningCheck(definition, {
         environment: this.#ports.environment,
         onResult: (result) => {
@@ -185,8 +224,7 @@ export class MemberDriver {
         },
       });
       this.#running.set(key, check);
-      return [[key, check] as const];
-    });
+    }
   }
 
   #warnOfNewChecks(before: MemberState): void {

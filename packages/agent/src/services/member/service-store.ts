@@ -3,7 +3,14 @@ import { existsSync } from "node:fs";
 import { copyFile, rename } from "node:fs/promises";
 import type { Tags } from "@x/serf";
 import { errnoText } from "@x/serf/node/internal";
-import { isDrainTag, keptTags, type MemberState, savedText, tagsWhere } from "@x/services/internal";
+import {
+  isDrainTag,
+  keptTags,
+  type MemberState,
+  NOTHING_SAVED_TEXT,
+  savedText,
+  tagsWhere,
+} from "@x/services/internal";
 import type { WriteLine } from "../../log/line-limit.ts";
 import { drainFileText } from "../../state/drain-file.ts";
 import { KeptFile } from "../../state/kept-file.ts";
@@ -36,13 +43,16 @@ export class ServiceStore {
       path: string | undefined,
       written: string | undefined,
       content: () => string | undefined,
+      empty = tagsText({}),
     ): KeptFile | undefined => {
       const onFault = (fault: string | undefined): void => {
         if (fault === undefined) return log("INFO", `${path} is written again`);
         const result = "The agent keeps trying. Until then, a restart will undo the last changes";
         log("ERR", `Failed to write ${path}: ${fault}. ${result}`);
       };
-      return path === undefined ? undefined : new KeptFile({ path, written, content, onFault });
+      return path === undefined
+        ? undefined
+        : new KeptFile({ path, written, content, empty, onFault });
     };
     const { tagsPath, drainFile } = found;
     this.#tags = kept(tagsPath, tagsText(found.fileTags), () => tagsText(keptTags(state())));
@@ -53,8 +63,11 @@ export class ServiceStore {
         isCopy: this.#tags !== undefined && this.#tags.fault === undefined,
       }),
     );
-    this.#instances = kept(found.instancesPath, savedText(found.saved), () =>
-      savedText(state().saved),
+    this.#instances = kept(
+      found.instancesPath,
+      savedText(found.saved),
+      () => savedText(state().saved),
+      NOTHING_SAVED_TEXT,
     );
   }
 

@@ -34,7 +34,10 @@ export async function runServiceCommand(
 function call(services: ServiceCalls, { command, body }: ServiceRequest): Promise<unknown> {
   switch (command) {
     case "register":
-      return services.register(entriesOf(body.Json), { replacesChecks: body.ReplaceChecks });
+      return services.register(entriesOf(body.Json), {
+        replacesChecks: body.ReplaceChecks,
+        isLimited: body.Limited,
+      });
     case "deregister":
       return warned((options) => services.deregister(body.ID, options));
     case "deregister-check":

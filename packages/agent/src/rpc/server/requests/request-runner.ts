@@ -144,8 +144,12 @@ function carryOut(
     case "end-drain":
     case "heartbeat":
     case "instances":
-    case "register":
       return runServiceCommand(backend.services, request).then((body) => ({ body }));
+    case "register": {
+      const Limited = request.body.Limited || access !== "full";
+      const limited = { ...request, body: { ...request.body, Limited } };
+      return runServiceCommand(backend.services, limited).then((body) => ({ body }));
+    }
     case "catalogue": {
       const { Cursor, Wait } = request.body;
       const { catalogue } = backend;
