@@ -1,6 +1,6 @@
 /** The code of the thread that `startSerfThread` starts. The build turns it into `#thread-code`. */
 import { Keyring } from "@x/swim";
-import { serveProgram } from "@x/swim/internal";
+import { serveProgram, systemClock } from "@x/swim/internal";
 import type { Payload } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
 import { DeadlineMap } from "../../queries/deadline-map.ts";
@@ -58,7 +58,7 @@ class Root {
   }
 
   nowMs(): number {
-    return performance.now();
+    return systemClock.nowMs();
   }
 
   membersSince(known: number | undefined): MemberList | undefined {

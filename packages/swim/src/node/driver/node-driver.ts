@@ -11,7 +11,7 @@ import type { Directive } from "../../core/directive.ts";
 import type { TrafficQuantity } from "../../core/measure.ts";
 import { InvariantError } from "../../errors.ts";
 import type { Endpoint, ProtocolCore } from "../../core/protocol-core.ts";
-import { systemClock, type Clock } from "../runtime/clock.ts";
+import { systemClock, systemTimeOf, type Clock } from "../runtime/clock.ts";
 import type { LongTimer } from "../runtime/long-timer.ts";
 import { coreFault } from "./core-fault.ts";
 import { LoopDelayMeter, type LoopDelay } from "./loop-delay.ts";
@@ -144,7 +144,8 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
   #inputs(): TransportHandler {
     const core = this.#core;
     const input = (timeMs: number, enter: (nowMs: number) => void): void => {
-      if (!this.#isClosed) this.#enterUnasked(timeMs, enter);
+      if (this.#isClosed) return;
+      this.#enterUnasked(this.clock === systemClock ? systemTimeOf(timeMs) : timeMs, enter);
     };
     return {
       handleDatagram: (datagram, receivedAtMs) => {

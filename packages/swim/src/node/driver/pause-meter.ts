@@ -43,7 +43,7 @@ export class PauseMeter {
     this.#onTimeMs = nowMs;
   }
 
-  /** The monotonic clock stands still while a machine is suspended, but the wall clock goes on. */
+  /** In a paused virtual machine the system clock may stand still too. Its date is set afterwards. */
   #suspendedMs(nowMs: number): number {
     if (!this.#isRealTime) return 0;
     const beforeMs = this.#wallOffsetMs;

@@ -1,6 +1,8 @@
 /** The time of a member. Code that takes its timers from here also runs on a test network. */
+import { uptime } from "node:os";
 import { performance } from "node:perf_hooks";
 import { startLongTimer, type LongTimer } from "./long-timer.ts";
+import { SleepMeter } from "./sleep-meter.ts";
 
 /** A time, and timers that follow it. */
 export interface Clock {
@@ -10,8 +12,31 @@ export interface Clock {
   startTimer(callback: () => void, delayMs: number): LongTimer;
 }
 
-/** Real time. */
+const sleeps = new SleepMeter({
+  monotonicMs: () => performance.now(),
+  dateMs: () => Date.now(),
+  uptimeMs,
+});
+
+/** Real time. Unlike `performance.now()`, it goes on while the machine is suspended. */
 export const systemClock: Clock = {
-  nowMs: () => performance.now(),
+  nowMs() {
+    const monotonicMs = performance.now();
+    return monotonicMs + sleeps.sleptMs(monotonicMs);
+  },
   startTimer: (callback, delayMs) => startLongTimer(callback, delayMs),
 };
+
+/** The time of `systemClock` for a recent value of `performance.now()`, as a transport gives it. */
+export function systemTimeOf(performanceMs: number): number {
+  return performanceMs + sleeps.sleptMs(performance.now());
+}
+
+function uptimeMs(): number {
+  try {
+    return uptime() * 1_000;
+  } catch {
+    // A sandbox may forbid it. The clock then stands still during a suspend.
+    return Number.NaN;
+  }
+}
