@@ -22,7 +22,19 @@ export interface LinkRule {
   readonly corruptRatio?: number;
   /** Share of datagrams that arrive again, much later. */
   readonly replayRatio?: number;
+  /** Asked for each datagram, with the length of its IP packet: a policer, a tunnel or a NAT. */
+  readonly dropsDatagram?: (bytes: number, from: string, to: string) => boolean;
+  /** Datagrams seem to come from another address, as behind a proxy. */
+  readonly rewritesSources?: boolean;
+  /** A firewall drops or refuses new connections in this direction. Those of the other direction work. */
+  readonly connections?: "dropped" | "refused";
 }
+
+/** What can be set for all links, for a whole simulation. */
+export type NetworkRule = Omit<
+  LinkRule,
+  "from" | "to" | "dropsDatagram" | "rewritesSources" | "connections"
+>;
 
 /** Undoes an action. */
 export interface Undo {
@@ -37,6 +49,8 @@ export interface LinkState {
   duplicateRatio: number;
   corruptRatio: number;
   replayRatio: number;
+  rewritesSources: boolean;
+  connections: LinkRule["connections"];
 }
 
 interface ActiveRule {
@@ -48,12 +62,13 @@ interface ActiveRule {
 /** All current rules. */
 export class LinkRules {
   readonly #indexOf = new Map<string, number>();
+  readonly #names: string[] = [];
   readonly #base: LinkState;
   readonly #state: LinkState;
   readonly #rules: ActiveRule[] = [];
 
   /** @param base - a rule for all links that always applies. */
-  constructor(base: Omit<LinkRule, "from" | "to"> = {}) {
+  constructor(base: NetworkRule = {}) {
     checkRule({ from: "all", to: "all", ...base });
     const lossRatio = base.lossRatio ?? 0;
     this.#base = {
@@ -63,6 +78,8 @@ export class LinkRules {
       duplicateRatio: base.duplicateRatio ?? 0,
       corruptRatio: base.corruptRatio ?? 0,
       replayRatio: base.replayRatio ?? 0,
+      rewritesSources: false,
+      connections: undefined,
     };
     this.#state = { ...this.#base };
   }
@@ -70,6 +87,7 @@ export class LinkRules {
   /** Adds a member. Existing rules may already have its name. */
   register(name: string, index: number): void {
     this.#indexOf.set(name, index);
+    this.#names[index] = name;
     for (const active of this.#rules) this.#compile(active);
   }
 
@@ -89,9 +107,9 @@ export class LinkRules {
   between(source: number, target: number): Readonly<LinkState> {
     if (this.#rules.length === 0) return this.#base;
     const state = Object.assign(this.#state, this.#base);
-    for (const { rule, from, to } of this.#rules) {
-      if (from !== undefined && from[source] !== 1) continue;
-      if (to !== undefined && to[target] !== 1) continue;
+    for (const active of this.#rules) {
+      if (!applies(active, source, target)) continue;
+      const { rule } = active;
       const lossRatio = rule.lossRatio ?? 0;
       state.streamLossRatio = either(state.streamLossRatio, lossRatio);
       state.datagramLossRatio = either(
@@ -102,8 +120,20 @@ export class LinkRules {
       state.duplicateRatio = either(state.duplicateRatio, rule.duplicateRatio ?? 0);
       state.corruptRatio = either(state.corruptRatio, rule.corruptRatio ?? 0);
       state.replayRatio = either(state.replayRatio, rule.replayRatio ?? 0);
+      state.rewritesSources ||= rule.rewritesSources === true;
+      state.connections ??= rule.connections;
     }
     return state;
+  }
+
+  /** Whether the `dropsDatagram` of a rule drops this one. */
+  dropsDatagram(source: number, target: number, bytes: number): boolean {
+    for (const active of this.#rules) {
+      const { dropsDatagram } = active.rule;
+      if (dropsDatagram === undefined || !applies(active, source, target)) continue;
+      if (dropsDatagram(bytes, this.#names[source] ?? "", this.#names[target] ?? "")) return true;
+    }
+    return false;
   }
 
   #compile(active: ActiveRule): void {
@@ -120,6 +150,10 @@ export class LinkRules {
     }
     return mask;
   }
+}
+
+function applies({ from, to }: ActiveRule, source: number, target: number): boolean {
+  return (from === undefined || from[source] === 1) && (to === undefined || to[target] === 1);
 }
 
 /** The probability that at least one of two independent things happens. */

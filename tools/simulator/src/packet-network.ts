@@ -18,6 +18,8 @@ import type { VirtualClock } from "./virtual-clock.ts";
 const HEADER_BYTES = 28;
 /** The longest UDP datagram over IPv4. The kernel refuses longer ones. */
 const MAX_DATAGRAM_BYTES = 65_507;
+/** Where datagrams seem to come from, if a rule rewrites their sources. Source: RFC 5737. */
+const PROXY_ADDRESS = "203.0.113.1";
 
 /** Properties of all links. */
 export interface PacketNetworkOptions {
@@ -95,8 +97,9 @@ export class PacketNetwork {
     }
     if (target === undefined) return this.#drop(source, target, "no-listener", bytes.length);
 
+    const isFiltered = rules.dropsDatagram(source.index, target.index, bytes.length + HEADER_BYTES);
     const link = rules.between(source.index, target.index);
-    if (random.chance(link.datagramLossRatio)) {
+    if (isFiltered || random.chance(link.datagramLossRatio)) {
       return this.#drop(source, target, "lost", bytes.length);
     }
     const { extraLatencyMs, duplicateRatio, replayRatio } = link;
@@ -118,9 +121,13 @@ export class PacketNetwork {
     bytes: Uint8Array,
     fromMs: number,
   ): void {
-    const { clock, latency } = this.#world;
+    const { clock, latency, rules } = this.#world;
     const { jitterMs, reorderDelayMs, reorderRatio } = this.#options;
-    const { endpoint: from, random } = source;
+    const { random } = source;
+    const { rewritesSources } = rules.between(source.index, target.index);
+    const from = rewritesSources
+      ? { address: PROXY_ADDRESS, port: 20_000 + source.index }
+      : source.endpoint;
     let arrivalMs = fromMs + latency(source.index, target.index, random);
     if (jitterMs > 0) arrivalMs += random.between(0, jitterMs);
     if (random.chance(reorderRatio)) arrivalMs += random.between(0, reorderDelayMs);

@@ -1,6 +1,6 @@
 /** The options of a simulation: network, checkers and members. */
 import type { LatencyModel } from "./latency-model.ts";
-import type { LinkRule } from "./link-rules.ts";
+import type { NetworkRule } from "./link-rules.ts";
 import type { PacketNetworkOptions } from "./packet-network.ts";
 import type { Endpoint } from "./protocol-core.ts";
 import type { StepCause } from "./simulated-member.ts";
@@ -8,8 +8,7 @@ import type { StreamNetworkOptions } from "./stream-network.ts";
 import type { TimelineOptions } from "./timeline.ts";
 
 /** Options of the network. */
-export interface NetworkOptions
-  extends PacketNetworkOptions, StreamNetworkOptions, Omit<LinkRule, "from" | "to"> {
+export interface NetworkOptions extends PacketNetworkOptions, StreamNetworkOptions, NetworkRule {
   /** The travel time in one direction; default 1 ms. */
   readonly latency?: LatencyModel;
   /**

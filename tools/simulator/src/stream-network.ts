@@ -152,7 +152,11 @@ export class StreamNetwork {
     side.retry = clock.at(nowMs + retryMs, () =>
       this.#attempt(side, Math.min(retryMs * 2, MAX_RETRY_MS)),
     );
-    if (target === undefined || !this.#gets(side.port, target)) return;
+    if (target === undefined) return;
+    const { connections } = this.#world.rules.between(side.port.index, target.index);
+    if (connections === "refused")
+      return this.#refuse(side, nowMs + this.#latencyMs(side.port, target));
+    if (connections === "dropped" || !this.#gets(side.port, target)) return;
     clock.at(nowMs + this.#latencyMs(side.port, target), () => this.#requested(side, target));
   }
 
@@ -162,11 +166,7 @@ export class StreamNetwork {
     if (!target.isMachineUp || side.peer !== undefined || !this.#gets(target, side.port)) return;
     const answerMs = clock.nowMs + this.#latencyMs(target, side.port);
     if (!target.isProcessUp || addresses.portAt(side.remote) !== target) {
-      clock.at(answerMs, () => {
-        if (side.state !== "dialling") return;
-        this.#fail(side, { code: "refused", message: "connection refused" });
-      });
-      return;
+      return this.#refuse(side, answerMs);
     }
     // If too many connections wait, the kernel ignores the request, and the other side tries again.
     if ((this.#backlog[target.index] ?? 0) >= this.#options.acceptBacklog) return;
@@ -190,6 +190,13 @@ export class StreamNetwork {
       kind: "accepted",
       streamId: accepted.streamId,
       remote: side.port.endpoint,
+    });
+  }
+
+  #refuse(side: StreamSide, atMs: number): void {
+    this.#world.clock.at(atMs, () => {
+      if (side.state !== "dialling") return;
+      this.#fail(side, { code: "refused", message: "connection refused" });
     });
   }
 
