@@ -12,6 +12,7 @@ export {
   payloadBytes,
   shownValue,
 } from "./core/arguments.ts";
+export { minSuspicionMs } from "./claims/suspicion.ts";
 export { ReportLimit } from "./core/report-limit.ts";
 export { type Timer, TimerTable } from "./core/timer-table.ts";
 export { TokenBucket } from "./core/token-bucket.ts";

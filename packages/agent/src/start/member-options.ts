@@ -56,6 +56,7 @@ export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): Sta
     swim: {
       compress: config.enableCompression,
       eagerGossip: !config.disableEagerGossip,
+      believeRefusals: !config.ignoreRefusals,
       label: config.label,
       datagramBytes: config.packetSizeBytes,
       verifyIncoming: config.encryptVerifyIncoming,

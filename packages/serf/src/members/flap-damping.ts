@@ -14,6 +14,7 @@
  * A member is not blamed if the cause is the network, or this member itself:
  *
  * - Failures do not count in a partition (`partition-watch.ts`) or an outage (`outage-watch.ts`).
+ * - A failure does not count if a refused connection has hastened it, as when a firewall is reloaded.
  * - Suspicions do not count for a while if a third of the others were suspected by mistake.
  * - Nobody is held if a third of the others flap.
  *
@@ -26,12 +27,17 @@ import type { RegistryEntry } from "./member-registry.ts";
 import { OutageWatch } from "./outage-watch.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import type { Timer } from "@x/swim/core/internal";
+import { minSuspicionMs, type Timer } from "@x/swim/core/internal";
 
 /** The greatest share of the other members that may be held. */
 const HELD_SHARE = 1 / 3;
 /** This many refuted suspicions count as one failure. */
 const SUSPICIONS_PER_FAILURE = 2;
+/**
+ * Only some members see the refusal that halves a suspicion. The others know it by the time: the failure comes within
+ * this share of the shortest ordinary suspicion.
+ */
+const HASTENED_SHARE = 3 / 4;
 
 /** The failures and suspicions of one member that followed each other closely. */
 interface Streak {
@@ -90,12 +96,15 @@ export class FlapDamping {
 
   /** SWIM has declared the member dead. */
   noteFailure(entry: RegistryEntry, nowMs: number): void {
-    this.#outages.endSuspicion(entry.name);
+    const { options, swim } = this.#context;
+    const suspectedMs = this.#outages.endSuspicion(entry.name) ?? Infinity;
     const streak = this.#troubled(entry.name, nowMs);
     if (streak === undefined) return;
     this.#stopHolding(entry.name, streak);
     streak.statusTime = entry.statusTime;
-    if (this.#outages.isOutage(nowMs)) return;
+    const isHastened =
+      suspectedMs < HASTENED_SHARE * minSuspicionMs(swim.estimatedSize, options.swim);
+    if (isHastened || this.#outages.isOutage(nowMs)) return;
     streak.failureCount += 1;
     this.#weigh(streak);
     if (!this.#isShareSmall()) this.#releaseAll(nowMs);

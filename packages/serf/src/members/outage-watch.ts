@@ -14,7 +14,8 @@ const OUTAGE_PROBES = 20;
 /** Counts the members that are suspected now. */
 export class OutageWatch {
   readonly #context: SerfContext;
-  readonly #suspects = new Set<string>();
+  /** When this member heard of each suspicion. */
+  readonly #suspects = new Map<string, number>();
   #untilMs = -Infinity;
 
   constructor(context: SerfContext) {
@@ -23,14 +24,17 @@ export class OutageWatch {
 
   beginSuspicion(name: string): void {
     const { nowMs, options, registry } = this.#context;
-    const { size } = this.#suspects.add(name);
+    const { size } = this.#suspects.set(name, nowMs);
     if (size >= Math.max(OUTAGE_MEMBERS, OUTAGE_SHARE * (registry.presentCount - 1))) {
       this.#untilMs = nowMs + OUTAGE_PROBES * options.swim.probeIntervalMs;
     }
   }
 
-  endSuspicion(name: string): void {
+  /** @returns for how long the member was suspected; `undefined` if this one had not heard of that. */
+  endSuspicion(name: string): number | undefined {
+    const sinceMs = this.#suspects.get(name);
     this.#suspects.delete(name);
+    return sinceMs === undefined ? undefined : this.#context.nowMs - sinceMs;
   }
 
   isOutage(nowMs: number): boolean {

@@ -70,6 +70,7 @@ export class ScriptedSwim {
   readonly memberStates = new Map<string, Member["state"]>();
   /** Members alive or suspect, as SWIM counts. */
   memberCount = 1;
+  estimatedSize = 1;
   /** Whether every member is known to pass news on at once. */
   isEveryonePrompt = false;
   streamFailure: StreamFailure | undefined;

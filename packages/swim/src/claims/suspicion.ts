@@ -45,7 +45,7 @@ export function suspicionBounds(memberCount: number, settings: SuspicionSettings
   };
 }
 
-/** @returns the shortest wait in milliseconds. Source: behaviour specification §4. */
+/** @returns the shortest wait in milliseconds. Source: behaviour specification §4. @internal */
 export function minSuspicionMs(
   memberCount: number,
   settings: Pick<SuspicionSettings, "suspicionMultiplier" | "probeIntervalMs">,

@@ -322,13 +322,14 @@ class Probe implements AckWaiter, PingingProbe {
   }
 
   /**
-   * The TCP connection was refused: the process is gone, or a firewall refuses it. For half a probe timeout,
-   * an answer by UDP still counts.
+   * The TCP connection was refused: the process is gone, or a firewall on this path refuses it. So relays get all
+   * their time. Without relays, an answer by UDP counts for half a probe timeout.
    */
   #handleRefusal(nowMs: number): void {
     const { options, timers } = this.#context;
     if (!options.believeRefusals) return;
     this.#wasRefused = true;
+    if (this.#relays.length > 0) return;
     const verdictMs = Math.min(nowMs + options.probeTimeoutMs / 2, this.deadlineMs);
     this.#refusedTimer = timers.set(verdictMs, (firedMs) => this.#fail(firedMs));
   }
@@ -347,11 +348,10 @@ class Probe implements AckWaiter, PingingProbe {
     outbox.report({ kind: "probe-failed", name, endpoint });
     this.#parts.pushPull.repair.noteUnreached(name);
     const missingCount = this.#nacksOwed - this.#nackSources.size;
-    if (missingCount > 0 && !this.#wasRefused) {
-      outbox.report({ kind: "nacks-missing", name, missingCount });
-    }
-    // A refusal says nothing about our own health, and we did not wait for all nacks.
-    if (!this.#wasRefused) health.apply(this.#nacksOwed > 0 ? missingCount : 1);
+    if (missingCount > 0) outbox.report({ kind: "nacks-missing", name, missingCount });
+    // Without nacks, only a refusal shows that the fault is not our own.
+    if (this.#nacksOwed > 0) health.apply(missingCount);
+    else if (!this.#wasRefused) health.apply(1);
     const claim = { incarnation: this.#incarnation, node: name, from: options.name };
     this.#parts.membership.handleSuspect({ kind: "suspect", ...claim }, {}, nowMs);
     if (this.#wasRefused) this.#parts.membership.noteConnectionRefused(this.#key);

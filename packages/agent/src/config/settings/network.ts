@@ -45,6 +45,8 @@ export interface NetworkConfig {
   readonly disableFlapDamping: boolean;
   /** Send news only in gossip rounds and on pings. Members then do not compare their events either. */
   readonly disableEagerGossip?: boolean;
+  /** A refused connection does not make a member fail sooner. */
+  readonly ignoreRefusals?: boolean;
 }
 
 /** The entry of each field. */
@@ -120,5 +122,8 @@ export const networkSettings: Settings<NetworkConfig> = {
   }),
   disableEagerGossip: oldSetting("disable_eager_gossip", "boolean", false, {
     help: "Sends news only in gossip rounds and on pings, as HashiCorp's agent does. Events are then slower, and may be lost at high rates. Failure detection stays ours.",
+  }),
+  ignoreRefusals: setting("ignore_refusals", "boolean", false, {
+    help: "Takes a refused connection for no sign of a failure, as HashiCorp's agent does. Set it on all members if a firewall rejects packets at times. A killed agent is then found later.",
   }),
 };
