@@ -60,6 +60,8 @@ export type SerfReport = Readonly<
       /** How many members this cluster had. */
       ownCount: number;
     }
+  /** It has joined with this member's own address and port, or with loopback while this one has another address. */
+  | { kind: "address-misleads"; name: string; endpoint: Endpoint }
   /** It does not answer, and has time to say that it is alive. Not told by the reference. */
   | { kind: "member-suspected"; member: Member }
   /** It has said so. */
@@ -188,6 +190,7 @@ const LEVELS: Readonly<Record<SerfReport["kind"], ReportLevel>> = {
   "partition-detected": "warn",
   "partition-healed": "info",
   "clusters-merged": "warn",
+  "address-misleads": "warn",
   "member-suspected": "debug",
   "suspicion-refuted": "debug",
   "message-received": "debug",
@@ -243,6 +246,7 @@ export const provokedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "query-filter-unreadable",
   "remote-state-rejected",
   "clusters-merged",
+  "address-misleads",
   "leave-refuted",
   "intent-buffer-full",
   "name-conflict",

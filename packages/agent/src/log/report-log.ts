@@ -70,6 +70,7 @@ const PROVOKED_KINDS: ReadonlySet<string> = new Set([
   "members-refused",
   "merge-vetoed",
   "clusters-merged",
+  "address-misleads",
 ]);
 
 /**

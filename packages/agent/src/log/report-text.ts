@@ -137,6 +137,8 @@ const SERF_TEXTS: Texts<SerfReport> = {
     `The partition has healed after ${Math.round(report.lastedMs / 1000)}s: ${report.members.length} back, ${report.missingCount} still missing`,
   "clusters-merged": (report) =>
     `Two clusters have become one: ${someNames(report.names)} joined the ${report.ownCount} members here`,
+  "address-misleads": ({ endpoint, name }) =>
+    `${name} announces ${at(endpoint)}, which leads to this machine. If it runs on another one, give each agent an address that the others reach, with -advertise or -iface`,
   "member-suspected": (report) =>
     `${report.member.name} does not answer, and has time to say that it is alive`,
   "suspicion-refuted": (report) => `${report.member.name} has said that it is alive`,

@@ -49,6 +49,36 @@ describe("findings about paths", () => {
     ]);
   });
 
+  it.each([
+    ["this agent's own address", self.address, "on b and here"],
+    ["loopback", "127.0.0.1", "on b,"],
+    ["loopback of IPv6", "::1", "on b,"],
+  ])("name -advertise and -iface for a member that announces %s", (_, address, place) => {
+    const twin = { ...b, address, status: "failed" as const };
+
+    const findings = find({ members: [self, twin], paths: [path(twin, { udp: "lost" })] });
+
+    expect(findings).toMatchObject([{ kind: "private-address", member: "b" }]);
+    expect(findings[0]?.fix).toMatch(
+      new RegExp(`^serf agent -advertise=ADDRESS .*# ${place}.*-iface`),
+    );
+  });
+
+  it("take a failed member at this agent's address for replaced, if others reach this agent there", () => {
+    const former = { ...self, name: "former", status: "failed" as const };
+    const paths = [path(b), path(former, { tcp: "untried", udp: "lost" })];
+
+    expect(find({ members: [self, b, former], paths })).toMatchObject([
+      { fix: expect.stringMatching(/^serf force-leave former /) as string },
+    ]);
+  });
+
+  it("are none for a member on loopback that answers", () => {
+    const local = { ...b, address: "127.0.0.1", port: 7_947 };
+
+    expect(find({ members: [self, local], paths: [path(local)] })).toEqual([]);
+  });
+
   it("blame this machine once if the same is lost with all members, and otherwise the member", () => {
     expect(brief({ paths: all({ udp: "outward-lost" }), healthScore: 7 })).toEqual([
       "udp-blocked a: nft insert rule inet filter output udp sport 7946 accept",

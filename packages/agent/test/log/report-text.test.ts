@@ -170,6 +170,10 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
     { kind: "clusters-merged", names: ["a", "b", "c", "d", "e"], ownCount: 7 },
     "Two clusters have become one: a, b, c and 2 more joined the 7 members here",
   ],
+  "address-misleads": [
+    { kind: "address-misleads", name: "bar", endpoint: { address: "::1", port: 7_946 } },
+    "bar announces [::1]:7946, which leads to this machine. If it runs on another one, give each agent an address that the others reach, with -advertise or -iface",
+  ],
   "member-suspected": [
     { kind: "member-suspected", member: barMember },
     "bar does not answer, and has time to say that it is alive",

@@ -8,6 +8,7 @@ import { NOT_FORWARDED } from "../broadcast-queues.ts";
 import type { CoordinateExchange } from "../coordinate-exchange.ts";
 import type { UserEvents } from "../events/user-event.ts";
 import type { Joins } from "../joining/joins.ts";
+import { leadsToOwnMachine } from "../joining/misleading-address.ts";
 import { toMember } from "../members/member-registry.ts";
 import type { Membership } from "../members/membership.ts";
 import type { MessageIntake } from "./message-intake.ts";
@@ -66,8 +67,12 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
     handleMemberEvent(event, nowMs) {
       const entered = enter(nowMs);
       entered?.membership.handleSwimEvent(event, nowMs);
-      if (event.kind === "member-joined")
-        entered?.joins.sought.noteMember(event.member.endpoint, nowMs);
+      if (event.kind !== "member-joined") return;
+      const { endpoint, name } = event.member;
+      entered?.joins.sought.noteMember(endpoint, nowMs);
+      if (name !== options.name && leadsToOwnMachine(endpoint, options.swim.advertiseEndpoint)) {
+        entered?.context.report({ kind: "address-misleads", name, endpoint });
+      }
     },
     handleConflict: (existing, other, nowMs) =>
       enter(nowMs)?.conflicts.handle(existing, other, nowMs),

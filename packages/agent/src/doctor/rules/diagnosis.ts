@@ -9,6 +9,7 @@ import { hostFindings } from "./host-findings.ts";
 import { keyFindings } from "./key-findings.ts";
 import { logFindings } from "./log-findings.ts";
 import { memberFindings } from "./member-findings.ts";
+import { misleadingAddressFault } from "./misleading-address.ts";
 import { healthFindings, networkFindings, ownNetworkFindings } from "./network-findings.ts";
 import { aloneNotes, clockFindings, joinFindings, ownFault } from "./own-findings.ts";
 import { type AgentCommand, agentCommand } from "./remedies.ts";
@@ -53,6 +54,11 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
 }
 
 function clusterFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
+  const misleading = misleadingAddressFault(examination, serf);
+  if (misleading !== undefined) {
+    const paths = examination.paths.filter((path) => !misleading.paths.includes(path));
+    return [misleading.finding, ...pathFindings({ ...examination, paths }, serf)];
+  }
   const family = familyFault(examination, serf);
   if (family !== undefined) {
     // Joins at addresses of the other family fail for the same cause.

@@ -1,0 +1,45 @@
+/** The finding about members whose addresses lead to this machine. The tests of their paths have not reached them. */
+import { leadsToOwnMachine } from "@x/serf/internal";
+import { type Examination, isLiving, type Path } from "../facts/examination.ts";
+import { at } from "../facts/wording.ts";
+import type { Finding } from "./finding.ts";
+import { groupOf } from "./member-findings.ts";
+import { type AgentCommand, remedy, restartWith } from "./remedies.ts";
+
+/** @returns the finding, and the paths that it explains. */
+export function misleadingAddressFault(
+  { paths: all, self }: Examination,
+  serf: AgentCommand,
+): { readonly finding: Finding; readonly paths: readonly Path[] } | undefined {
+  const isOwn = ({ member }: Path): boolean => at(member) === at(self);
+  const works = (path: Path): boolean =>
+    !isOwn(path) && isLiving(path.member) && path.udp === "works";
+  // If others reach this agent at its address, a member with the same one was here before it.
+  const isSuccessor = all.some(works);
+  const paths = all.filter(
+    (path) =>
+      (isLiving(path.member) || path.member.status === "failed") &&
+      leadsToOwnMachine(path.member, self) &&
+      (isOwn(path) ? !isSuccessor : !works(path)),
+  );
+  const [first] = paths;
+  if (first === undefined) return undefined;
+  const { member, names, places } = groupOf(paths);
+  const [announces, isShared] = [paths.length === 1 ? "announces" : "announce", paths.some(isOwn)];
+  const choice = "with an address that the other machines reach, or with -iface=NAME";
+  const finding: Finding = {
+    kind: "private-address",
+    member,
+    problem: isShared
+      ? `${names} ${announces} the same address as this agent, so they cannot reach each other.`
+      : `${names} ${announces} an address of loopback, at which other machines cannot reach it.`,
+    evidence: `What this agent sends to ${isShared ? at(self) : places} stays on this machine.`,
+    fix: remedy(
+      restartWith("-advertise=ADDRESS"),
+      isShared
+        ? `on ${names} and here, each ${choice}; if this agent has replaced it: ${serf("force-leave", [], first.member.name)}`
+        : `on ${names}, ${choice}`,
+    ),
+  };
+  return { finding, paths };
+}
