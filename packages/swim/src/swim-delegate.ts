@@ -50,6 +50,8 @@ export interface SwimDelegate {
    * nothing to send; then call `requestGossip` when there is something again. Without it they never stop.
    */
   hasBroadcasts?(): boolean;
+  /** Whether a message waits that nothing repairs if the ring has missed a member. No round is skipped then. @internal */
+  needsRounds?(): boolean;
   /** Whether there is a message that `takeBroadcasts` has never returned. Then one more packet is sent. */
   hasFreshBroadcasts?(): boolean;
   /**

@@ -58,6 +58,7 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
     takeFreshBroadcasts: (overheadBytes, limitBytes, copies) =>
       measured(parts().context.queues.takeFresh(overheadBytes, limitBytes, copies)),
     hasBroadcasts: () => parts().context.queues.hasAny,
+    needsRounds: () => parts().context.queues.depth("query") > 0,
     hasFreshBroadcasts: () => parts().context.queues.hasFresh,
     localState: (isJoin, partnerName) => parts().pushPull.encode(isJoin, partnerName),
     mergeRemoteState(state, isJoin, nowMs) {

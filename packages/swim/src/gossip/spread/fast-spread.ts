@@ -136,7 +136,8 @@ export class FastSpread implements SpreadPolicy {
     // Our own refutation must not wait.
     const mayWait = this.#news.own.size === 0;
     if (mayWait && this.#trouble.skipsRound(this.#transmissionLimit, nowMs)) return false;
-    return this.#news.depth > 0 || !this.#collector.skipsRound(gossipIntervalMs, nowMs);
+    if (this.#news.depth > 0 || this.#context.delegate.needsRounds?.() === true) return true;
+    return !this.#collector.skipsRound(gossipIntervalMs, nowMs);
   }
 
   get takesFreshNews(): boolean {
