@@ -1,0 +1,76 @@
+/** What a user sees in a trial, and when one result is clearly worse than another. */
+
+/** A part of a whole. */
+export interface Share {
+  count: number;
+  of: number;
+}
+
+/** The counts of one or more trials. */
+export class Tally {
+  /** Failures of healthy members, and of members that have left, for each observer. */
+  readonly falseFailures: Share = { count: 0, of: 0 };
+  readonly failedLeaves: Share = { count: 0, of: 0 };
+  /** For each observer: the seconds in which it showed a running member as failed. */
+  readonly wronglyFailedS: Share = { count: 0, of: 0 };
+  readonly detectionsMs: number[] = [];
+  /** For each event and receiver; `Infinity` if it never came. */
+  readonly deliveriesMs: number[] = [];
+  readonly notRun = { all: { count: 0, of: 0 }, named: { count: 0, of: 0 } };
+  readonly unanswered = { all: { count: 0, of: 0 }, named: { count: 0, of: 0 } };
+  /** For each member and second of the load. */
+  readonly bytes: Share = { count: 0, of: 0 };
+  readonly datagrams: Share = { count: 0, of: 0 };
+}
+
+interface Figure {
+  readonly of: (tally: Tally) => number;
+  /** A result is clearly worse if it is higher by more than this, … */
+  readonly margin: number;
+  /** … and by more than this factor. Default 1.3. */
+  readonly factor?: number;
+}
+
+const LATE_MS = 5_000;
+
+/** In each figure, less is better. */
+export const FIGURES = {
+  "false failures": { of: ({ falseFailures }) => mean(falseFailures), margin: 0.3 },
+  "s wrongly failed": { of: ({ wronglyFailedS }) => mean(wronglyFailedS), margin: 3 },
+  "leaves seen as failures": { of: ({ failedLeaves }) => mean(failedLeaves), margin: 0.1 },
+  "s to detect": { of: ({ detectionsMs }) => median(detectionsMs) / 1_000, margin: 3 },
+  "ms per event": {
+    of: ({ deliveriesMs }) => median(deliveriesMs.filter(Number.isFinite)),
+    margin: 250,
+  },
+  "% events lost": { of: (tally) => percentAbove(tally, Number.MAX_VALUE), margin: 0.2 },
+  "% events late or lost": { of: (tally) => percentAbove(tally, LATE_MS), margin: 2 },
+  "% queries not run": { of: ({ notRun }) => 100 * mean(notRun.all), margin: 2 },
+  "% answers lost": { of: ({ unanswered }) => 100 * mean(unanswered.all), margin: 2 },
+  "% named queries not run": { of: ({ notRun }) => 100 * mean(notRun.named), margin: 5 },
+  "% named answers lost": { of: ({ unanswered }) => 100 * mean(unanswered.named), margin: 5 },
+  "kB/s": { of: ({ bytes }) => mean(bytes) / 1_000, margin: 1, factor: 2 },
+  "datagrams/s": { of: ({ datagrams }) => mean(datagrams), margin: 10, factor: 2 },
+} as const satisfies Record<string, Figure>;
+
+/** See {@link FIGURES}. */
+export type FigureName = keyof typeof FIGURES;
+
+/** Whether `value` is clearly worse than `other`. */
+export function isClearlyWorse(name: FigureName, value: number, other: number): boolean {
+  const { factor = 1.3, margin }: Figure = FIGURES[name];
+  return value - other > margin && value > factor * other;
+}
+
+function mean({ count, of }: Share): number {
+  return of === 0 ? 0 : count / of;
+}
+
+function median(values: readonly number[]): number {
+  return values.toSorted((a, b) => a - b)[values.length >> 1] ?? 0;
+}
+
+function percentAbove({ deliveriesMs }: Tally, limitMs: number): number {
+  const count = deliveriesMs.filter((ms) => ms > limitMs).length;
+  return 100 * mean({ count, of: deliveriesMs.length });
+}
