@@ -87,11 +87,11 @@ export interface SwimOptions {
    * reference are left out.
    */
   readonly eagerGossipPerSecond: number;
-  /** Ping suspects at once, so that they can refute sooner, or a refused connection confirms it. */
+  /** Has no effect. */
   readonly checkSuspects: boolean;
   /**
-   * A refused TCP connection ends a probe sooner and halves the time of a confirmed suspicion. Switch it off
-   * if a firewall refuses TCP connections to live members.
+   * A refused TCP connection halves the time of a confirmed suspicion. Switch it off if a firewall rejects
+   * packets for live members at times.
    */
   readonly believeRefusals: boolean;
   /** Part of each packet that is kept for the layer above while news about members waits, 0 to 0.5. */

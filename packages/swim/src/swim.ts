@@ -61,7 +61,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
       this.#pushPull.unknownPingers.note(pinger, nowMs),
     );
     this.#membership = new Membership(context, this.#dissemination, order, {
-      checks: () => this.#prober,
+      sendAccusation: (row, isFirst, nowMs) => this.#prober.sendAccusation(row, isFirst, nowMs),
       refuted: (nowMs) => this.#pushPull.repairSoon(nowMs),
       call: (member, heardIn, nowMs) => returnCalls.plan(member, heardIn, nowMs),
     });

@@ -66,7 +66,7 @@ describe("a confirmation that ends the wait at once", () => {
   });
 
   it("leaves a probe interval where there is one", () => {
-    const core = told({ probeIntervalMs: 2_000, checkSuspects: false });
+    const core = told({ probeIntervalMs: 2_000 });
     passAnswered(core, 40_000);
 
     accuse(core, "c");

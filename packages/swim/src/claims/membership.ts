@@ -19,7 +19,7 @@ import { Incarnation } from "./incarnation.ts";
 import { RefusedReturns, type CallMember, type HeardIn } from "./refused-returns.ts";
 import { Reminders } from "./reminders.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
-import { SuspicionTable, type SuspectChecks } from "./suspicion-table.ts";
+import { SuspicionTable, type SendAccusation } from "./suspicion-table.ts";
 import type { SwimEvent } from "../swim-event.ts";
 import { topicOfAlive } from "./topic.ts";
 import {
@@ -47,8 +47,7 @@ interface Announcing {
 
 /** What the other parts of a core do for `Membership`. */
 export interface MembershipHooks {
-  /** Returns the part that checks suspects; not called before the first suspicion. */
-  checks(): SuspectChecks;
+  readonly sendAccusation: SendAccusation;
   /** This member has refuted an accusation. */
   refuted(nowMs: number): void;
   readonly call: CallMember;
@@ -80,13 +79,16 @@ export class Membership {
     this.#returns = new RefusedReturns(context, this.#reminders, hooks.call);
     this.#order = order;
     this.#admission = new Admission(context.options);
-    const checks = (): SuspectChecks => hooks.checks();
-    this.#suspicions = new SuspicionTable(context, checks, (row, isUnconfirmed, nowMs) => {
-      const claim = { ...this.accusation(row), kind: "dead" } as const;
-      // If nobody confirmed, the fault may be ours. Others would accept the death without a check.
-      this.handleDead(claim, { skipsGossip: isUnconfirmed }, nowMs);
-      if (isUnconfirmed) this.#reminders.remind(row, nowMs);
-    });
+    this.#suspicions = new SuspicionTable(
+      context,
+      hooks.sendAccusation,
+      (row, isUnconfirmed, nowMs) => {
+        const claim = { ...this.accusation(row), kind: "dead" } as const;
+        // If nobody confirmed, the fault may be ours. Others would accept the death without a check.
+        this.handleDead(claim, { skipsGossip: isUnconfirmed }, nowMs);
+        if (isUnconfirmed) this.#reminders.remind(row, nowMs);
+      },
+    );
   }
 
   /** Between `leave` and the next `join`. */
@@ -172,7 +174,6 @@ export class Membership {
       this.#suspicions.start(key, claim.from, nowMs);
       const member = table.member(row);
       this.#publish({ kind: "member-suspected", member, accuser: claim.from }, nowMs);
-      if (claim.from !== options.name) this.#hooks.checks().checkSuspect(row, claim.from, nowMs);
     }
   }
 
@@ -221,11 +222,11 @@ export class Membership {
     this.#context.table.remove(row);
   }
 
-  /** The accusation that the buddy system sends to a suspect. @param from - the accuser. */
-  accusation(row: number, from: string = this.#context.options.name): SuspectMessage {
-    const { table } = this.#context;
+  /** The accusation that the buddy system sends to a suspect. */
+  accusation(row: number): SuspectMessage {
+    const { options, table } = this.#context;
     const incarnation = table.incarnation(row);
-    return { kind: "suspect", incarnation, node: table.record(row).name, from };
+    return { kind: "suspect", incarnation, node: table.record(row).name, from: options.name };
   }
 
   #judgeKnown(row: number, claim: AliveMessage, origin: ClaimOrigin, nowMs: number): void {

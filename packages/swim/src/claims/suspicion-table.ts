@@ -30,34 +30,28 @@ interface RunningSuspicion {
   hasNewConfirmation: boolean;
 }
 
-/** What this member does about suspects besides waiting. */
-export interface SuspectChecks {
-  /** Another member suspects the member of this row: probe it as well. */
-  checkSuspect(row: number, accuser: string, nowMs: number): void;
-  /** Tell the member of this row that it is suspected. */
-  sendAccusation(row: number, isFirst: boolean, nowMs: number): void;
-}
+/** Tells the member of this row that it is suspected. */
+export type SendAccusation = (row: number, isFirst: boolean, nowMs: number) => void;
 
 /** Starts, shortens and ends suspicions. There is at most one for each member in the table. */
 export class SuspicionTable {
   readonly #context: CoreContext;
-  readonly #checks: () => SuspectChecks;
+  readonly #sendAccusation: SendAccusation;
   readonly #timedOut: (row: number, isUnconfirmed: boolean, nowMs: number) => void;
   /** Keyed by the number of the suspect's name. */
   readonly #running = new Map<number, RunningSuspicion>();
 
   /**
-   * @param checks - not called before the first suspicion.
    * @param timedOut - called when the suspect of this row did not refute in time. `isUnconfirmed`: nobody
    *   else suspects it, although others could.
    */
   constructor(
     context: CoreContext,
-    checks: () => SuspectChecks,
+    sendAccusation: SendAccusation,
     timedOut: (row: number, isUnconfirmed: boolean, nowMs: number) => void,
   ) {
     this.#context = context;
-    this.#checks = checks;
+    this.#sendAccusation = sendAccusation;
     this.#timedOut = timedOut;
   }
 
@@ -129,7 +123,7 @@ export class SuspicionTable {
     const wasOver = suspicion.deadlineMs <= nowMs;
     suspicion.lastUntil(nowMs + this.#intervalMs);
     this.#arm(running);
-    if (wasOver) this.#checks().sendAccusation(row, false, nowMs);
+    if (wasOver) this.#sendAccusation(row, false, nowMs);
     return true;
   }
 
@@ -140,7 +134,7 @@ export class SuspicionTable {
     const isFirst = !suspicion.isExtended;
     if (!suspicion.extend(this.#intervalMs)) return false;
     this.#arm(running);
-    this.#checks().sendAccusation(row, isFirst, nowMs);
+    this.#sendAccusation(row, isFirst, nowMs);
     return true;
   }
 }

@@ -6,11 +6,8 @@
  *
  * Probe rounds never overlap. If one takes longer than the interval, the next one starts right after it.
  *
- * When another member suspects somebody, a few members probe the suspect at once. This is called a
- * *check*. It brings confirmations, or the refutation, sooner.
- *
- * Deviation: the reference probes the suspect only when its turn comes, and ignores it when a TCP
- * connection is refused.
+ * Deviation: if nothing answers and the TCP connection was refused, the suspicion is shorter (`claims/suspicion.ts`).
+ * The reference ignores a refusal.
  *
  * Source: SWIM §3.1, §4.3; Lifeguard §IV (health, buddy system, nacks); behaviour specification §5.
  */
@@ -27,7 +24,6 @@ import { chooseRows } from "../core/random-choice.ts";
 import { RepeatedPings, type PingingProbe } from "./repeated-pings.ts";
 import { StreamExchange } from "../streams/stream-exchange.ts";
 import type { StreamTable } from "../streams/stream-table.ts";
-import type { SuspectChecks } from "../claims/suspicion-table.ts";
 import type { Timer } from "../core/timer-table.ts";
 import { encodeMessage, type AckMessage } from "../wire/index.ts";
 
@@ -35,18 +31,6 @@ import { encodeMessage, type AckMessage } from "../wire/index.ts";
 const STREAM_PING_PROTOCOL = 3;
 /** Relays from this protocol on send nacks. */
 const NACK_PROTOCOL = 4;
-
-/** How many members of a cluster check a suspect, on average. */
-const CHECKERS_WANTED = 4;
-/** How many checks one member runs at the same time. */
-const CHECK_LIMIT = 8;
-
-/** The member that a round probes. */
-interface Subject {
-  readonly row: number;
-  /** In a check: the member that suspects it. */
-  readonly accuser?: string;
-}
 
 /** The parts of the core that a probe uses. */
 export interface ProbeParts {
@@ -59,13 +43,11 @@ export interface ProbeParts {
 }
 
 /** The probing side of the failure detector. */
-export class Prober implements SuspectChecks {
+export class Prober {
   readonly #context: CoreContext;
   readonly #parts: ProbeParts;
   #round: Probe | undefined;
   #hasMissedTick = false;
-  /** Running checks, by the number of the suspect's name. */
-  readonly #checks = new Map<number, Probe>();
 
   constructor(context: CoreContext, parts: ProbeParts) {
     this.#context = context;
@@ -84,20 +66,6 @@ export class Prober implements SuspectChecks {
     });
   }
 
-  /** Another member suspects the member of this row. A few members, chosen at random, check it. */
-  checkSuspect(row: number, accuser: string, nowMs: number): void {
-    const { options, random, table } = this.#context;
-    if (!options.checkSuspects || options.probeIntervalMs === 0) return;
-    const { key } = table.record(row);
-    if (this.#checks.has(key.number) || this.#checks.size >= CHECK_LIMIT) return;
-    if (random() * (table.liveCount - 2) >= CHECKERS_WANTED) return;
-    const round = new Probe(this.#context, this.#parts, { row, accuser }, nowMs, () =>
-      this.#checks.delete(key.number),
-    );
-    this.#checks.set(key.number, round);
-    round.begin(nowMs);
-  }
-
   /**
    * Tells the suspect that it is suspected, so that it can refute. The first time we exchange state as
    * well, because a TCP stream gets through where packets are lost.
@@ -111,7 +79,6 @@ export class Prober implements SuspectChecks {
 
   handleDatagramFailure(failure: DatagramFailure, nowMs: number): void {
     this.#round?.handleDatagramFailure(failure, nowMs);
-    for (const check of this.#checks.values()) check.handleDatagramFailure(failure, nowMs);
   }
 
   #startRound(nowMs: number): void {
@@ -120,7 +87,7 @@ export class Prober implements SuspectChecks {
       (candidate) => table.isLive(candidate) && table.record(candidate).name !== options.name,
     );
     if (row === undefined) return;
-    this.#round = new Probe(this.#context, this.#parts, { row }, nowMs, (endedMs) => {
+    this.#round = new Probe(this.#context, this.#parts, row, nowMs, (endedMs) => {
       this.#round = undefined;
       if (!this.#hasMissedTick) return;
       this.#hasMissedTick = false;
@@ -142,12 +109,9 @@ class Probe implements AckWaiter, PingingProbe {
   readonly #incarnation: number;
   readonly #sentMs: number;
   readonly #sequenceNumber: number;
-  /** In a check: the member that suspects the target. */
-  readonly #accuser: string | undefined;
   #repeats: RepeatedPings | undefined;
   readonly #indirectTimer: Timer;
-  /** Runs after TCP was refused: until it ends, an answer by UDP still counts. */
-  #refusedTimer: Timer | undefined;
+  /** The process is gone, or a firewall on this path refuses connections. So the relays still get all their time. */
   #wasRefused = false;
   #isPingSent = true;
   /** The members that we asked to ping the target. */
@@ -161,14 +125,13 @@ class Probe implements AckWaiter, PingingProbe {
   constructor(
     context: CoreContext,
     parts: ProbeParts,
-    { row, accuser }: Subject,
+    row: number,
     nowMs: number,
     ended: (nowMs: number) => void,
   ) {
     const { health, options, table } = context;
-    this.#accuser = accuser;
     this.#context = context;
-    if (accuser === undefined && health.score > 0) context.measure("unhealthy-probe", 1);
+    if (health.score > 0) context.measure("unhealthy-probe", 1);
     this.#parts = parts;
     this.#ended = ended;
     this.#record = table.record(row);
@@ -188,9 +151,7 @@ class Probe implements AckWaiter, PingingProbe {
 
   begin(nowMs: number): void {
     this.ping(this.#sequenceNumber);
-    // In a check something is already wrong, so we try TCP without waiting for the ping to time out.
-    if (this.#accuser !== undefined) this.#pingByStream(nowMs);
-    else this.#repeats = new RepeatedPings(this.#context, this.#parts.acks, this, nowMs);
+    this.#repeats = new RepeatedPings(this.#context, this.#parts.acks, this, nowMs);
   }
 
   ping(sequenceNumber: number): void {
@@ -201,9 +162,8 @@ class Probe implements AckWaiter, PingingProbe {
     const ping = encodeMessage({ kind: "ping", ...fields });
     const row = table.row(this.#key);
     if (row !== undefined && table.state(row) === "suspect") {
-      // Buddy system (Lifeguard): the ping brings the suspicion along, so that the suspect can refute. It
-      // also answers the accuser directly, so in a check we must name the original accuser.
-      const accusation = encodeMessage(membership.accusation(row, this.#accuser));
+      // Buddy system (Lifeguard): the ping brings the suspicion along, so that the suspect can refute.
+      const accusation = encodeMessage(membership.accusation(row));
       dissemination.sendExactly(this.#record, [ping, accusation]);
     } else if (sequenceNumber === this.#sequenceNumber) {
       dissemination.sendFilled(this.#record.endpoint, ping);
@@ -266,8 +226,6 @@ class Probe implements AckWaiter, PingingProbe {
   }
 
   #probeIndirectly(nowMs: number): void {
-    // In a check, only a refused connection counts (`#fail`).
-    if (this.#accuser !== undefined) return;
     const { options, random, table } = this.#context;
     const { name } = this.#record;
     const rows = chooseRows(random, table.size, options.indirectPingCount, (row) => {
@@ -313,36 +271,20 @@ class Probe implements AckWaiter, PingingProbe {
           this.#hasStreamAnswered =
             reply?.kind === "ack" && reply.sequenceNumber === sequenceNumber;
         },
-        failed: ({ code }, failedMs) => {
-          if (code === "refused") this.#handleRefusal(failedMs);
+        failed: ({ code }) => {
+          this.#wasRefused = code === "refused" && options.believeRefusals;
         },
       },
       nowMs,
     );
   }
 
-  /**
-   * The TCP connection was refused: the process is gone, or a firewall on this path refuses it. So relays get all
-   * their time. Without relays, an answer by UDP counts for half a probe timeout.
-   */
-  #handleRefusal(nowMs: number): void {
-    const { options, timers } = this.#context;
-    if (!options.believeRefusals) return;
-    this.#wasRefused = true;
-    if (this.#relays.length > 0) return;
-    const verdictMs = Math.min(nowMs + options.probeTimeoutMs / 2, this.deadlineMs);
-    this.#refusedTimer = timers.set(verdictMs, (firedMs) => this.#fail(firedMs));
-  }
-
   #succeed(nowMs: number): void {
-    if (this.#isPingSent && this.#accuser === undefined) this.#context.health.apply(-1);
+    if (this.#isPingSent) this.#context.health.apply(-1);
     this.#end(nowMs);
   }
 
   #fail(nowMs: number): void {
-    // A check that got no answer confirms nothing: if the suspect is only slow, nobody gets an answer, and
-    // it would be declared dead too soon. A refused connection is real evidence.
-    if (this.#accuser !== undefined && !this.#wasRefused) return this.#end(nowMs);
     const { health, options, outbox } = this.#context;
     const { endpoint, name } = this.#record;
     outbox.report({ kind: "probe-failed", name, endpoint });
@@ -359,9 +301,8 @@ class Probe implements AckWaiter, PingingProbe {
   }
 
   #end(nowMs: number): void {
-    if (this.#accuser === undefined) this.#context.measure("probe-ms", nowMs - this.#sentMs);
+    this.#context.measure("probe-ms", nowMs - this.#sentMs);
     this.#context.timers.cancel(this.#indirectTimer);
-    this.#context.timers.cancel(this.#refusedTimer);
     this.#parts.acks.forget(this.#sequenceNumber);
     this.#repeats?.cancel();
     this.#streamPing?.cancel();

@@ -399,7 +399,7 @@ describe("the TCP ping (behaviour specification §5.5)", () => {
   });
 
   it.each([
-    ["refused", 450, 0],
+    ["refused", 1_000, 0],
     ["reset", 1_000, 1],
   ] as const)(
     "that is %s brings the verdict after %i ms, with a score of %i",

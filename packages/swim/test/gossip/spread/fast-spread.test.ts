@@ -127,7 +127,6 @@ describe("during trouble", () => {
       const core = calmCore(20, {
         ...EAGER,
         gossipIntervalMs: 200,
-        checkSuspects: false,
         delegate,
       });
       const nodes = ["m2", "m3", "m4", "m5", "m8", "m9", ...(isAccused ? ["self"] : [])];
