@@ -261,6 +261,7 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
   if (nameProblem !== undefined) throw new SerfError("invalid-name", nameProblem);
   const swimOptions = resolveSwimOptions({
     acceptNewAddress: settings.resolveNameConflicts,
+    deathMemoryMs: Math.max(settings.tombstoneTimeoutMs, settings.reconnectTimeoutMs),
     ...swim,
     name: input.name,
     meta: checkedTags(tags, settings.protocolVersion),
