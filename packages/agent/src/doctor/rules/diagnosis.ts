@@ -55,10 +55,13 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
 
 function clusterFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const misleading = misleadingAddressFault(examination, serf);
-  if (misleading !== undefined) {
-    const paths = examination.paths.filter((path) => !misleading.paths.includes(path));
-    return [misleading.finding, ...pathFindings({ ...examination, paths }, serf)];
-  }
+  const paths = examination.paths.filter((path) => misleading?.paths.includes(path) !== true);
+  const others = faultFindings({ ...examination, paths }, serf);
+  if (misleading !== undefined) return [misleading.finding, ...others];
+  return others.length > 0 ? others : healthFindings(examination);
+}
+
+function faultFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
   const family = familyFault(examination, serf);
   if (family !== undefined) {
     // Joins at addresses of the other family fail for the same cause.
@@ -67,8 +70,7 @@ function clusterFindings(examination: Examination, serf: AgentCommand): readonly
   }
   const own = ownFault(examination, serf);
   if (own !== undefined) return [own];
-  const findings = [...joinFindings(examination, serf), ...pathFindings(examination, serf)];
-  return findings.length > 0 ? findings : healthFindings(examination);
+  return [...joinFindings(examination, serf), ...pathFindings(examination, serf)];
 }
 
 function pathFindings(examination: Examination, serf: AgentCommand): readonly Finding[] {
