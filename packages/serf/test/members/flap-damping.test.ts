@@ -62,6 +62,20 @@ describe("a member that fails again and again", () => {
     expect(parts.reports.at(-1)).toMatchObject({ change: "join", isForced: false });
   });
 
+  it.each([
+    { suspectedMs: 2_000, status: "alive" },
+    { suspectedMs: 4_000, status: "failed" },
+  ])(
+    "is $status after suspicions of $suspectedMs ms, since only a refusal makes one so short",
+    ({ status, suspectedMs }) => {
+      const parts = crowd();
+
+      for (let time = 0; time < 3; time += 1) flap(suspected(parts).advance(suspectedMs));
+
+      expect(parts.status("bar")).toBe(status);
+    },
+  );
+
   it("is not held at a new address, since that is a new process", () => {
     const parts = flap(crowd()).departed("bar");
 

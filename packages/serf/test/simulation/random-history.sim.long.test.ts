@@ -34,6 +34,7 @@ it("the promise about user events holds in random histories", { timeout: 300_000
     "mergers",
     "plain members",
     "long absences",
+    "poor networks",
     "direct queries",
     "replayed datagrams",
   ]) {

@@ -1,16 +1,20 @@
 /**
  * A whole history, drawn at random: members start, join, send, ask, leave, crash and restart, and the network is cut,
  * in any combination. Some join in a chain, or as a cluster of their own, or through a plain member. Some stay away
- * for over an hour, and somebody sends recorded datagrams again. `checkers/five-sentences.ts` judges it.
+ * for over an hour, and somebody sends recorded datagrams again. Every other history has a poor network throughout.
+ * `checkers/five-sentences.ts` judges it.
  */
 import { SeededRandom, type Outage } from "@x/simulator";
 import { Cluster } from "../support/cluster.ts";
 import { MemorySnapshot } from "../support/memory-snapshot.ts";
 import { EQUAL, FiveSentences, type Island, type Life } from "./checkers/five-sentences.ts";
 import { ListFromEvents } from "./checkers/list-from-events.ts";
+import { POOR_NETWORKS, type PoorNetwork } from "./poor-networks.ts";
 import { Recorder } from "./recorder.ts";
 
 const PLAIN = "plain";
+/** The members that have the fault of a poor network. */
+const [ODD, OTHER] = ["ip-10-0-1-1", "ip-10-0-1-2"];
 const ACTION_COUNT = 12;
 const MOST_MEMBERS = 6;
 /** Time for a reconnect, and then to give up what nobody has. */
@@ -34,6 +38,7 @@ class History {
   readonly #snapshots = new Map<string, MemorySnapshot>();
   #cut: { readonly side: readonly string[]; readonly outage: Outage } | undefined;
   readonly #recorder: Recorder;
+  readonly #poorNetwork: PoorNetwork | undefined;
   #mayBeAbsent: boolean;
   #isTalking = true;
   #quietUntilMs = 0;
@@ -58,6 +63,13 @@ class History {
     this.#recorder = new Recorder(this.#cluster, random.fork("recorder"));
     this.#mayBeAbsent = random.chance(0.15);
     this.judge.hasPlainMember = random.chance(0.2);
+    const networks = random.fork("network");
+    this.#poorNetwork = networks.chance(0.5) ? networks.pick(POOR_NETWORKS) : undefined;
+    if (this.#poorNetwork === undefined) return;
+    this.lines.push(this.#poorNetwork.title);
+    this.judge.count("poor networks");
+    this.judge.exchangeMs = this.#poorNetwork.exchangeMs;
+    this.#poorNetwork.begin(this.#cluster.simulation, ODD, OTHER);
   }
 
   get #nowMs(): number {
@@ -329,10 +341,11 @@ class History {
     const cluster = this.#cluster;
     const side = this.#cut?.outage.isOver === false ? this.#cut.side : [];
     const sees = (a: Life, b: Life): boolean => cluster.status(a.name, b.name) === "alive";
-    this.judge.tick(
-      this.#nowMs,
-      (a, b) => side.includes(a.name) === side.includes(b.name) && sees(a, b) && sees(b, a),
-    );
+    const isCut = ({ name: a }: Life, { name: b }: Life): boolean =>
+      side.includes(a) !== side.includes(b) ||
+      (this.#poorNetwork?.cutsPair === true &&
+        [a, b].every((name) => name === ODD || name === OTHER));
+    this.judge.tick(this.#nowMs, (a, b) => !isCut(a, b) && sees(a, b) && sees(b, a));
     cluster.simulation.after(1_000, () => this.#watch());
   }
 

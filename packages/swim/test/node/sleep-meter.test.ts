@@ -1,4 +1,6 @@
-import { describe, expect, it } from "vitest";
+import { performance } from "node:perf_hooks";
+import { describe, expect, it, vi } from "vitest";
+import { systemClock, systemTimeOf } from "../../src/node/runtime/clock.ts";
 import { SleepMeter } from "../../src/node/runtime/sleep-meter.ts";
 
 /** A machine whose uptime has whole seconds. */
@@ -76,4 +78,17 @@ describe("SleepMeter", () => {
 
     expect(machine.pass({ asleepMs: 20_000 })).toBe(0);
   });
+});
+
+it("the system clock and the times of a transport go on when the monotonic clock has missed a minute", () => {
+  const trueMs = performance.now.bind(performance);
+  const stopped = vi.spyOn(performance, "now").mockImplementation(() => trueMs() - 60_000);
+
+  const beforeMs = trueMs();
+  const timesMs = [systemClock.nowMs(), systemTimeOf(performance.now())];
+  const afterMs = trueMs();
+  stopped.mockRestore();
+
+  expect(Math.min(...timesMs)).toBeGreaterThan(beforeMs - 1_000);
+  expect(Math.max(...timesMs)).toBeLessThan(afterMs + 1_000);
 });

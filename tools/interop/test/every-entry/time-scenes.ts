@@ -76,6 +76,32 @@ const flapping: Scene = {
   },
 };
 
+const refused: Scene = {
+  title: "agents whose neighbour is killed",
+  forms: ["file"],
+  referenceForms: [],
+  expected: { "key ignore_refusals": "waits for a whole suspicion" },
+  async play(stage) {
+    const pairs = [];
+    for (const ignore_refusals of [false, true]) {
+      const watcher = await stage.start({ node_name: "watcher", ignore_refusals });
+      const victim = await stage.start({ node_name: "victim", start_join: [watcher.bind] });
+      pairs.push({ watcher, victim });
+    }
+    const killedMs = performance.now();
+    const [believingMs = 0, ignoringMs = 0] = await Promise.all(
+      pairs.map(async ({ watcher, victim }) => {
+        await victim.kill();
+        await watcher.sees("EventMemberFailed: victim");
+        return performance.now() - killedMs;
+      }),
+    );
+    // A probe takes a second, and a suspicion four. A refusal makes that two.
+    const hasWaited = ignoringMs > 4_900 && ignoringMs > believingMs;
+    return { "key ignore_refusals": hasWaited && "waits for a whole suspicion" };
+  },
+};
+
 const hurried: Scene = {
   title: "members with a profile, and with little time for their news",
   expected: {
@@ -137,4 +163,4 @@ const lonely: Scene = {
 };
 
 /** The longest first. */
-export const timeScenes: readonly Scene[] = [forgetful, flapping, hurried, lonely];
+export const timeScenes: readonly Scene[] = [forgetful, flapping, refused, hurried, lonely];

@@ -26,6 +26,7 @@ it("the promises about services hold in random histories", { timeout: 300_000 },
   const wanted = [
     "register",
     "drain",
+    "poor network",
     "start during a cut",
     "start without files",
     "looks at a list that was due",

@@ -1,7 +1,8 @@
 /**
  * A random history of five machines: registrations, reloads, drains, bursts of them, restarts with and
- * without files, lost packets and cuts, several at once. Each machine is also a reader. Ten times a
- * second, every reader that may say "none" must keep these promises:
+ * without files, lost packets and cuts, several at once. Every other history has a poor network
+ * throughout. Each machine is also a reader. Ten times a second, every reader that may say "none" must
+ * keep these promises:
  *
  * 1. It shows no instance that never was.
  * 2. `web` is not empty. `anchor` has a usable instance throughout, though not always the same one.
@@ -15,6 +16,7 @@
 import { createTestNetwork } from "@x/serf/testing";
 import { SeededRandom } from "@x/simulator";
 import { Machine } from "./machine.ts";
+import { impair, POOR_NETWORKS } from "./poor-networks.ts";
 
 const NAMES = ["anchor", "web-1", "web-2", "lb-1", "lb-2"];
 const SEEDS = ["anchor", "lb-1"];
@@ -52,6 +54,11 @@ class History {
     this.#random = new SeededRandom(seed).toFunction();
     this.#network = createTestNetwork({ seed, latencyMs: this.#pick([1, 5, 40]) });
     this.#machines = NAMES.map((name) => new Machine(this.#network, name, this.#configOf(name)));
+    const networks = new SeededRandom(seed).fork("network");
+    if (networks.chance(0.5)) return;
+    const [title, firewall] = networks.pick(Object.entries(POOR_NETWORKS));
+    this.#tell("poor network", title);
+    impair(this.#network, firewall());
   }
 
   async run(): Promise<void> {

@@ -64,6 +64,8 @@ export class FiveSentences {
   readonly counts = new Map<string, number>();
   /** A plain member passes on old events. Its copies have no number, so a count of losses may include them. */
   hasPlainMember = false;
+  /** A poor network may need longer than `EXCHANGE_MS`. */
+  exchangeMs = EXCHANGE_MS;
   #queryCount = 0;
   readonly #lives: Life[] = [];
   readonly #byName = new Map<string, Sent>();
@@ -186,7 +188,7 @@ export class FiveSentences {
       const isGot = reader.got.has(sent);
       if (isGot && this.#isOldFor(reader, sent))
         this.#problems.push(`${title} gets old ${sent.name}`);
-      if (!isMeantFor(reader, sent) || !isWithinReach(reader, sent)) continue;
+      if (!isMeantFor(reader, sent) || !isWithinReach(reader, sent, this.exchangeMs)) continue;
       this.count("deliveries that were due");
       if (!isGot && !this.#isAllowedLoss(reader, sent))
         this.#problems.push(`${title} lacks ${sent.name} of ${Math.round(sentMs(sent))} ms`);
@@ -231,7 +233,10 @@ export class FiveSentences {
     // A plain copy does not tell of earlier events.
     const isKnown = ({ index, sender }: Sent): boolean =>
       (!this.hasPlainMember || company.includes(sender)) &&
-      company.some((other) => index <= (other.reader.lastIndex.get(sender) ?? -1));
+      company.some(
+        (other) =>
+          index <= (other.reader.lastIndex.get(sender) ?? -1) && !isLateReturn(other, sender),
+      );
     const least = all.filter((sent) => isMeantFor(reader, sent) && isKnown(sent));
     const most = all.filter((sent) => !this.#isOldFor(reader, sent));
     const equalCount = (some: readonly Sent[]): number =>
@@ -243,7 +248,11 @@ export class FiveSentences {
     const leastCount = Math.max(leastNamed, missingCount(least));
     this.count("losses", lostCount);
     if (lostCount < leastCount && !mayHaveLostMore) {
-      this.#problems.push(`${title} has lost ${leastCount} or more, and reports ${lostCount}`);
+      const first = least.find((sent) => sent.name !== EQUAL && !reader.got.has(sent));
+      const example = first ? `, such as ${first.name} of ${Math.round(sentMs(first))} ms` : "";
+      this.#problems.push(
+        `${title} has lost ${leastCount} or more${example}, and reports ${lostCount}`,
+      );
     }
     if (lostCount > missingCount(most) && !this.hasPlainMember) {
       this.#problems.push(
@@ -259,7 +268,8 @@ export class FiveSentences {
   #isAllowedLoss(reader: Reader, sent: Sent): boolean {
     if (reader.mayHaveLostMore && this.#hasMissedMerger(reader, sent)) return true;
     const holders = new Map([...sent.holders].filter(([holder]) => holder === sent.sender));
-    const mayBePlain = this.hasPlainMember && !isWithinReach(reader, { ...sent, holders });
+    const mayBePlain =
+      this.hasPlainMember && !isWithinReach(reader, { ...sent, holders }, this.exchangeMs);
     return mayBePlain && reader.lostCount > 0;
   }
 
@@ -319,6 +329,12 @@ function sentMs({ acceptedMs, sender }: Sent): number {
   return isEarly ? mergedMs : leftMs;
 }
 
+/** Whether a life continues that of a sender after over an hour. It cannot say when its last events were sent. */
+function isLateReturn({ reader }: Life, sender: Life): boolean {
+  const next = reader.lives[reader.lives.indexOf(sender) + 1];
+  return reader === sender.reader && next !== undefined && next.startMs - sender.endMs > 3_600_000;
+}
+
 /** Not if it has stayed with its sender, or on its island. */
 function isSentToAll(sent: Sent): boolean {
   return (sent.sender.island?.mergedMs ?? 0) <= sentMs(sent) && sentMs(sent) < Infinity;
@@ -329,13 +345,13 @@ function isMeantFor({ lives }: Reader, sent: Sent): boolean {
 }
 
 /** Whether the reader was connected for long enough with a member that had the event, and still remembered it. */
-function isWithinReach({ lives }: Reader, sent: Sent): boolean {
+function isWithinReach({ lives }: Reader, sent: Sent, exchangeMs: number): boolean {
   return [...sent.holders].some(([holder, gotMs]) =>
     lives.some((life) =>
       life.links.get(holder)?.some(({ fromMs, untilMs }) => {
         const keptMs = holder === sent.sender ? sentMs(sent) : Math.min(gotMs, sentMs(sent));
         const endMs = Math.min(untilMs, keptMs + REMEMBERED_MS);
-        return endMs - Math.max(fromMs, gotMs, sentMs(sent)) >= EXCHANGE_MS;
+        return endMs - Math.max(fromMs, gotMs, sentMs(sent)) >= exchangeMs;
       }),
     ),
   );

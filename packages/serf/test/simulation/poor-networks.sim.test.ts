@@ -1,0 +1,169 @@
+/** Each shortcut of ours on a network where it fails, and the slow way that makes up for it. */
+import type { LinkRule } from "@x/simulator";
+import { describe, expect, it } from "vitest";
+import { CONNECTIONS_PER_SECOND } from "../../src/events/open-questions.ts";
+import { Cluster, type ClusterSetup } from "../support/cluster.ts";
+
+const NO_UDP: LinkRule = { from: "all", to: "all", datagramLossRatio: 1 };
+const NO_PUSH_PULL = { swim: { pushPullIntervalMs: 0 } };
+
+/** Members that answer every query. */
+function formed(setup: Partial<ClusterSetup> = {}): Cluster {
+  const cluster = new Cluster({
+    seed: 1,
+    memberCount: 4,
+    onEvent: (_name, event) => void (event.kind === "query" && event.respond("here")),
+    ...setup,
+  });
+  cluster.form().simulation.runFor(5_000);
+  return cluster;
+}
+
+/** @returns the names of the events, each with 300 bytes that cannot be compressed. */
+function send(cluster: Cluster, sender: string, count: number, coalesce = false): string[] {
+  const random = cluster.simulation.randomFor("payloads");
+  return Array.from({ length: count }, (_, index) => {
+    const [name, payload] = [`deploy ${index}`, new Uint8Array(300)];
+    random.fill(payload);
+    cluster.call(sender, (core, nowMs) => core.userEvent(name, payload, { coalesce }, nowMs));
+    return name;
+  });
+}
+
+describe("where only TCP gets through", () => {
+  it("a push/pull brings events with their flag for coalescing", () => {
+    const cluster = formed({ memberCount: 2 });
+    cluster.simulation.impair(NO_UDP);
+
+    send(cluster, "m0", 1, true);
+    cluster.simulation.runUntil(() => cluster.userEvents("m1").length > 0, { withinMs: 31_000 });
+
+    expect(cluster.told.at(-1)).toMatchObject({ name: "m1", event: { coalesce: true } });
+  });
+
+  it("a repair brings the events that are too many for a push/pull", () => {
+    const cluster = formed({ memberCount: 2 });
+    cluster.simulation.impair(NO_UDP);
+
+    const sent = send(cluster, "m0", 700);
+    cluster.simulation.runFor(45_000);
+
+    expect(cluster.userEvents("m1")).toEqual(sent);
+  });
+
+  it("an event keeps its age in a push/pull, so it is not passed to a member that came later", () => {
+    const cluster = formed({ memberCount: 2, ...NO_PUSH_PULL });
+    const { simulation } = cluster;
+    const exchange = (name: string): void => {
+      cluster.call(name, (core, nowMs) => core.swim.refreshState(nowMs, () => {}));
+      simulation.runFor(5_000);
+    };
+    simulation.impair(NO_UDP);
+    const sent = send(cluster, "m0", 2);
+    simulation.runFor(20_000);
+    cluster.add("late");
+    cluster.join("late", "m1");
+    simulation.impair({ from: ["late"], to: ["m0"], connections: "refused" });
+    simulation.runFor(1_000);
+
+    cluster.call("m0", (core, nowMs) => core.swim.refreshState(nowMs, () => {}));
+    simulation.runFor(100);
+    for (let count = 0; count < 4; count += 1) exchange("late");
+
+    expect([cluster.userEvents("m1"), cluster.userEvents("late")]).toEqual([sent, []]);
+  });
+
+  it("a member that leaves hands its events over", () => {
+    const cluster = formed({ memberCount: 2, ...NO_PUSH_PULL });
+    cluster.simulation.impair(NO_UDP);
+    const unsent: number[] = [];
+
+    const sent = send(cluster, "m1", 3);
+    cluster.call("m1", (core, nowMs) =>
+      core.leave(
+        nowMs,
+        () => {},
+        (count) => unsent.push(count),
+      ),
+    );
+    cluster.simulation.runFor(6_000);
+
+    expect([cluster.userEvents("m0"), unsent]).toEqual([sent, []]);
+  });
+});
+
+it.each<[string, Partial<LinkRule>]>([
+  ["long datagrams are dropped", { dropsDatagram: (bytes) => bytes > 1_200 }],
+  ["a member accepts no connections", { connections: "dropped" }],
+])("missed events come within seconds where %s", (_, fault) => {
+  for (const count of [4, 40]) {
+    const cluster = formed(NO_PUSH_PULL);
+    cluster.simulation.impair({ from: "all", to: ["m1"], ...fault });
+    cluster.simulation.impair({ ...NO_UDP, to: ["m1"] }).forMs(4_000);
+
+    const sent = send(cluster, "m0", count);
+    cluster.simulation.runFor(10_000);
+
+    expect(cluster.userEvents("m1")).toEqual(sent);
+  }
+});
+
+it("a gap that nobody can fill makes each member open few connections", () => {
+  const cluster = formed(NO_PUSH_PULL);
+  const { simulation } = cluster;
+  simulation.impair({ ...NO_UDP, from: ["m0"] }).forMs(2_000);
+  send(cluster, "m0", 3);
+  simulation.runFor(2_000);
+  // The others hear of the events, but nothing long leaves their sender any more.
+  simulation.impair({ from: ["m0"], to: "all", dropsDatagram: (bytes) => bytes > 300 });
+  simulation.impair({ from: "all", to: ["m0"], connections: "dropped" });
+  const before = simulation.traffic("m1").streamsDialled;
+
+  simulation.runFor(30_000);
+
+  const dialledCount = simulation.traffic("m1").streamsDialled - before;
+  expect(dialledCount).toBeGreaterThan(0);
+  expect(dialledCount).toBeLessThanOrEqual(2 + 30 * CONNECTIONS_PER_SECOND);
+});
+
+it("a good network needs no connection for events", () => {
+  const cluster = formed(NO_PUSH_PULL);
+  const before = cluster.simulation.traffic().streamsDialled;
+
+  for (const sender of cluster.names) {
+    send(cluster, sender, 2);
+    cluster.simulation.runFor(3_000);
+  }
+
+  expect(cluster.simulation.traffic().streamsDialled).toBe(before);
+});
+
+describe("a query that names a member runs once, and is answered", () => {
+  const there: LinkRule = { from: ["m0"], to: ["m1"], lossRatio: 1 };
+  const back: LinkRule = { from: ["m1"], to: ["m0"], lossRatio: 1 };
+
+  it.each<[string, LinkRule[]]>([
+    ["only TCP gets through", [NO_UDP]],
+    ["its path is cut", [there]],
+    ["the path of its answer is cut", [back]],
+    ["both are cut", [there, back]],
+  ])("where %s", (_, rules) => {
+    const cluster = formed();
+    for (const rule of rules) cluster.simulation.impair(rule);
+    const heard: string[] = [];
+    const listener = {
+      handleAck: (from: string) => heard.push(`ack ${from}`),
+      handleResponse: (from: string) => heard.push(`answer ${from}`),
+    };
+
+    cluster.call("m0", (core, nowMs) =>
+      core.query("where", "", { filterNodes: ["m1"], ack: true }, listener, nowMs),
+    );
+    cluster.simulation.runFor(5_000);
+
+    expect(heard.toSorted()).toEqual(["ack m1", "answer m1"]);
+    expect(cluster.told.filter(({ event }) => event.kind === "query")).toMatchObject([
+      { name: "m1" },
+    ]);
+  });
+});
