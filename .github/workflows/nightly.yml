@@ -37,6 +37,10 @@ jobs:
             run: npx vitest run event-promise.sim.nightly
           - what: whole histories of events from 500 seeds
             run: npx vitest run random-history.sim.nightly
+          - what: whole histories of services from 500 seeds
+            run: npx vitest run service-history.sim.nightly
+          - what: default members beside plain ones on poor networks
+            run: npx vitest run simulate/test/networks.nightly
           - what: whole histories of members from 500 seeds
             run: npx vitest run member-history.sim.nightly
           - what: every earlier release replaced by this one, and back

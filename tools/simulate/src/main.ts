@@ -17,7 +17,7 @@ import { UsageError } from "./scenario.ts";
 
 const USAGE = `Usage: pnpm sim [scenario.json] [flags]         run a scenario
        pnpm sim scale [members …]               time and memory per member
-       pnpm sim evidence [swim|lifeguard|rapid|epidemic|storms …] [--write]
+       pnpm sim evidence [swim|lifeguard|rapid|epidemic|storms|networks …] [--write]
        pnpm sim explore [--seeds N] [--from SEED]
        pnpm sim explore --exhaustive [--states N]
        pnpm sim fuzz [--cases N]

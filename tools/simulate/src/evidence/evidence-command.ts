@@ -5,6 +5,7 @@ import { readArguments } from "../arguments.ts";
 import { UsageError } from "../scenario.ts";
 import { epidemicEvidence } from "./epidemic-evidence.ts";
 import { lifeguardEvidence } from "./lifeguard-evidence.ts";
+import { networkEvidence } from "./network-evidence.ts";
 import { rapidEvidence } from "./rapid-evidence.ts";
 import { stormEvidence } from "./storm-evidence.ts";
 import { swimEvidence } from "./swim-evidence.ts";
@@ -16,6 +17,7 @@ const ALL = new Map<string, () => string | Promise<string>>([
   ["rapid", rapidEvidence],
   ["epidemic", epidemicEvidence],
   ["storms", stormEvidence],
+  ["networks", networkEvidence],
 ]);
 
 /** Prints the named tables, or all. With `--write` it also puts them into `docs/evidence.md`. */

@@ -305,6 +305,28 @@ export const NETWORKS: readonly Network[] = [
     pays: { price: "order of events", figures: ["% events late or lost", "ms per event", "kB/s"] },
   },
   {
+    title: "a partition of 90 s",
+    seedCount: 3,
+    load: { lastsMs: 130_000, settlesMs: 70_000 },
+    faults(stage) {
+      const [few, many] = [stage.names.slice(0, 4), stage.names.slice(4)];
+      stage.impair({ from: few, to: many, ...CUT }, 90_000);
+      stage.impair({ from: many, to: few, ...CUT }, 90_000);
+    },
+  },
+  {
+    title: "half of the agents restart at once, 10 events/s",
+    memberCount: 24,
+    seedCount: 1,
+    load: { eventsPerSecond: 10, lastsMs: 20_000 },
+    faults(stage) {
+      for (let member = 12; member < 24; member += 1) {
+        stage.at(5_000, () => stage.crash(member, "process"));
+        stage.at(6_000, () => stage.restart(member));
+      }
+    },
+  },
+  {
     title: "a laptop sleeps for 5 minutes",
     memberCount: 5,
     load: { eventsPerSecond: 0.2, lastsMs: 340_000, settlesMs: 70_000, queries: "none" },

@@ -19,8 +19,17 @@ export type Switches = Partial<Omit<SerfOptionsInput, "swim">> & {
 /** Stands in for HashiCorp's Serf. It keeps our rules that have no switch, so it is a little better. */
 export const PLAIN: Switches = {
   flapFailureLimit: 0,
+  partitionShare: 0,
   reaskMemberLimit: 0,
-  swim: { eagerGossip: false, checkSuspects: false, believeRefusals: false, repeatedPingCount: 0 },
+  swim: {
+    acceptNewAddress: false,
+    believeRefusals: false,
+    deathMemoryMs: 0,
+    eagerGossip: false,
+    lostMemberLimit: 0,
+    repeatedPingCount: 0,
+    userBroadcastShare: 0,
+  },
 };
 
 const USUAL_LOAD: Load = {

@@ -1,0 +1,72 @@
+/** Default members beside plain ones in every network, and what each switch gains and costs. */
+import { table } from "../../../bench/src/pages.ts";
+import { compare, type Difference } from "../networks/comparison.ts";
+import type { FigureName } from "../networks/figures.ts";
+import { NETWORKS } from "../networks/networks.ts";
+import type { Switches } from "../networks/trial.ts";
+
+/** A figure in the network with this title. */
+type Place = readonly [title: string, figure: FigureName];
+
+/** Each rule, how to turn it off, and the networks in which it helps most and hurts most. */
+const RULES: readonly (readonly [name: string, off: Switches, helps: Place, hurts: Place])[] = [
+  [
+    "eagerGossip",
+    { swim: { eagerGossip: false } },
+    ["loss in bursts", "% events late or lost"],
+    ["sources are rewritten, 30 events/s", "datagrams/s"],
+  ],
+  [
+    "believeRefusals",
+    { swim: { believeRefusals: false } },
+    ["a good network; an agent is killed", "s to detect"],
+    ["a firewall rejects for 4 s in every 8", "false failures"],
+  ],
+  [
+    "repeatedPingCount",
+    { swim: { repeatedPingCount: 0 } },
+    ["connections are refused, 20 % loss", "kB/s"],
+    ["three sites, 150 ms apart", "datagrams/s"],
+  ],
+  [
+    "reaskMemberLimit",
+    { reaskMemberLimit: 0 },
+    ["20 % loss", "% answers lost"],
+    ["a good network; no handler answers", "datagrams/s"],
+  ],
+];
+
+/** @returns two tables. */
+export function networkEvidence(): string {
+  const rows = NETWORKS.map((network) => {
+    const differences = compare(network);
+    const named = (verdict: Difference["verdict"]): string =>
+      differences
+        .filter((each) => each.verdict === verdict)
+        .map(textOf)
+        .join("; ");
+    const worse = named("worse");
+    const price = worse === "" ? "" : ` (${network.pays?.price ?? "**no listed price**"})`;
+    return [network.title, named("better"), worse + price];
+  });
+  const rules = RULES.map(([name, off, ...places]) => [
+    `\`${name}\``,
+    ...places.map(([title, figure]) => {
+      const [network] = NETWORKS.filter((each) => each.title === title);
+      const difference = network && compare(network, off).find((each) => each.figure === figure);
+      if (difference === undefined) throw new Error(`there is no network "${title}"`);
+      return `${title}: ${textOf(difference)}`;
+    }),
+  ]);
+  return [
+    table([["network", "clearly better (default / plain)", "clearly worse"], ...rows]),
+    table([["rule", "helps (with / without)", "hurts"], ...rules]),
+  ]
+    .join("\n\n")
+    .replaceAll("---:", "---");
+}
+
+function textOf({ figure, other, ours }: Difference): string {
+  const [a, b] = [ours, other].map((value) => Number(value.toFixed(value < 20 ? 1 : 0)));
+  return `${a} / ${b} ${figure}`;
+}
