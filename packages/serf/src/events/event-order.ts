@@ -86,23 +86,22 @@ export class EventOrder {
     if (isNew || !run.isReportable) {
       run.learnOrigin(report.originCluster, nowMs - report.beganAgeMs);
     }
-    if (run.beginning.state === "asking") {
+    if (run.state === "asking") {
       const beginning = beginningFromReport(report, this.#arrival, nowMs);
       if (beginning !== undefined) this.#begin(run, beginning, nowMs);
-      else run.beginning = { ...run.beginning, probablyOldBelow: report.end };
     }
     this.giveUp(run, Math.min(report.goneBelow, window.end), nowMs);
   }
 
   /** Stops waiting for an answer about where this member begins in the run, if it still does. */
   stopAsking(run: Run, nowMs: number): void {
-    if (run.beginning.state !== "asking") return;
+    if (run.state !== "asking") return;
     const waiting = run.waiting();
     for (const event of waiting) {
       // Its plain copy was held back in favour of this one, and is delivered after all.
       if (event.plainCopy === "new") this.#release({ ...event, serial: undefined }, nowMs);
     }
-    this.#begin(run, beginningWithoutAnswer(run.beginning, waiting, run.window.end), nowMs);
+    this.#begin(run, beginningWithoutAnswer(waiting, run.window.end), nowMs);
     this.#advance(run, nowMs);
   }
 

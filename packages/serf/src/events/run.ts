@@ -128,22 +128,18 @@ export class Run {
   report(sinceMs: number, nowMs: number): RunReport {
     const { beginning, dates, window } = this;
     const { begin, isUnsure, skippedMs } = dates.advise(sinceMs, window);
-    const own = beginning.state === "asking" ? undefined : beginning;
-    // A loss before number 1 is one of whole earlier runs. Whoever gets all of this run has missed those too.
-    const sharesLoss =
-      own?.hasUncountedLoss === true && own.number === 1 && sinceMs <= dates.beganMs;
     return {
       id: this.id,
       originCluster: dates.originCluster,
       begin,
-      first: own?.number ?? 1,
+      first: beginning.state === "asking" ? 1 : beginning.number,
       next: window.next,
       end: window.end,
       goneBelow: nowMs - dates.lastMs > FETCHED_MS ? window.end : this.#goneBelow,
       beganAgeMs: nowMs - dates.beganMs,
       lastAgeMs: nowMs - dates.lastMs,
       lastTime: dates.lastTime,
-      hasUncountedLoss: isUnsure || sharesLoss,
+      hasUncountedLoss: isUnsure,
       skippedAgeMs: nowMs - skippedMs,
     };
   }

@@ -201,18 +201,18 @@ describe("a run whose first event a member has not heard", () => {
   });
 
   it.each([
-    { isToldBetter: true, delivered: "a1" },
-    { isToldBetter: false, delivered: "" },
+    { isToldBetter: true, delivered: "a1", losses: "" },
+    { isToldBetter: false, delivered: "", losses: "missed 1+" },
   ])(
-    "is old by its Lamport time only if nobody knows its age: %j",
-    ({ delivered, isToldBetter }) => {
+    "is not called old by a Lamport time alone, if its date says otherwise: %j",
+    ({ delivered, isToldBetter, losses }) => {
       const parts = member();
       parts.userEvents.arrival.enter(9n);
       parts.hear(event(A, 1)).learn({ end: 2, lastTime: 1n, beganAgeMs: Infinity });
 
       if (isToldBetter) parts.learn({ end: 2, lastTime: 1n });
 
-      expect([parts.advance(2 * ASKING_MS).delivered, parts.losses]).toEqual([delivered, ""]);
+      expect([parts.advance(2 * ASKING_MS).delivered, parts.losses]).toEqual([delivered, losses]);
     },
   );
 
@@ -235,16 +235,14 @@ describe("a run whose first event a member has not heard", () => {
   });
 
   it.each([
-    { begin: 1, hasUncountedLoss: false, losses: "", isPassedOn: false },
-    { begin: 1, hasUncountedLoss: true, losses: "missed 1+", isPassedOn: true },
-    { begin: 2, hasUncountedLoss: true, losses: "missed 1+", isPassedOn: false },
-  ])("may stand for more than anybody can count: %j", ({ isPassedOn, losses, ...told }) => {
-    const parts = member().learn({ ...told, end: 2 });
-
-    expect([parts.advance(0).losses, parts.tell(1)?.hasUncountedLoss]).toEqual([
-      losses,
-      isPassedOn,
-    ]);
+    { hasUncountedLoss: false, losses: "" },
+    { hasUncountedLoss: true, losses: "missed 1+" },
+  ])("may stand for more than anybody can count: %j", ({ losses, ...told }) => {
+    expect(
+      member()
+        .learn({ ...told, end: 2 })
+        .advance(0).losses,
+    ).toBe(losses);
   });
 
   it("leaves the member unsure where an earlier one than itself begins", () => {
@@ -448,15 +446,6 @@ describe("a run that nobody can date", () => {
       expect(run?.isReportable === true ? run.window.next : undefined).toBe(next);
     },
   );
-
-  it("is a loss if one event is later than those that were called old", () => {
-    const parts = member();
-    parts.userEvents.arrival.enter(9n);
-
-    parts.learn({ end: 3, ...restored }).hear(event(A, 2), event(A, 3));
-
-    expect(parts.advance(2 * ASKING_MS).losses).toBe("missed 1+");
-  });
 });
 
 it("the past of a whole run is as old as its last event, also if that has not come", () => {

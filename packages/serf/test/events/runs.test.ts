@@ -8,9 +8,9 @@ import { RUN_LIMIT, runReports } from "../../src/wire/run-codec.ts";
 import { A, event } from "../support/numbered-events.ts";
 
 /** A run that began at 100 ms. Event n came at n times 100 ms, and was delivered if its turn had come. */
-function runWith(numbers: readonly number[], id = A, hasUncountedLoss = false): Run {
+function runWith(numbers: readonly number[], id = A): Run {
   const run = new Run(id, 100);
-  run.begin({ state: "following", number: 1, hasUncountedLoss });
+  run.begin({ state: "following", number: 1 });
   for (const number of numbers) {
     run.add(number, loggedEvent(event(A, number), 100 * number), 99n);
     while (run.takeNext() !== undefined);
@@ -50,15 +50,6 @@ describe("a run", () => {
     const gone = (ageMs: number): number => runWith([1]).report(0, 100 + ageMs).goneBelow;
 
     expect([gone(FETCHED_MS), gone(FETCHED_MS + 1)]).toEqual([1, 2]);
-  });
-
-  it("stands for other runs only to those who get all of it", () => {
-    const run = runWith([], A, true);
-
-    expect([100, 101].map((sinceMs) => run.report(sinceMs, 200).hasUncountedLoss)).toEqual([
-      true,
-      false,
-    ]);
   });
 });
 
@@ -184,7 +175,7 @@ describe("the past of a run", () => {
     const events = [1, 2].map((number) => loggedEvent(event(A, number), 100 * number));
     for (const [index, one] of events.entries()) run.add(index + 1, one, 99n);
 
-    run.begin({ state: "resuming", number: 2, hasUncountedLoss: false, ...told });
+    run.begin({ state: "resuming", number: 2, ...told });
 
     expect(events.map(({ isSkipped }) => isSkipped)).toEqual([true, false]);
     expect([run.event(1), run.isReportable]).toEqual([undefined, true]);

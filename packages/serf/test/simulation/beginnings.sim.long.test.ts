@@ -353,3 +353,46 @@ it.each([0, 61])("a newcomer runs no recorded event, after %i minutes", (minutes
 
   expect(story.wait(100_000).got("new")).toBe("");
 });
+
+describe("a run whose dates are unknown or wrong", () => {
+  it("is judged by the arrival in its own cluster, and not by a later merger", () => {
+    const story = new Story(3).arrive("b", "b").arrive("b2", "b").send("b", "v w x y z");
+    const cut = story.simulation.partition([["m0", "m1"]]);
+    story.wait(5_000).send("m0", "low").join("m2", "b");
+    story
+      .wait(3 * SETTLE_MS)
+      .kill("m0")
+      .kill("m1")
+      .revive("m0", "m1")
+      .revive("m1", "m0");
+
+    cut.heal();
+    story.join("m2", "m0");
+
+    expect(story.wait(200_000).got("m2")).toBe("-1");
+  });
+
+  it("belongs to the cluster that its sender has joined, also after an hour", () => {
+    const story = new Story(2).kill("m1");
+    story.add("job");
+
+    story.send("job", "done").join("job", "m0");
+    story.wait(63 * MINUTE_MS).revive("m1", "m0");
+
+    expect(story.wait(100_000).got("m1")).toBe("-1");
+  });
+
+  it("is not dated by a member that has forgotten its events from before the join", () => {
+    const story = new Story(2, { options: { eventBufferSlots: 1 } }).addTold("b").arrive("c", "b");
+    story.wait(1_000).send("b", "early").wait(50_000).send("c", "tick");
+    const paused = story.simulation.pause("m1");
+    story.wait(5_000).join("b", "m0");
+    story.wait(2_000).kill("b").wait(10_000);
+
+    story.simulation.impair({ from: ["m0"], to: ["m1"], lossRatio: 1 }).forMs(20_000);
+    paused.heal();
+    story.join("m1", "c");
+
+    expect(story.wait(150_000).got("m1")).toBe("early");
+  });
+});

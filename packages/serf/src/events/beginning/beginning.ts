@@ -16,8 +16,6 @@ export interface UnknownBeginning {
   readonly state: "asking";
   /** Whom to ask first: the hash of the sender's name, if an event has brought it. */
   readonly sender?: number | undefined;
-  /** A member that was not sure has said that the events below this number are old. */
-  readonly probablyOldBelow?: number;
 }
 
 /** The first event of a run that is meant for this member. */
@@ -73,21 +71,16 @@ export function beginningFromReport(
 }
 
 /**
- * Nobody has answered, so this member skips all events so far. That is a loss, unless each is known to be old.
+ * Nobody has answered, so this member skips all events so far. That is a loss, unless the answer to its join has listed
+ * each of them as old.
  *
  * @param waiting - the events that it has kept meanwhile.
  */
 export function beginningWithoutAnswer(
-  { probablyOldBelow = 0 }: UnknownBeginning,
-  waiting: readonly {
-    readonly serial: Serial | undefined;
-    readonly plainCopy: string | undefined;
-  }[],
+  waiting: readonly { readonly plainCopy: "old" | "new" | undefined }[],
   end: number,
 ): Beginning {
-  const hasUncountedLoss = waiting.some(
-    ({ plainCopy, serial }) => plainCopy !== "old" && (serial?.number ?? 0) >= probablyOldBelow,
-  );
+  const hasUncountedLoss = waiting.some(({ plainCopy }) => plainCopy !== "old");
   return { state: "unanswered", number: end, hasUncountedLoss };
 }
 
