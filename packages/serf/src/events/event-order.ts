@@ -75,6 +75,7 @@ export class EventOrder {
     const { dates, window } = run;
     const hasMoved = report.end > window.end;
     const staysRetired = run.isReportable && this.#runs.wasListed(run) && !hasMoved;
+    // A run that is unknown, or known only from the snapshot, takes all its dates from the report.
     const isNew = !this.#runs.isListed(run) && !staysRetired;
     // Of a run that only gossip has brought, this member does not know the true dates.
     const hasBetterDates = !run.isReportable && report.end === window.end;
@@ -107,7 +108,7 @@ export class EventOrder {
 
   /**
    * Reports a loss, once, for each run in which this member has skipped an event from after its arrival. That happens
-   * if it learns the true date of a merger too late (the last example in `beginning/README.md`).
+   * if it learns the true date of a merger too late (the end of the merger in `beginning/README.md`).
    */
   reportLateBeginnings(nowMs: number): void {
     for (const run of this.#runs.listed(nowMs)) {
