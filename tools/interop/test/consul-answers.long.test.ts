@@ -24,7 +24,6 @@ const DIFFERENCES: Readonly<Record<string, RegExp>> = {
   "a node has one address, and so has an instance":
     /(\/(Service)?TaggedAddresses\/(lan|wan)_ipv4\S*): .* -> none$/,
   "empty metadata are never null": /\/Meta: null -> \{\}$/,
-  "an instance has one weight": /Weights\/Warning: 1 -> 3$/,
   "an instance without checks has one that passes": /\/\S* service:job(\/\S*)?: none -> /,
   "other members know the state of an instance, not its checks":
     /^other .*\/\S* (service:web-\w+(:\d)?|disk)\/\S+: /,

@@ -182,6 +182,27 @@ it("reads HCL, and keeps checks by themselves across a reload and a crash", asyn
   expect((await again.get("agent/health/service/id/web")).status).toBe(429);
 });
 
+it("takes no folder with a broken check in serf register, or at a reload of serf check", async () => {
+  const write = (name: string, text: string): void => writeFileSync(join(lab.folder, name), text);
+  write("web.hcl", 'service { name = "web", port = 80 }');
+  write("up.hcl", 'check { name = "up", service_id = "web", tcp = "127.0.0.1:1 }');
+  const { agent } = await startOne();
+  const { executable, words } = ourProgram();
+
+  const registered = await agent.command(ourProgram(), ["register", lab.folder]);
+  const flags = [`-rpc-addr=${agent.rpc}`, `-config-dir=${lab.folder}`];
+  const checker = lab.run(executable, [...words, "check", ...flags]);
+  await checker.sees("Checking for the member");
+  checker.signal("SIGHUP");
+
+  expect(registered).toMatchObject({
+    exitCode: 1,
+    stdout: expect.stringContaining("up.hcl") as string,
+  });
+  await checker.sees(/\[ERR\] .*up\.hcl.*may pass without its check/);
+  await checker.sees(/\[ERR\] Failed to reload: .*up\.hcl/);
+});
+
 it("changes checks beside the agent too, wakes their readers, and logs an unknown id", async () => {
   const { agent } = await startOne();
   const { executable, words } = ourProgram();

@@ -233,8 +233,8 @@ describe("a restart", () => {
 
     const { tags } = await start(config);
 
-    await until("it has ended", () => !("serf.drain" in tags()) && !existsSync(file));
-    expect(existsSync(join(folder, "s.drain"))).toBe(false);
+    await until("it has ended", () => !existsSync(join(folder, "s.drain")) && !existsSync(file));
+    expect(tags()).toEqual({});
   });
 
   it.each([
@@ -433,6 +433,21 @@ describe("the hold for flapping", () => {
     expect(log()).toMatch(/Service job is held: "held until \d{4}-[\d-]+T[\d:]+Z/);
     await services.heartbeat({ id: "job", state: "critical" });
     expect(tags()).toEqual({ "service.job": "9:critical" });
+  });
+
+  it("is not there in Consul's form, whose changes still cost the cluster few updates", async () => {
+    const { agent, tags, log } = await start();
+    await agent.services.register([{ service: job }]);
+
+    const calls: Promise<unknown>[] = [];
+    for (let count = 1; count <= 300; count += 1) {
+      const state = count % 2 === 0 ? "passing" : "critical";
+      calls.push(agent.services.heartbeat({ id: "job", state }), agent.services.list());
+    }
+    await Promise.all(calls);
+
+    expect(tags()).toEqual({ "service.job": "9:passing" });
+    expect(log().split("EventMemberUpdate").length).toBeLessThan(100);
   });
 
   it.each([{}, { service: "job" }, { id: "job" }])(

@@ -105,7 +105,7 @@ export interface Warned {
 /**
  * `agent.services` in the agent's process, and `client.services` over RPC. Each call resolves when the
  * agent's own member shows the change, and rejects with a {@link ServiceError}. Beyond 20 registrations
- * and removals a second, only `list` shows each at once, and the tags follow within 50 ms.
+ * and removals a second, the tags follow within 50 ms. `list` and `heartbeat` wait for them.
  *
  * Beside HashiCorp's agent only `drain` and `endDrain` work, without `id` and `forMs`.
  */

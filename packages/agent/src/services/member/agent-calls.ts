@@ -68,8 +68,8 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
           (each, at) => each.state !== before.saved.reports[at]?.state,
         );
         if (!hasChanged && state.tags === before.tags) return;
-        own.announceWaiting();
-        for (const text of unwritten((await own.save()).instancesFault)) options?.onWarning?.(text);
+        const [{ instancesFault }] = await Promise.all([own.save(), own.shown()]);
+        for (const text of unwritten(instancesFault)) options?.onWarning?.(text);
       }),
     drain: (request = {}) =>
       refusing(async () => {
@@ -103,13 +103,15 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
         };
       }),
     async list() {
+      const { state } = own;
+      const { drains, memberChecks } = state;
+      const instances = listInstances(state, now());
       // Its caller may compare the list with the member's tags.
-      own.announceWaiting();
-      const { drains, memberChecks } = own.state;
+      await own.shown();
       return {
-        instances: listInstances(own.state, now()),
+        instances,
         drains,
-        ...(memberChecks.length > 0 && { memberChecks: listChecks(own.state, memberChecks) }),
+        ...(memberChecks.length > 0 && { memberChecks: listChecks(state, memberChecks) }),
       };
     },
   };

@@ -157,9 +157,9 @@ export class AgentServices {
     if (!this.#isClosed) await this.#running?.announcer.announce(options);
   }
 
-  /** Announces a change that waits for its turn. */
-  announceWaiting(): void {
-    if (!this.#isClosed) this.#running?.announcer.announceWaiting();
+  /** Resolves when the member has the tags of the present state, which takes 50 ms at most. */
+  async shown(): Promise<void> {
+    if (!this.#isClosed) await this.#running?.announcer.shown();
   }
 
   /** Never rejects. */

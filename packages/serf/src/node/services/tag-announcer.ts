@@ -26,6 +26,7 @@ export class TagAnnouncer {
   readonly #state: () => MemberState;
   readonly #onFailure: (error: Error) => void;
   readonly #pace = new TokenBucket(PER_SECOND);
+  readonly #waits: (() => void)[] = [];
   /** The tags of the state that was announced last, and what the member has made of them. */
   #announced: Tags;
   #memberTags: Tags;
@@ -59,17 +60,17 @@ export class TagAnnouncer {
 
   /** Announces at once, or after a moment together with further changes. */
   announceSoon(): void {
-    if (this.#timer !== undefined || this.#state().tags === this.#announced) return;
-    if (this.#pace.take(this.#clock.nowMs())) return this.announceWaiting();
-    this.#timer = this.#clock.startTimer(() => {
-      this.#timer = undefined;
-      this.announceSoon();
-    }, 1_000 / PER_SECOND);
+    if (this.#timer !== undefined) return;
+    if (this.#state().tags !== this.#announced) {
+      if (!this.#pace.take(this.#clock.nowMs())) return this.#waitForTurn();
+      this.announce().catch(this.#onFailure);
+    }
+    this.#endWaits();
   }
 
-  /** Announces what waits for its turn. */
-  announceWaiting(): void {
-    if (this.#state().tags !== this.#announced) this.announce().catch(this.#onFailure);
+  /** Resolves when the member has the tags of a change that waits for its turn. */
+  async shown(): Promise<void> {
+    if (this.#timer !== undefined) await new Promise<void>((resolve) => this.#waits.push(resolve));
   }
 
   /**
@@ -91,5 +92,17 @@ export class TagAnnouncer {
 
   close(): void {
     this.#timer?.cancel();
+    this.#endWaits();
+  }
+
+  #waitForTurn(): void {
+    this.#timer = this.#clock.startTimer(() => {
+      this.#timer = undefined;
+      this.announceSoon();
+    }, 1_000 / PER_SECOND);
+  }
+
+  #endWaits(): void {
+    for (const resolve of this.#waits.splice(0)) resolve();
   }
 }
