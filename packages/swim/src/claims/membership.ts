@@ -34,7 +34,7 @@ export interface ClaimOrigin {
   /** The received message, with its type byte; `undefined` if this member made the claim. */
   readonly encoded?: Uint8Array;
   readonly source?: Endpoint;
-  /** Do not forward this death: others must find out for themselves. */
+  /** Do not forward it: others know it already, or must find out for themselves. */
   readonly skipsGossip?: boolean;
 }
 
@@ -307,7 +307,9 @@ export class Membership {
       ? "join"
       : topicOfAlive(previous?.state, isMetaChanged);
     table.reaped.forget(claim.node);
-    this.#announce(row, told, topic, hasVersions ? origin : {}, nowMs);
+    if (origin.skipsGossip !== true) {
+      this.#announce(row, told, topic, hasVersions ? origin : {}, nowMs);
+    }
 
     const member = table.member(row);
     if (previous === undefined) return this.#publish({ kind: "member-joined", member }, nowMs);

@@ -16,6 +16,8 @@ export interface IncomingState {
   readonly message: PushPullMessage;
   readonly endpoint: Endpoint;
   readonly isLeftOut: (node: PushPullNode) => boolean;
+  /** So many records at its beginning are old news to others, and are not passed on. */
+  readonly oldCount?: number;
   readonly merged: (nowMs: number) => void;
 }
 
@@ -97,7 +99,7 @@ export class MergeQueue {
       return;
     }
     const { incarnation, name: node } = entry;
-    const origin = { source: endpoint };
+    const origin = { source: endpoint, skipsGossip: merge.next <= (merge.oldCount ?? 0) };
     switch (entry.state) {
       case WireState.alive: {
         const { address, meta, versions } = entry;

@@ -35,6 +35,13 @@ const WIRE_STATES: readonly MemberState[] = ["alive", "suspect", "dead", "left"]
 const NO_STATE = new Uint8Array(0);
 /** In clusters up to this size the interval is not longer. Source: behaviour specification §8. */
 const UNSCALED_MEMBERS = 32;
+/**
+ * Of the state that its first join brings, a member passes on only so many records: the last ones, which the seed has
+ * added last. The cluster knows the others. Passing on none makes a mass join three to four times as slow.
+ *
+ * Deviation: the reference gossips all of them back to the cluster, and so does a plain member.
+ */
+const NEWEST_RECORDS = 256;
 /** Why we ask for an exchange. */
 type ExchangePurpose = "join" | "catch-up" | "repair" | "regular";
 
@@ -102,8 +109,9 @@ export class PushPull {
   /** Starts the regular exchanges. The first comes at a random moment of the interval. */
   start(nowMs: number): void {
     const { knownMembers, options, random, timers } = this.#context;
-    const origin = { source: options.advertiseEndpoint };
-    for (const claim of knownMembers) this.#membership.handleAlive(claim, origin, nowMs);
+    for (const claim of knownMembers) {
+      this.#membership.handleAlive(claim, { skipsGossip: true }, nowMs);
+    }
     if (options.pushPullIntervalMs === 0) return;
     const timer: Timer = timers.set(nowMs + random() * this.#intervalMs, (tickMs) => {
       const { muchNewsMs } = this.#spread;
@@ -140,6 +148,7 @@ export class PushPull {
     const { options, outbox, table, timers } = this.#context;
     const { endpoint, name } = partner;
     const isJoin = purpose === "join";
+    const isFirstJoin = isJoin && table.size === 1;
     const isExtra = purpose === "catch-up" || purpose === "repair";
     outbox.report({
       kind: "push-pull-started",
@@ -188,7 +197,9 @@ export class PushPull {
           }
           settled(undefined, mergedMs);
         };
-        this.#merges.add({ message: reply, endpoint, ...checked, merged }, repliedMs);
+        const oldCount =
+          isFirstJoin && options.eagerGossip ? reply.nodes.length - NEWEST_RECORDS : 0;
+        this.#merges.add({ message: reply, endpoint, ...checked, oldCount, merged }, repliedMs);
       },
     };
     void new StreamExchange(this.#context, this.#streams, request, nowMs);

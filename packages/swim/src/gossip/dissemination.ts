@@ -61,8 +61,6 @@ export class Dissemination {
 
   /** Queues news, in place of older news about the same member. */
   announce(announcement: Announcement, nowMs: number): void {
-    // This member is the source only of its `knownMembers`, which all others know too.
-    if (announcement.source === this.#context.options.advertiseEndpoint) return;
     this.#news.add(announcement);
     this.spread.newsQueued(announcement, nowMs);
     this.#armRounds(nowMs);

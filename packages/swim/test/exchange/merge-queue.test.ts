@@ -11,10 +11,13 @@ const WITH_GOSSIP = {
   mergeSliceLimit: 10_000,
 } as const;
 
-it.each([true, false])("a new member forwards all that it has learned: eager %s", (eagerGossip) => {
-  const core = joined(600, { ...WITH_GOSSIP, eagerGossip });
+it.each([
+  { eagerGossip: true, depth: 257 },
+  { eagerGossip: false, depth: 601 },
+])("a new member forwards the newest that it has learned, a plain one all: %j", (row) => {
+  const core = joined(600, { ...WITH_GOSSIP, eagerGossip: row.eagerGossip });
 
-  expect(core.swim.broadcastQueueDepth).toBe(601);
+  expect(core.swim.broadcastQueueDepth).toBe(row.depth);
 });
 
 describe("states that wait for each other", () => {

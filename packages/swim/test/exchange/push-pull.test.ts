@@ -380,6 +380,20 @@ describe("a join (behaviour specification §9)", () => {
     expect(core.reportsOf("push-pull-started").length).toBe(4);
   });
 
+  it("is followed by gossip of all that it has brought, if this member had a cluster of its own", () => {
+    const core = new LoneCore({ eagerGossip: true });
+    core.dialWith(state([entryOf("fellow", 3)]));
+    const before = core.swim.waitingNewsCount;
+    const { streamId } = startJoin(core);
+    core.opened(streamId);
+    const nodes = Array.from({ length: 1_000 }, (_, at) => entryOf(`m${at}`, 2, { port: 1 + at }));
+
+    core.answer(streamId, state(nodes, { isJoin: true }));
+    core.advance(0);
+
+    expect(core.swim.waitingNewsCount - before).toBe(1_000);
+  });
+
   /** Joins 40 members, and answers two exchanges to catch up with these records. */
   function caughtUp(core: LoneCore, others: readonly PushPullNode[] = []): void {
     const entries = Array.from({ length: 40 }, (_, at) => entryOf(`m${at}`, 2, { port: 1 + at }));
