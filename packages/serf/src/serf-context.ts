@@ -9,7 +9,7 @@ import type { Coordinate } from "@x/vivaldi";
 import { BroadcastQueues } from "./broadcast-queues.ts";
 import { FirstMeeting } from "./core/first-meeting.ts";
 import { LAMPORT_JUMP, LamportClock, type TimeSource } from "./core/lamport-clock.ts";
-import { Lineage } from "./core/lineage.ts";
+import { Lineage } from "./events/beginning/lineage.ts";
 import type { SerfQuantity } from "./core/measure.ts";
 import { randomId } from "./core/random-id.ts";
 import { MemberRegistry } from "./members/member-registry.ts";

@@ -18,7 +18,7 @@ import { HISTORY_MS } from "../core/event-ages.ts";
 import { ByteBudget } from "../core/byte-budget.ts";
 import { setBounded } from "../core/bounded-map.ts";
 import { MEETING_MS } from "../core/first-meeting.ts";
-import type { Meeting } from "../core/lineage.ts";
+import type { Meeting } from "./beginning/lineage.ts";
 import { nameHash, randomId } from "../core/random-id.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt } from "../wire/message-codec.ts";

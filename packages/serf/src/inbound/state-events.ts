@@ -13,7 +13,7 @@
 import { FETCHED_MS } from "../core/event-ages.ts";
 import { eventBytes } from "../core/event-bytes.ts";
 import { MEETING_MS } from "../core/first-meeting.ts";
-import type { Meeting } from "../core/lineage.ts";
+import type { Meeting } from "../events/beginning/lineage.ts";
 import { endedBeforeArrival } from "../events/beginning/beginning.ts";
 import { messageOf, type LoggedEvent } from "../events/event-log.ts";
 import type { EventWay, UserEvents } from "../events/user-event.ts";

@@ -38,7 +38,7 @@ export interface Serial {
   readonly isBeforeJoin?: boolean | undefined;
 }
 
-/** Which cluster a member belongs to, and since when that is one with others (`core/lineage.ts`). */
+/** Which cluster a member belongs to, and since when that is one with others (`events/beginning/lineage.ts`). */
 export interface LineageReport {
   readonly cluster: number;
   /** The sender has met none of our members yet, and is going to take the lineage of the answer. */

@@ -10,7 +10,7 @@
  * The arrival has a date, which decides wherever the other member has dates too. It also has a Lamport time, the
  * event clock of that moment, which decides where dates are missing.
  */
-import type { Meeting } from "../../core/lineage.ts";
+import type { Meeting } from "./lineage.ts";
 import { nameHash } from "../../core/random-id.ts";
 import type { SerfContext } from "../../serf-context.ts";
 import type { LamportTime } from "../../serf-event.ts";

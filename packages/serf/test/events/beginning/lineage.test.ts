@@ -1,6 +1,6 @@
 import { expect, it } from "vitest";
-import { Lineage } from "../../src/core/lineage.ts";
-import { CLUSTER_LIMIT } from "../../src/wire/run-codec.ts";
+import { Lineage } from "../../../src/events/beginning/lineage.ts";
+import { CLUSTER_LIMIT } from "../../../src/wire/run-codec.ts";
 
 function meet(asker: Lineage, other: Lineage, nowMs: number): void {
   const answer = other.report("answer", nowMs);

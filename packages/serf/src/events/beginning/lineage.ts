@@ -6,8 +6,8 @@
  * id of the first one of ours that it meets. When two clusters meet, both note the moment, and take the lower id.
  * A partition changes no id.
  */
-import { setBounded } from "./bounded-map.ts";
-import { CLUSTER_LIMIT, type LineageReport } from "../wire/run-codec.ts";
+import { setBounded } from "../../core/bounded-map.ts";
+import { CLUSTER_LIMIT, type LineageReport } from "../../wire/run-codec.ts";
 
 /**
  * What a meeting with another member has changed.
