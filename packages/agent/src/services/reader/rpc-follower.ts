@@ -132,7 +132,9 @@ export class RpcFollower {
 
   #isFresh(maxAgeMs: number): boolean {
     const leastMs = AGE_PER_MEMBER_MS * (this.#members?.length ?? 0);
-    return performance.now() - this.#askedMs <= (maxAgeMs === 0 ? 0 : Math.max(maxAgeMs, leastMs));
+    return (
+      systemClock.nowMs() - this.#askedMs <= (maxAgeMs === 0 ? 0 : Math.max(maxAgeMs, leastMs))
+    );
   }
 
   async #meet(client: RpcClient): Promise<void> {
@@ -206,7 +208,7 @@ export class RpcFollower {
   }
 
   async #ask(): Promise<void> {
-    const [connection, askedMs] = [this.#connection, performance.now()];
+    const [connection, askedMs] = [this.#connection, systemClock.nowMs()];
     if (connection === undefined) throw new RpcError("dial-failed", this.remote.fault);
     for (let hasMore = true; hasMore;) {
       const page = (await connection.call((client) =>
