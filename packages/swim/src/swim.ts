@@ -102,6 +102,9 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#membership.announceSelf(this.#context.options.meta, nowMs);
     this.#prober.start(nowMs);
     this.#dissemination.start(nowMs);
+    for (const claim of this.#context.knownMembers) {
+      this.#membership.handleAlive(claim, { skipsGossip: true }, nowMs);
+    }
     this.#pushPull.start(nowMs);
     this.#reaper.start(nowMs);
   }

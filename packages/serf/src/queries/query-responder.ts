@@ -24,7 +24,6 @@ import { LongAnswers } from "./long-answers.ts";
 import { PauseWatch } from "./pause-watch.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
 import { timeoutMsOf } from "./query-parameters.ts";
-import { ReaskFlag } from "./reask.ts";
 import { Reply, type SendReply } from "./reply.ts";
 import { fitsDatagram } from "./send-to-member.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -309,7 +308,7 @@ export class QueryResponder {
     if (kept === undefined || kept.repeatsLeft[way] === 0) return;
     const { asker, deadlineMs } = kept.call;
     const waitMs = this.#drawWait(message, deadlineMs);
-    const ways = (message.flags & ReaskFlag.notLast) === 0 ? "both" : "one";
+    const ways = (message.flags & QueryFlag.notLast) === 0 ? "both" : "one";
     const ack = (message.flags & QueryFlag.ack) === 0 ? undefined : kept.ack;
     // The answer goes to the asker of the first copy, whatever address this copy contains.
     let isSent = false;
@@ -331,7 +330,7 @@ export class QueryResponder {
 
 /** Whether many members may have this message. A query has room for the names of only a few. */
 function reachesMany({ filters = [], flags }: QueryMessage): boolean {
-  if ((flags & QueryFlag.noBroadcast) !== 0) return (flags & ReaskFlag.many) !== 0;
+  if ((flags & QueryFlag.noBroadcast) !== 0) return (flags & QueryFlag.askedMany) !== 0;
   return filters.every((filter) => filter[0] !== NAMES_FILTER);
 }
 

@@ -19,14 +19,6 @@ const SAMPLE_COUNT = 4;
 /** `reaskMemberLimit` holds for every so many members that should answer. */
 const MEMBERS_PER_LIMIT = 256;
 
-/** Bits in the flags of a copy. The reference and our earlier releases ignore them. */
-export const ReaskFlag = {
-  /** Many members get this copy. */
-  many: 0x200,
-  /** They will be asked once more if their answer is lost again. */
-  notLast: 0x400,
-} as const;
-
 /** Sets the timers for a query that is sent now. */
 export function planReasks(context: SerfContext, query: OutstandingQuery, nowMs: number): void {
   const { options, timers } = context;
@@ -86,7 +78,7 @@ function reask(
 ): void {
   if (members.length === 0) return;
   const { acked, message } = query;
-  const many = ReaskFlag.many | (isLast ? 0 : ReaskFlag.notLast);
+  const many = QueryFlag.askedMany | (isLast ? 0 : QueryFlag.notLast);
   const flags = QueryFlag.noBroadcast | (members.length > FEW_MEMBERS ? many : 0);
   const copy = encodeSerfMessage({ ...message, flags: message.flags | flags });
   const withoutAck = encodeSerfMessage({ ...message, flags });

@@ -74,8 +74,17 @@ export interface UserEventMessage {
   readonly serial?: Serial | undefined;
 }
 
-/** Bits of `QueryMessage.flags`. The reference ignores `direct` (`queries/direct-query.ts`). */
-export const QueryFlag = { ack: 1, noBroadcast: 2, direct: 0x100 } as const;
+/** Bits of `QueryMessage.flags`. The reference knows only the first two. */
+export const QueryFlag = {
+  ack: 1,
+  noBroadcast: 2,
+  /** See `queries/direct-query.ts`. */
+  direct: 0x100,
+  /** In a repeat (`queries/reask.ts`): many members get this copy. */
+  askedMany: 0x200,
+  /** They will be asked once more if their answer is lost again. */
+  notLast: 0x400,
+} as const;
 
 /** The longest direct query, and the longest answer to one: 64 KiB of content, and room for its framing. */
 export const DIRECT_BYTES_LIMIT = 98_304;

@@ -1,6 +1,5 @@
 import { describe, expect, it } from "vitest";
 import { DIRECT_FLAGS } from "../../src/queries/direct-query.ts";
-import { ReaskFlag } from "../../src/queries/reask.ts";
 import { WAITING_REPLY_LIMIT } from "../../src/waiting-replies.ts";
 import { encodeFilters } from "../../src/wire/filter-codec.ts";
 import { QueryFlag, type QueryMessage } from "../../src/wire/message.ts";
@@ -134,8 +133,8 @@ describe("asking again", () => {
   });
 
   it("brings the answer of one of many after a wait, and by TCP only the last time", () => {
-    expect(repeatAfter(AGAIN | ReaskFlag.many | ReaskFlag.notLast)).toEqual([[], ["ack"]]);
-    expect(repeatAfter(AGAIN | ReaskFlag.many)).toEqual([[], ["ack", "ack by TCP"]]);
+    expect(repeatAfter(AGAIN | QueryFlag.askedMany | QueryFlag.notLast)).toEqual([[], ["ack"]]);
+    expect(repeatAfter(AGAIN | QueryFlag.askedMany)).toEqual([[], ["ack", "ack by TCP"]]);
   });
 
   it("reaches a quarter of a large cluster each time, and says which time is the last", () => {
@@ -148,7 +147,10 @@ describe("asking again", () => {
       return [copies.length, ...new Set(flags)];
     });
 
-    const [last, earlier] = [AGAIN | ReaskFlag.many, AGAIN | ReaskFlag.many | ReaskFlag.notLast];
+    const [last, earlier] = [
+      AGAIN | QueryFlag.askedMany,
+      AGAIN | QueryFlag.askedMany | QueryFlag.notLast,
+    ];
     expect(rounds).toEqual([
       [256, earlier],
       [256, earlier],

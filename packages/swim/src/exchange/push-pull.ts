@@ -108,10 +108,7 @@ export class PushPull {
 
   /** Starts the regular exchanges. The first comes at a random moment of the interval. */
   start(nowMs: number): void {
-    const { knownMembers, options, random, timers } = this.#context;
-    for (const claim of knownMembers) {
-      this.#membership.handleAlive(claim, { skipsGossip: true }, nowMs);
-    }
+    const { options, random, timers } = this.#context;
     if (options.pushPullIntervalMs === 0) return;
     const timer: Timer = timers.set(nowMs + random() * this.#intervalMs, (tickMs) => {
       const { muchNewsMs } = this.#spread;
