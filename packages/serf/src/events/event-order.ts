@@ -187,8 +187,8 @@ export class EventOrder {
     const followsGap = run.goneBelow > 1 && run.goneBelow === event.serial?.number;
     // Nobody forgets the events of the last Lamport times.
     const isRemembered = clocks.event.time - savedTime <= options.eventBufferSlots + 1;
-    const hasRoomBefore = event.lamportTime > savedTime + 1n;
-    if (followsGap && hasRoomBefore && !isRemembered) this.#lose("uncounted", nowMs);
+    const mayHaveMissedTimes = event.lamportTime > savedTime + 1n;
+    if (followsGap && mayHaveMissedTimes && !isRemembered) this.#lose("uncounted", nowMs);
   }
 
   #release(event: LoggedEvent, nowMs: number): void {
@@ -249,6 +249,7 @@ export class EventOrder {
     const { count, mayBeMore } = this.#loss;
     this.#loss = undefined;
     this.#reportedMs = nowMs;
+    // A loss without a number is reported as "one, and maybe more".
     this.#context.reportLostEvents("missed", Math.max(1, count), mayBeMore ? { mayBeMore } : {});
   }
 }

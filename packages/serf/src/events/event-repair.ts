@@ -15,7 +15,6 @@ import type { Member as SwimMember } from "@x/swim";
 import { TokenBucket } from "@x/swim/core/internal";
 import { WireError } from "@x/swim/wire";
 import { HISTORY_MS } from "../core/event-ages.ts";
-import { ByteBudget } from "../core/byte-budget.ts";
 import { setBounded } from "../core/bounded-map.ts";
 import { MEETING_MS } from "../core/first-meeting.ts";
 import type { Meeting } from "./beginning/lineage.ts";
@@ -23,12 +22,10 @@ import { nameHash, randomId } from "../core/random-id.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt } from "../wire/message-codec.ts";
 import {
-  ANSWER_BYTES,
   decodeRepairMessage,
   encodeRepairMessage,
   isQuestion,
   RANGE_LIMIT,
-  REPAIR_EVENT_LIMIT,
   type AnswerMessage,
   type NumberRange,
   type QuestionMessage,
@@ -36,10 +33,10 @@ import {
 } from "../wire/repair-codec.ts";
 import { ID_SPAN, type LineageReport, type SummaryMessage } from "../wire/run-codec.ts";
 import type { OtherMember, Arrival } from "./beginning/arrival.ts";
-import { messageOf } from "./event-log.ts";
 import type { EventOrder } from "./event-order.ts";
 import { OpenQuestions } from "./open-questions.ts";
 import type { OwnRun } from "./own-run.ts";
+import { RepairAnswers } from "./repair-answers.ts";
 import type { RunReports } from "./run-reports.ts";
 import type { Run } from "./run.ts";
 import { BUCKET_COUNT, type Runs } from "./runs.ts";
@@ -51,7 +48,7 @@ const SLOW_ROUNDS = 5;
 export const ASKING_MS = 65_000;
 /** The most senders that are asked in one round. */
 const SENDER_LIMIT = 8;
-/** A question says how long ago its sender arrived. If it has waited somewhere, the answer names too late a beginning. */
+/** A question says how long ago the asker arrived. If it has waited somewhere, the answer names too late a beginning. */
 const FRESH_MS = 2 * MEETING_MS;
 /** The most summaries written, and the most summaries and questions read, per second. Each reads all runs. */
 const COMPARISONS_PER_SECOND = 40;
@@ -94,13 +91,12 @@ export class EventRepair {
   readonly #order: EventOrder;
   readonly #own: OwnRun;
   readonly #arrival: Arrival;
-  readonly #reports: RunReports;
+  readonly #answers: RepairAnswers;
   /** The members of ours that have spoken to us lately, the latest last. */
   readonly #partners = new Map<string, true>();
   readonly #open: OpenQuestions;
   /** The buckets of unanswered questions. A summary may not come again before the next push/pull. */
   #unansweredBuckets = 0;
-  readonly #budget = new ByteBudget();
   readonly #writeTokens = new TokenBucket(COMPARISONS_PER_SECOND);
   readonly #readTokens = new TokenBucket(COMPARISONS_PER_SECOND);
   #waits = new Map<Run, Wait>();
@@ -114,7 +110,7 @@ export class EventRepair {
     this.#order = order;
     this.#own = own;
     this.#arrival = arrival;
-    this.#reports = reports;
+    this.#answers = new RepairAnswers(context, runs, reports);
     this.#open = new OpenQuestions(context);
   }
 
@@ -148,7 +144,7 @@ export class EventRepair {
     if (partner === undefined) return;
     if (message.kind === "summary") return this.#compare(message, partner, nowMs);
     if (message.kind === "answer") return this.#takeReports(message, nowMs);
-    const answer = this.#answerTo(message, nowMs);
+    const answer = this.#answers.to(message, nowMs);
     if (answer !== undefined) this.#send(partner, answer, nowMs);
   }
 
@@ -158,7 +154,7 @@ export class EventRepair {
     const message = attempt(() => decodeRepairMessage(encoded));
     if (message instanceof WireError || message?.kind !== "question") return undefined;
     if (message.wantsReply !== true) return undefined;
-    return (this.#admit(message, nowMs) && this.#answerTo(message, nowMs)) ?? new Uint8Array(0);
+    return (this.#admit(message, nowMs) && this.#answers.to(message, nowMs)) ?? new Uint8Array(0);
   }
 
   /** Notes the sender of a message, and takes its lineage. @returns the sender, unless the message is ignored. */
@@ -202,7 +198,7 @@ export class EventRepair {
     return [...this.#partners.keys()].some((name) => registry.find(name)?.status === "failed");
   }
 
-  /** A living member of ours. Every other time it is the latest, which has probably told us what we lack. */
+  /** A living member of ours. Half the time it is the latest, which has probably told us what we lack. */
   choosePartner(): SwimMember | undefined {
     const living = [...this.#partners.keys()].flatMap((name) => this.#living(name) ?? []);
     return living[Math.floor(2 * this.#context.random() * living.length)] ?? living.at(-1);
@@ -323,6 +319,7 @@ export class EventRepair {
     const { lineage, name: from } = this.#context;
     const { gaps = [], unknown = [] } = wish;
     const { run } = this.#own;
+    // An empty range asks only for a report, which confirms our events.
     const own = run === undefined ? [] : [{ run: run.id, first: 0, end: 0 }];
     // Earlier releases tell of an unknown run only if they are asked for its bucket.
     const buckets = unknown.reduce(
@@ -342,42 +339,6 @@ export class EventRepair {
       unknown: unknown.slice(0, RANGE_LIMIT).map(({ id }) => id),
       stamp: this.#stamp(nowMs),
     };
-  }
-
-  /** @returns nothing if the asker has used up its budget. */
-  #answerTo(question: QuestionMessage, nowMs: number): Uint8Array | undefined {
-    const { lineage, name: from } = this.#context;
-    if (nowMs < this.#budget.paidMs(question.from)) return undefined;
-    const answer = encodeRepairMessage({
-      kind: "answer",
-      from,
-      lineage: lineage.report("answer", nowMs),
-      stamp: question.stamp,
-      runs: this.#reports.forQuestion(question, nowMs),
-      events: this.#eventsIn(question.wanted, nowMs),
-    });
-    this.#budget.charge(question.from, answer.length, nowMs);
-    return answer;
-  }
-
-  /** The asker asks again for those that do not fit. */
-  #eventsIn(wanted: readonly NumberRange[], nowMs: number): AnswerMessage["events"] {
-    const events: AnswerMessage["events"][number][] = [];
-    let bytes = 0;
-    // The numbers that we lack count too, so that no range can keep us busy.
-    let triesLeft = 16 * REPAIR_EVENT_LIMIT;
-    for (const { end, first, run: id } of wanted) {
-      const run = this.#runs.find(id);
-      for (let number = Math.max(first, run?.goneBelow ?? end); number < end; number += 1) {
-        if (bytes >= ANSWER_BYTES || events.length === REPAIR_EVENT_LIMIT) return events;
-        if ((triesLeft -= 1) < 0) return events;
-        const event = run?.event(number);
-        if (event === undefined) continue;
-        bytes += event.bytes;
-        events.push({ message: messageOf(event), ageMs: nowMs - event.receivedMs });
-      }
-    }
-    return events;
   }
 
   #living(name: string): SwimMember | undefined {

@@ -8,7 +8,7 @@
 import { TokenBucket } from "@x/swim/core/internal";
 import type { SerfContext } from "../serf-context.ts";
 
-/** So long a question waits for its answer. */
+/** This long a question waits for its answer. */
 export const PATIENCE_MS = 1_000;
 /** After a sender's death all members have the same gap, so each opens few connections. */
 export const CONNECTIONS_PER_SECOND = 1;

@@ -29,7 +29,7 @@ export class Run {
     this.dates = new RunDates(this.#events, nowMs);
   }
 
-  /** A run of a snapshot, which calls its origin `home`. All that is known of its dates is that they lie before now. */
+  /** Restores a run from a snapshot, where `home` is its origin cluster. Of its dates we know only that they lie before now. */
   static restored({ home, id, lastTime, next }: RunPosition, cluster: number, nowMs: number): Run {
     const run = new Run(id, nowMs, next);
     run.beginning = { state: "following", number: 1 };

@@ -195,7 +195,7 @@ export class UserEvents {
     return unsentCount;
   }
 
-  /** Gossip ends after seconds, so what it brings with a forgotten time is probably new. A state has old events. */
+  /** Gossip ends after seconds, so what it brings with a forgotten time is probably new, and is reported. In a state, old events are normal. */
   #refuse({ lamportTime, name }: UserEventMessage, way: EventWay["way"]): undefined {
     if (way !== "gossip") return;
     const currentTime = this.#context.clocks.event.time;

@@ -17,7 +17,7 @@ import type { LamportTime } from "../../serf-event.ts";
 import type { PushPullStateMessage } from "../../wire/message.ts";
 import type { LineageReport } from "../../wire/run-codec.ts";
 
-/** So long after it has heard of another cluster, a member that is in touch with others knows that cluster's runs. */
+/** This long after it has heard of another cluster, a member that is in touch with others knows that cluster's runs. */
 export const SETTLE_MS = 30_000;
 
 /** What is known about the member whose lineage has come. */
@@ -92,9 +92,12 @@ export class Arrival {
   }
 
   /**
-   * For a snapshot without a cluster's id, which may lack positions in runs. HashiCorp's agent and our first releases
-   * write only the time of the last event. A member that stopped before it was settled has written positions, and in a
-   * run without one it has got nothing since its arrival.
+   * Where a member stood in a run that has no position in its snapshot. Only two kinds of snapshot need this, and neither
+   * has a cluster's id:
+   *
+   * - HashiCorp's agent and our first releases write no positions. The member has had all events up to the saved time.
+   * - A member that stopped before it was settled has written a position for each run that it knew. So it has had no
+   *   event of any other run, and gets those after its arrival.
    *
    * @param beganMs - when the run began. Nothing was saved about one that is younger than the restart.
    * @returns the Lamport time up to which the run's events are old; `undefined` if the snapshot is no such one.

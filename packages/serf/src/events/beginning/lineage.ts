@@ -55,10 +55,15 @@ export class Lineage {
   /**
    * Takes the clusters of another member. Each gets the earliest date at which we are known to have been one with it.
    *
-   * @param metMs - the date of the merger, if neither lineage has one.
-   * @param togetherMs - both members are known to have been in one cluster then, whatever their lineages say.
+   * @param newMergerMs - the date of the merger, if neither lineage has one.
+   * @param knownTogetherMs - both members are known to have been in one cluster then, whatever their lineages say.
    */
-  meet(other: LineageReport, metMs: number, nowMs: number, togetherMs: number = Infinity): Meeting {
+  meet(
+    other: LineageReport,
+    newMergerMs: number,
+    nowMs: number,
+    knownTogetherMs: number = Infinity,
+  ): Meeting {
     const { isNew } = this;
     this.isNew = false;
     if (other.isNew) return "nothing";
@@ -68,14 +73,17 @@ export class Lineage {
       this.#sinceMs = theirs;
       return "adopted";
     }
-    const mergedMs = this.#mergedMs(theirs);
-    const dateMs = Math.min(togetherMs, mergedMs === Infinity ? metMs : mergedMs);
+    const earlierMergerMs = this.#mergedMs(theirs);
+    const dateMs = Math.min(
+      knownTogetherMs,
+      earlierMergerMs === Infinity ? newMergerMs : earlierMergerMs,
+    );
     for (const [cluster, ms] of theirs) {
       this.#note(cluster, Math.min(Math.max(ms, dateMs), this.#sinceMs.get(cluster) ?? Infinity));
     }
     const isRenamed = other.cluster < this.cluster;
     if (isRenamed) this.cluster = other.cluster;
-    return mergedMs === Infinity ? "merged" : isRenamed ? "renamed" : "nothing";
+    return earlierMergerMs === Infinity ? "merged" : isRenamed ? "renamed" : "nothing";
   }
 
   /**
