@@ -8,6 +8,7 @@ describe.skipIf(!canPlay())("serf doctor", () => {
     ["own MTU 1100", "seed", {}],
     ["large packets dropped", "sick", { isIpv6: true }],
     ["no UDP out", "sick", {}],
+    ["no UDP in", "sick", { theirs: ["other"] }],
     ["no UDP in", "seed", { theirs: ["other", "sick"] }],
     ["nothing from the seed", "seed", {}],
     ["no TCP in", "sick", { theirs: ["other"] }],

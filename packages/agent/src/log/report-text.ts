@@ -182,7 +182,7 @@ const SERF_TEXTS: Texts<SerfReport> = {
   "events-lost": ({ cause, count, mayBeMore }) =>
     cause === "missed"
       ? `Lost user events: ${mayBeMore ? "an unknown number" : count} did not arrive, and other members no longer have them`
-      : `Lost user events: ${count} had reached no other member when this member stopped`,
+      : `Lost user events: no other member had confirmed ${count} when this member stopped`,
   "state-events-dropped": ({ droppedCount }) =>
     `Ignored the oldest ${droppedCount} user events of a push/pull: too many bytes of them wait to be merged`,
   "queue-deep": (report) => `${QUEUE_WORDS[report.queue]} queue depth: ${report.depth}`,
@@ -195,7 +195,10 @@ const SERF_TEXTS: Texts<SerfReport> = {
   "query-reasked": (report) =>
     `Asking ${report.memberCount} members again for an answer to '${report.name}'`,
   "answer-repeated": (report) => `Answered query ${report.id} again`,
-  "answer-failed": (report) => `Failed to answer query '${report.query}': ${report.message}`,
+  "answer-failed": ({ asker, message, query }) =>
+    query === "" && asker !== undefined
+      ? `Failed to answer a query from ${at(asker)}: ${message}`
+      : `Failed to answer query '${query}': ${message}`,
   "relay-refused": (report) => `Refused to relay a message (${report.reason})`,
   "internal-query-unknown": (report) => `Unhandled internal query '${report.name}'`,
   "conflict-query-received": (report) => `Got conflict resolution query for '${report.name}'`,

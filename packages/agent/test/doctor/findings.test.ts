@@ -79,6 +79,27 @@ describe("findings about paths", () => {
     expect(find({ members: [self, local], paths: [path(local)] })).toEqual([]);
   });
 
+  it("blame this machine once if it gets no datagram, although only our members can tell the direction", () => {
+    const paths = [
+      path(b, { udp: "inward-lost" }),
+      path(c, { udp: "inward-lost" }),
+      path(d, { udp: "lost" }),
+    ];
+
+    expect(brief({ paths })).toEqual([
+      "udp-blocked a: nft insert rule inet filter input udp dport 7946 accept",
+    ]);
+  });
+
+  it("do not take a member that flaps for a split", () => {
+    const paths = [path({ ...b, status: "failed" }), path(c), path(d)];
+    const line =
+      "[WARN] serf: b has failed 2 times in a row: it counts as failed until it has been well for 30s";
+
+    expect(find({ paths })).toMatchObject([{ kind: "split" }]);
+    expect(find({ paths, ...logOf(line) })).toMatchObject([{ kind: "slow", member: "b" }]);
+  });
+
   it("blame this machine once if the same is lost with all members, and otherwise the member", () => {
     expect(brief({ paths: all({ udp: "outward-lost" }), healthScore: 7 })).toEqual([
       "udp-blocked a: nft insert rule inet filter output udp sport 7946 accept",

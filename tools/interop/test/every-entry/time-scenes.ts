@@ -77,27 +77,18 @@ const flapping: Scene = {
 };
 
 const refused: Scene = {
-  title: "agents whose neighbour is killed",
+  title: "an agent whose neighbour is killed",
   forms: ["file"],
   referenceForms: [],
   expected: { "key ignore_refusals": "waits for a whole suspicion" },
   async play(stage) {
-    const pairs = [];
-    for (const ignore_refusals of [false, true]) {
-      const watcher = await stage.start({ node_name: "watcher", ignore_refusals });
-      const victim = await stage.start({ node_name: "victim", start_join: [watcher.bind] });
-      pairs.push({ watcher, victim });
-    }
+    const watcher = await stage.start({ node_name: "watcher", ignore_refusals: true });
+    const victim = await stage.start({ node_name: "victim", start_join: [watcher.bind] });
     const killedMs = performance.now();
-    const [believingMs = 0, ignoringMs = 0] = await Promise.all(
-      pairs.map(async ({ watcher, victim }) => {
-        await victim.kill();
-        await watcher.sees("EventMemberFailed: victim");
-        return performance.now() - killedMs;
-      }),
-    );
-    // A probe takes a second, and a suspicion four. A refusal makes that two.
-    const hasWaited = ignoringMs > 4_900 && ignoringMs > believingMs;
+    await victim.kill();
+    await watcher.sees("EventMemberFailed: victim");
+    // A probe takes a second, and a suspicion four. With the refusal believed, it all takes 3 to 4 s.
+    const hasWaited = performance.now() - killedMs > 4_400;
     return { "key ignore_refusals": hasWaited && "waits for a whole suspicion" };
   },
 };

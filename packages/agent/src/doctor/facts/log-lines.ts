@@ -53,6 +53,11 @@ export function failedPings(log: readonly LogLine[]): ReadonlyMap<string, number
   return countRecent(log, /^\[DEBUG\] memberlist: Failed (?:UDP )?ping: (.+) \(timeout reached\)$/);
 }
 
+/** The members that flap damping has recently kept as failed. */
+export function heldMembers(log: readonly LogLine[]): ReadonlyMap<string, number> {
+  return countRecent(log, /^\[WARN\] serf: (.+) has failed [\w ]+: it counts as failed until /);
+}
+
 /** Whether this machine has just refused to send a datagram, as its firewall does. */
 export function isSendingForbidden(log: readonly LogLine[]): boolean {
   const pattern =

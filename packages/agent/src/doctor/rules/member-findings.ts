@@ -1,6 +1,7 @@
 /** Findings about members that are not there, or not as members of this cluster. */
 import type { InstanceJson } from "@x/serf/services";
 import { type Examination, isLiving, type Path, type SeenMember } from "../facts/examination.ts";
+import { heldMembers } from "../facts/log-lines.ts";
 import { ownNetworkOf } from "../facts/own-networks.ts";
 import { at, someNames } from "../facts/wording.ts";
 import type { Finding } from "./finding.ts";
@@ -43,7 +44,7 @@ export function memberFindings(
   paths: readonly Path[],
   serf: AgentCommand,
 ): readonly Finding[] {
-  if (symptom === "apart") return [apartFinding(groupOf(paths), serf)];
+  if (symptom === "apart") return apartFindings(examination, paths, serf);
   if (symptom === "gone") return goneFindings(examination, paths, serf);
   return groupsOf(paths).flatMap((group): Finding[] => {
     const { member, names, places } = group;
@@ -72,6 +73,28 @@ export function memberFindings(
       ? [addressFinding(examination, group) ?? downFinding(examination, group, serf)]
       : [];
   });
+}
+
+/** A member that flaps also answers while it counts as failed. A join would not help it. */
+function apartFindings(
+  { log }: Examination,
+  paths: readonly Path[],
+  serf: AgentCommand,
+): readonly Finding[] {
+  const held = heldMembers(log);
+  const isHeld = ({ member }: Path): boolean => member.status === "failed" && held.has(member.name);
+  const apart = paths.filter((path) => !isHeld(path));
+  const flapping = groupsOf(paths.filter(isHeld)).map(({ member, names, places }): Finding => ({
+    kind: "slow",
+    member,
+    problem: `The connection to ${names} comes and goes, so it counts as failed until it has been stable for a while.`,
+    evidence: `An agent answers at ${places} now, but has failed several times.`,
+    fix: remedy(
+      "serf doctor",
+      `on ${names}, while the fault lasts; look for a firewall, a bad link or a busy machine`,
+    ),
+  }));
+  return apart.length === 0 ? flapping : [apartFinding(groupOf(apart), serf), ...flapping];
 }
 
 function apartFinding({ paths, member, names, places }: Group, serf: AgentCommand): Finding {

@@ -57,7 +57,10 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
     if (passingBytes !== undefined) return "large-lost";
     return delayMs - fastestMs >= SLOW_ACK_MS ? "slow" : undefined;
   };
-  const symptoms = paths.map(symptomOf);
+  const found = paths.map(symptomOf);
+  // If no datagram comes in, only our members can show that those from here arrive: they answer over TCP.
+  const isDeaf = found.includes("inward-lost") && paths.every(({ udp }) => udp !== "works");
+  const symptoms = found.map((symptom) => (isDeaf && symptom === "lost" ? "inward-lost" : symptom));
   return SYMPTOMS.filter((symptom) => symptoms.includes(symptom)).map(
     (symptom) => [symptom, paths.filter((_, index) => symptoms[index] === symptom)] as const,
   );
