@@ -59,6 +59,8 @@ jobs:
               apt-get update -qq && apt-get install -y -qq iproute2 && npx vitest run consul-client.nightly
           - what: a day of churn
             run: npx vitest run day.nightly
+          - what: storms among 2,000 members
+            run: NODE_OPTIONS=--max-old-space-size=8000 npx vitest run storms.nightly
           - what: plain joins from a hundred seeds
             run: npx vitest run plain-joins.nightly --testTimeout=600000
           - what: every finding of serf doctor

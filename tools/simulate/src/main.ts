@@ -16,7 +16,7 @@ import { readRequest, type SimRequest } from "./scenario-flags.ts";
 import { UsageError } from "./scenario.ts";
 
 const USAGE = `Usage: pnpm sim [scenario.json] [flags]         run a scenario
-       pnpm sim scale [members …]               time and memory per member
+       pnpm sim scale [members …]               time and memory for each size
        pnpm sim evidence [swim|lifeguard|rapid|epidemic|storms|networks …] [--write]
        pnpm sim explore [--seeds N] [--from SEED]
        pnpm sim explore --exhaustive [--states N]

@@ -4,7 +4,6 @@
  * Read next: `watched-cluster.ts`, `document-readers.ts`.
  */
 import { encodeBase64, encodeSerfMessage } from "@x/serf/internal";
-import { MessageType } from "@x/swim/wire";
 import { quantile } from "../measurements.ts";
 import { type Readers, readNewDocument } from "./document-readers.ts";
 import type { Load, WatchedCluster } from "./watched-cluster.ts";
@@ -161,7 +160,10 @@ export function restAfterSenders(
 ): Outcome<{ readonly bytesPerSecond: number }> {
   const { memberCount, simulation } = storm;
   const random = simulation.randomFor("senders");
-  const source = { address: "10.9.9.9", port: 7_946 };
+  const name = anyMember(storm);
+  const self = { name, endpoint: storm.cluster.endpoint(name) };
+  let lackingCount = senderCount * memberCount;
+  storm.listener = (_, { kind }) => void (kind === "user" && (lackingCount -= 1));
   for (let sender = 0; sender < senderCount; sender += 1) {
     const event = encodeSerfMessage({
       kind: "user-event",
@@ -171,11 +173,11 @@ export function restAfterSenders(
       coalesce: false,
       serial: { run: 1 + Math.floor(random.between(0, 2 ** 40)), number: 1 },
     });
-    const bytes = Uint8Array.of(MessageType.user, ...event);
-    storm.call(anyMember(storm), (serf, nowMs) => serf.handleDatagram({ bytes, source }, nowMs));
+    storm.call(name, (serf, nowMs) => serf.swim.sendBestEffort(self, event, nowMs));
     simulation.runFor(10_000 / senderCount);
   }
   simulation.runFor(75_000);
+  if (lackingCount !== 0) throw new Error(`${lackingCount} deliveries are missing`);
   const load = storm.watch();
   simulation.runFor(60_000);
   return { ...load(), bytesPerSecond: load().bytes / memberCount / 60 };
