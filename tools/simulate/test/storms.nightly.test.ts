@@ -28,6 +28,11 @@ describe("2,000 members that react to the same news", () => {
     expect(situations.filter((each) => ours[each].dropped > plain[each].dropped)).toEqual([]);
   });
 
+  it("come to rest after more senders than they count", () => {
+    expect(ours.senders.lackingCount).toBe(0);
+    expect(ours.senders.bytesPerSecond).toBeLessThan(5_000);
+  });
+
   it("have an event 20 times sooner than with plain gossip", () => {
     expect(20 * ours.event.lastMs).toBeLessThanOrEqual(plain.event.lastMs);
   });

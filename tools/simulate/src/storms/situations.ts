@@ -157,7 +157,7 @@ export function shortCut(storm: WatchedCluster): Load {
 export function restAfterSenders(
   storm: WatchedCluster,
   senderCount: number,
-): Outcome<{ readonly bytesPerSecond: number }> {
+): Outcome<{ readonly bytesPerSecond: number; readonly lackingCount: number }> {
   const { memberCount, simulation } = storm;
   const random = simulation.randomFor("senders");
   const name = anyMember(storm);
@@ -177,10 +177,9 @@ export function restAfterSenders(
     simulation.runFor(10_000 / senderCount);
   }
   simulation.runFor(75_000);
-  if (lackingCount !== 0) throw new Error(`${lackingCount} deliveries are missing`);
   const load = storm.watch();
   simulation.runFor(60_000);
-  return { ...load(), bytesPerSecond: load().bytes / memberCount / 60 };
+  return { ...load(), bytesPerSecond: load().bytes / memberCount / 60, lackingCount };
 }
 
 function anyMember({ names }: WatchedCluster): string {
