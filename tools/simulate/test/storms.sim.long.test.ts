@@ -21,6 +21,23 @@ describe("members that react to the same news", () => {
     expect(await newDocument(storm)).toMatchObject({ served: 699, dropped: 0 });
   }, 180_000);
 
+  it("send the acks that wait before they stop", () => {
+    const storm = formed(100);
+    const stopping = new Set<string>();
+    storm.listener = (name, { kind }) => void (kind === "query" && stopping.add(name));
+    const query = storm.call("m0", (serf, nowMs) =>
+      serf.query("load", undefined, { ack: true }, {}, nowMs),
+    );
+    storm.simulation.runUntil(() => stopping.size === 100, { withinMs: 100, everyMs: 1 });
+    stopping.delete("m0");
+    expect(query.missing()).not.toEqual([]);
+
+    for (const name of stopping) storm.call(name, (serf, nowMs) => serf.shutdown(nowMs));
+    storm.simulation.runFor(30);
+
+    expect(query.missing()).toEqual([]);
+  });
+
   it("make no extra exchange during a rolling deploy", () => {
     expect(rollingDeploy(formed(100)).extraExchanges).toBe(0);
   });
