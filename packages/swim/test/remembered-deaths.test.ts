@@ -165,6 +165,24 @@ describe("a member that is said to be back", () => {
   });
 });
 
+describe("a claim with the incarnation of a living member", () => {
+  it.each([
+    { incarnation: 2, meta: [7], count: 1 },
+    { incarnation: 2, meta: [], count: 0 },
+    { incarnation: 1, meta: [7], count: 0 },
+  ])("is shown to that member if it has other metadata: %j", ({ count, incarnation, meta }) => {
+    const core = new LoneCore();
+    core.receive(aliveOf("a", 2, { incarnation: 2 }));
+    core.takeSent();
+    const claim = aliveOf("a", 2, { incarnation, meta: Uint8Array.from(meta) });
+
+    core.receive(claim);
+
+    const shown = { target: endpoint(2), messages: [claim] };
+    expect(core.takeSent()).toMatchObject(Array.from({ length: count }, () => shown));
+  });
+});
+
 describe("a death that is announced by a member that was cut off", () => {
   function stateAfterDeath(accuserBackForMs: number | undefined): string | undefined {
     const core = new LoneCore();

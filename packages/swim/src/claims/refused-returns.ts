@@ -1,7 +1,7 @@
 /**
- * What happens to an alive claim that cannot change its record: the member is gone and the claim is not newer, or
- * another address has the name. Either the claim is hearsay, or the member has restarted. Then it must hear of its
- * death, so that it can refute.
+ * What happens to an alive claim that cannot change its record: it is not newer, or another address has the name.
+ * Either the claim is hearsay, or the member has restarted. Then it must hear what stands against it, so that it can
+ * refute.
  *
  * Read next: `reminders.ts`, `successors.ts`, `exchange/return-calls.ts`.
  */
@@ -36,11 +36,16 @@ export class RefusedReturns {
     this.#call = call;
   }
 
-  /** The claim is not newer than the record. If that is of a member that is gone, the claim's address is told so. */
+  /** The claim is not newer than the record. If the member is gone, the claim's address is told so. */
   handleOld(row: number, claim: AliveMessage, heardIn: HeardIn, nowMs: number): void {
     const { table } = this.#context;
-    if (table.isLive(row)) return;
     const record = table.record(row);
+    if (table.isLive(row)) {
+      // Two lives of the member have used one incarnation. Only a refutation makes all agree on its metadata.
+      const isRival = claim.incarnation === table.incarnation(row) && !record.hasMeta(claim.meta);
+      if (isRival) this.#reminders.show(row, claim, nowMs);
+      return;
+    }
     const hasMoved = record.port !== claim.port || !record.hasAddress(claim.address);
     const { endpoint } = hasMoved ? claimedMember(claim) : record;
     this.#reminders.remind(row, nowMs, hasMoved ? endpoint : undefined);

@@ -41,6 +41,12 @@ export class Reminders {
     else this.#dissemination.sendAlone(endpoint, encodeMessage(claim));
   }
 
+  /** Shows a member what is claimed about it. If that is wrong, it refutes. */
+  show(row: number, claim: AliveMessage, nowMs: number): void {
+    if (!this.#tokens.take(nowMs)) return;
+    this.#dissemination.sendExactly(this.#context.table.record(row), [encodeMessage(claim)]);
+  }
+
   /** Sends our refutation again to a member that still accuses us. */
   refuteAgain(accuser: string, refutation: AliveMessage, nowMs: number): void {
     if (this.#tokens.take(nowMs)) this.refute(accuser, refutation);

@@ -7,6 +7,7 @@ import { tellMemberHistory } from "./member-history.ts";
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/membership/member-history.sim.nightly.test.ts",
   seedCount: 20,
+  keptSeeds: [209],
 });
 
 afterEach(() => vi.restoreAllMocks());
