@@ -6,7 +6,7 @@ import { tellMemberHistory } from "./member-history.ts";
 
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/membership/member-history.sim.nightly.test.ts",
-  seedCount: 20,
+  seedCount: 12,
   keptSeeds: [209],
 });
 

@@ -147,8 +147,9 @@ export class MemberPromise {
     if (view.status === "alive") {
       // What waited during a pause is read after it.
       const isLate = nowMs - (this.#awayUntilMs.get(me.name) ?? -Infinity) < 1_000;
-      // One that was cut off may have said more to those on its side.
-      if (view.gone === life && nowMs > life.stoppedMs + NEWS_MS && !isLate && !life.wasAway) {
+      // If either was cut off, others may have later news of the life than this member had at its end.
+      const isExcused = isLate || life.wasAway || me.wasAway;
+      if (view.gone === life && nowMs > life.stoppedMs + NEWS_MS && !isExcused) {
         this.#fault(nowMs, `${me.title} shows ${life.title} as alive again, but it has ended`);
       }
       if (life.stoppedMs > nowMs) view.alive = life;
