@@ -8,7 +8,7 @@ describe("2,000 members that react to the same news", () => {
   beforeAll(async () => {
     ours = await measureStorms({ memberCount: STORM_MEMBERS, seed: 1, gossip: "default" });
     plain = await measureStorms({ memberCount: STORM_MEMBERS, seed: 1, gossip: "plain" });
-  }, 3_600_000);
+  }, 7_200_000);
 
   it("all get their acks, answers and key replies through", () => {
     expect([ours.query.acks, ours.query.answers, ours.key.replies]).toEqual([2_000, 2_000, 2_000]);

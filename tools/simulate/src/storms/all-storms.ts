@@ -17,7 +17,7 @@ export const STORM_MEMBERS = 2_000;
 
 export type Storms = Awaited<ReturnType<typeof measureStorms>>;
 
-/** With 2,000 members it takes about ten minutes and 3 GB. */
+/** With 2,000 members it takes up to a quarter of an hour, and 3 GB. */
 export async function measureStorms(setup: StormSetup) {
   const storm = new WatchedCluster(setup);
   return {
