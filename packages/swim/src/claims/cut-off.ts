@@ -4,6 +4,7 @@
  *
  * Benefit, when two of six or seven members are cut off for 4 to 20 s: the others fail one of their own in none of
  * 300 simulated runs, instead of 61. Price: if such a death is true, each member waits for its own suspicion to end.
+ * A member that has just joined, or one of the reference, does not know of the cut, and still believes the death.
  *
  * Deviation: the reference believes every death.
  */
