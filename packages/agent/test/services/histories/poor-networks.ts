@@ -18,6 +18,9 @@ const dropping =
   (packet) =>
     isDropped(packet) ? "dropped" : "passes";
 
+/** The firewall that rejects does so in the last 4 s of each such period. */
+export const PERIOD_MS = 40_000;
+
 /** By title. Each history gets a firewall of its own. */
 export const POOR_NETWORKS: Readonly<Record<string, () => Firewall>> = {
   "only TCP gets through": () => dropping(({ kind }) => kind === "datagram"),
@@ -37,7 +40,7 @@ export const POOR_NETWORKS: Readonly<Record<string, () => Firewall>> = {
   "a firewall rejects for 4 s in every 40":
     () =>
     ({ from, nowMs, to }) =>
-      [from, to].includes("web-1") && nowMs % 40_000 > 36_000 ? "refused" : "passes",
+      [from, to].includes("web-1") && nowMs % PERIOD_MS > PERIOD_MS - 4_000 ? "refused" : "passes",
 };
 
 /** Puts a firewall in front of every member that starts from now on. */

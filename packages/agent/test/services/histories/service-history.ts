@@ -16,7 +16,7 @@
 import { createTestNetwork } from "@x/serf/testing";
 import { SeededRandom } from "@x/simulator";
 import { Machine } from "./machine.ts";
-import { impair, POOR_NETWORKS } from "./poor-networks.ts";
+import { impair, PERIOD_MS, POOR_NETWORKS } from "./poor-networks.ts";
 
 const NAMES = ["anchor", "web-1", "web-2", "lb-1", "lb-2"];
 const SEEDS = ["anchor", "lb-1"];
@@ -73,6 +73,8 @@ class History {
     for (const machine of this.#machines)
       if (!machine.reader) await this.#start(machine, { hasFiles: true });
     await this.#wait(2 * CALM_MS);
+    // The end must not fall into an outage of a poor network, or right after one.
+    await this.#wait((1.75 * PERIOD_MS - (this.#nowMs % PERIOD_MS)) % PERIOD_MS);
     for (const machine of this.#machines) this.#judgeEnd(machine);
   }
 
