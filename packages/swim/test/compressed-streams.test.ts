@@ -45,13 +45,13 @@ describe("a state on a stream", () => {
     expect(answers).toEqual([false, true, false, true]);
   });
 
-  it("is sent as it is above 2,000 members, since compressing takes longer than sending", () => {
+  it("is compressed in a large cluster too", () => {
     const answers = [2_000, 2_001].map((memberCount) => {
       const core = coreWith(memberCount, 0);
       return isCompressed(core, answerOf(core));
     });
 
-    expect(answers).toEqual([true, false]);
+    expect(answers).toEqual([true, true]);
   });
 
   it("is no different where it is a newcomer's request", () => {

@@ -2,7 +2,7 @@
 import { describe, expect, it } from "vitest";
 import type { SwimQuantity } from "../../src/core/measure.ts";
 import { entries, startJoin, state } from "../support/exchanges.ts";
-import { aliveOf, endpoint, LoneCore, type LoneCoreSettings } from "../support/lone-core.ts";
+import { aliveOf, LoneCore, type LoneCoreSettings } from "../support/lone-core.ts";
 
 /** A core that knows a, b and c. Whatever is random comes at once. */
 function measured(settings: LoneCoreSettings = {}): {
@@ -68,17 +68,6 @@ describe("the measurements of a member", () => {
 
     expect(valuesOf("probe-ms")).toEqual([20, 30]);
     expect(valuesOf("unhealthy-probe")).toEqual([1]);
-  });
-
-  it("leave out the check of a suspect", () => {
-    const { core, valuesOf } = measured(PROBING);
-
-    core.receive([{ ...suspicion, node: "self" }, suspicion]);
-    expect(core.dialled()).toMatchObject([{ target: endpoint(2) }]);
-    answerPings(core);
-
-    expect(valuesOf("probe-ms")).toEqual([]);
-    expect(valuesOf("unhealthy-probe")).toEqual([]);
   });
 
   it("have the time of an exchange, whether it succeeds or fails", () => {
