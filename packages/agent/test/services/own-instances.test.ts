@@ -159,12 +159,16 @@ describe("registered instances", () => {
       port,
       check,
     }));
-    let answerCount = 0;
+    const waiting = new Set(entries.map(({ id }) => id));
 
-    const calls = entries.map((each) => services.register([each]).then(() => (answerCount += 1)));
+    const calls = entries.map((each) =>
+      services.register([each]).then(() => waiting.delete(each.id)),
+    );
     await services.deregister("w19");
 
-    expect([(await services.list()).instances.length, answerCount]).toEqual([19, 0]);
+    // The call for the instance that is gone has no result to wait for, and may be answered already.
+    const ids = (await services.list()).instances.map(({ id }) => id);
+    expect([ids.length, ids.filter((id) => !waiting.has(id))]).toEqual([19, []]);
     await Promise.all(calls);
   });
 
