@@ -61,6 +61,8 @@ describe("manifests", () => {
       "type",
       "sideEffects",
       "exports",
+      "types",
+      "typesVersions",
       "imports",
       "files",
       "scripts",

@@ -1,0 +1,81 @@
+/**
+ * With `"module": "commonjs"`, TypeScript 5 does not read `exports`. It finds types through `types` and
+ * `typesVersions`, so these must repeat every entry point. The project's own compiler has no such mode.
+ */
+import { spawnSync } from "node:child_process";
+import { mkdirSync, mkdtempSync, rmSync, symlinkSync, writeFileSync } from "node:fs";
+import { createRequire } from "node:module";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { describe, expect, it, onTestFinished } from "vitest";
+import { manifestOf, packageFolders, root } from "../workspace.mjs";
+
+interface Manifest {
+  readonly name: string;
+  readonly private?: boolean;
+  readonly exports?: Readonly<Record<string, { readonly types?: string }>>;
+  readonly types?: string;
+  readonly typesVersions?: { readonly "*": Readonly<Record<string, readonly string[]>> };
+}
+
+const libraries = packageFolders(["packages", "apps"])
+  .map((folder) => ({ folder, ...(manifestOf(folder) as unknown as Manifest) }))
+  .filter((library) => library.private !== true && library.exports !== undefined);
+
+const entriesOf = ({ exports = {} }: Manifest) =>
+  Object.entries(exports).filter(([entry]) => !entry.endsWith(".json"));
+
+const PROGRAM = `
+import { startSwim } from "@x/swim/node";
+import { CoordinateClient } from "@x/vivaldi";
+
+void startSwim({ name: "nest", bind: "127.0.0.1:0" }).then(async (swim) => {
+  // @ts-expect-error The types are the real ones, and not \`any\`.
+  const name: number = swim.localMember.name;
+  console.log(name, new CoordinateClient().coordinate.vector.length);
+  await swim.close();
+});
+`;
+
+describe('a TypeScript 5 project with "module": "commonjs"', () => {
+  it.each(libraries)("is told the same types of $name as any other", (library) => {
+    const expected = entriesOf(library).map(([entry, { types }]) => [entry, [types]]);
+    const below = Object.entries(library.typesVersions?.["*"] ?? {});
+
+    expect([
+      [".", [library.types]],
+      ...below.map(([entry, files]) => [`./${entry}`, files]),
+    ]).toEqual(expected);
+  });
+
+  it("compiles with every entry point of every package, and runs", () => {
+    const project = mkdtempSync(join(tmpdir(), "serf-commonjs-"));
+    onTestFinished(() => rmSync(project, { recursive: true }));
+    mkdirSync(join(project, "node_modules", "@x"), { recursive: true });
+    for (const { name, folder } of libraries) {
+      symlinkSync(join(root, folder), join(project, "node_modules", name), "junction");
+    }
+    const entries = libraries
+      .flatMap((library) => entriesOf(library).map(([entry]) => library.name + entry.slice(1)))
+      .map((name, index) => `export * as entry${index} from "${name}";\n`);
+    const compilerOptions = {
+      module: "commonjs",
+      target: "ES2022",
+      strict: true,
+      esModuleInterop: true,
+      typeRoots: [join(root, "node_modules", "@types")],
+      types: ["node"],
+    };
+    writeFileSync(join(project, "tsconfig.json"), JSON.stringify({ compilerOptions }));
+    writeFileSync(join(project, "entries.ts"), entries.join(""));
+    writeFileSync(join(project, "main.ts"), PROGRAM);
+    const node = (script: string) =>
+      spawnSync(process.execPath, [script], { cwd: project, encoding: "utf8" });
+
+    const compiler = node(createRequire(import.meta.url).resolve("typescript-5/bin/tsc"));
+
+    expect(compiler).toMatchObject({ stdout: "", status: 0 });
+    expect(node("entries.js")).toMatchObject({ status: 0 });
+    expect(node("main.js")).toMatchObject({ stdout: "nest 8\n", status: 0 });
+  }, 120_000);
+});
