@@ -63,6 +63,8 @@ export interface SnapshotPort {
   recordArrival?(eventTime: LamportTime): void;
   /** Called before a direct query is handled. */
   recordCall?(position: CallPosition): void;
+  /** Called before `record` for an event that a push/pull has brought without its serial. */
+  recordCopy?(hash: number): void;
   /** Records a graceful leave. `settled` is called when it is on the disk, or has failed. */
   recordLeave(settled: () => void): void;
 }
@@ -84,6 +86,8 @@ export interface RecoveredState {
   readonly arrivalTime?: LamportTime | undefined;
   /** For each run the highest number that `recordCall` has stored, the latest run last. */
   readonly calls?: readonly CallPosition[] | undefined;
+  /** What `recordCopy` has stored lately. */
+  readonly copies?: readonly number[] | undefined;
 }
 
 /** What a core needs from outside, besides time and bytes. */

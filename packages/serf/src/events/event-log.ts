@@ -12,6 +12,7 @@
 import { decodeName, encodeName } from "@x/swim/wire/internal";
 import { HISTORY_MS } from "../core/event-ages.ts";
 import { eventBytes } from "../core/event-bytes.ts";
+import { nameHash } from "../core/random-id.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { UserEventMessage } from "../wire/message.ts";
@@ -134,6 +135,11 @@ export function loggedEvent(message: UserEventMessage, receivedMs: number): Logg
     isSkipped: false,
     isForwarded: false,
   };
+}
+
+/** Stands for an event's time, name and payload in a snapshot. */
+export function copyHash({ key }: LoggedEvent): number {
+  return nameHash(key);
 }
 
 /** A remembered event as it was received. The payload is a new copy. */

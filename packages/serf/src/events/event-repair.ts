@@ -132,8 +132,9 @@ export class EventRepair {
     if (!this.#context.lineage.covers(other)) this.#own.noteOtherCluster(nowMs);
     const meeting = this.#arrival.meet(other, member, nowMs);
     if (meeting === "adopted") {
-      // The id that this member had until now is known to nobody.
-      for (const { dates } of this.#runs.listed(nowMs)) dates.originCluster = other.cluster;
+      // The id that this member had until now is known to nobody. The other's present id may be younger than our arrival.
+      const { oldestCluster } = this.#context.lineage;
+      for (const { dates } of this.#runs.listed(nowMs)) dates.originCluster = oldestCluster;
     } else if (meeting !== "nothing") this.#runs.changedMs = nowMs;
     return meeting;
   }

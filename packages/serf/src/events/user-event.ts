@@ -23,7 +23,7 @@ import type { UserEventMessage } from "../wire/message.ts";
 import type { RepairMessage } from "../wire/repair-codec.ts";
 import { Arrival } from "./beginning/arrival.ts";
 import type { EventChain } from "./event-chain.ts";
-import { EventLog, loggedEvent, type LoggedEvent } from "./event-log.ts";
+import { copyHash, EventLog, loggedEvent, type LoggedEvent } from "./event-log.ts";
 import { EventOrder } from "./event-order.ts";
 import { EventPace, type OwnEvent } from "./event-pace.ts";
 import { EventRepair } from "./event-repair.ts";
@@ -63,6 +63,8 @@ export class UserEvents {
   readonly #context: SerfContext;
   /** The own events since this member has left. Nobody takes those over. */
   #lateCount = 0;
+  /** The `copyHash` of the events that were delivered as plain copies before the restart. */
+  #savedCopies = new Set<number>();
 
   constructor(context: SerfContext, chain: EventChain) {
     this.#context = context;
@@ -85,7 +87,8 @@ export class UserEvents {
   }
 
   /** Continues from the positions in a snapshot. */
-  restore({ eventLamportTime, runs = [] }: RecoveredState, nowMs: number): void {
+  restore({ copies, eventLamportTime, runs = [] }: RecoveredState, nowMs: number): void {
+    this.#savedCopies = new Set(copies);
     if (this.#context.witness("event", eventLamportTime, "snapshot")) {
       this.raiseMinimumTime(eventLamportTime + 1n);
       this.arrival.restore(eventLamportTime, nowMs);
@@ -175,9 +178,15 @@ export class UserEvents {
       if (lamportTime < this.log.forgottenBelow) return this.#refuse(message, way);
       event.isSkipped = way === "old";
       event.isShown = !event.isSkipped;
+      // Gossip keeps a serial, so only an event from a push/pull may come again with one.
+      if (way === "fetched" && context.isNumbering) {
+        context.environment.snapshot?.recordCopy?.(copyHash(event));
+      }
     } else if (equal !== undefined && equal.serial === undefined) {
       event.plainCopy = equal.plainCopy;
       event.isShown = !equal.isShown;
+    } else if (lamportTime < this.log.minimumTime && this.#savedCopies.delete(copyHash(event))) {
+      event.isShown = false;
     }
     this.log.add(event, nowMs);
     this.order.add(event, nowMs);

@@ -27,6 +27,8 @@ import { ID_SPAN, type RunReport, type Standing } from "../wire/run-codec.ts";
 export const STATE_BYTES_LIMIT: number = 8 * 1_048_576;
 /** So many bytes of events are merged in one step. Between two steps the member handles packets. */
 export const SLICE_BYTES = 262_144;
+/** What a member does with old events when it has joined another cluster itself. */
+const OWN_JOINS = new Set<OldEvents>(["replay", "skip-all", "skip-listed"]);
 
 type EventPart = Pick<PushPullStateMessage, "events" | "standing">;
 type StateEvent = UserEventMessage & Pick<RecentUserEvent, "ageMs">;
@@ -90,6 +92,9 @@ export class StateEvents {
       events.raiseMinimumTime(clockTime - BigInt(this.#context.options.eventBufferSlots));
     }
     if (isFirst) this.#begin(state, circumstances, nowMs);
+    else if (standing === undefined && OWN_JOINS.has(oldEvents) && !this.#listsSelf(state)) {
+      events.arrival.notePlainSeed(state, nowMs);
+    }
     const meeting = standing && this.#meet(state, standing, { isFirst, isReturn }, nowMs);
     const isArrival = !isReturn && (isFirst || meeting === "merged");
     if (isArrival && clockTime !== undefined) events.arrival.enter(clockTime);
@@ -121,7 +126,7 @@ export class StateEvents {
     const { firstMeeting, lineage } = this.#context;
     const { arrival, own, runs } = this.#events;
     if (state.standing === undefined && lineage.isNew) {
-      arrival.notePlainSeed(state);
+      arrival.notePlainSeed(state, arrival.atMs);
       // Our other members notice this one by its summaries.
       runs.changedMs = nowMs;
     }

@@ -144,6 +144,11 @@ export class SnapshotFile {
     this.#note((nowMs) => this.#log.recordCall(position, nowMs));
   }
 
+  /** Records that an event is delivered as a plain copy. */
+  recordCopy(hash: number): void {
+    this.#note((nowMs) => this.#log.recordCopy(hash, nowMs));
+  }
+
   /** Records this member's network coordinate. Once a minute is enough. */
   recordCoordinate(coordinate: Coordinate): void {
     this.#note((nowMs) => this.#log.recordCoordinate(coordinate, nowMs));

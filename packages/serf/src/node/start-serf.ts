@@ -240,6 +240,7 @@ function snapshotPort(snapshot: SnapshotFile, enter: Enter): SnapshotPort {
     recordCluster: (id) => snapshot.recordCluster(id),
     recordArrival: (eventTime) => snapshot.recordArrival(eventTime),
     recordCall: (position) => snapshot.recordCall(position),
+    recordCopy: (hash) => snapshot.recordCopy(hash),
     recordLeave(settled) {
       const tell = (): void => enterUnlessClosed(enter, settled);
       void snapshot.leave().then(tell, tell);

@@ -14,6 +14,7 @@
  *     leave                          # home: RUN CLUSTER
  *                                    # arrival: TIME
  *                                    # call: RUN NUMBER
+ *                                    # copy: HASH
  *
  * Names are raw bytes and may contain spaces. Addresses contain none, so a line is split at its
  * last space. A name with a line break is not written, since it would create false lines.
@@ -46,6 +47,8 @@ export type SnapshotLine =
   | { readonly kind: "arrival"; readonly lamportTime: LamportTime }
   /** Beyond the reference: the highest number of an asker's direct queries that has run here. */
   | ({ readonly kind: "call" } & CallPosition)
+  /** Beyond the reference: an event was delivered as a plain copy, so no position tells of it. */
+  | { readonly kind: "copy"; readonly hash: number }
   /** Beyond the reference: this member's cluster, or 0. The lines about runs are complete up to the time. */
   | { readonly kind: "cluster"; readonly id: number; readonly lastTime: LamportTime }
   /** Beyond the reference since 2017: the network coordinate of this member. */
@@ -67,6 +70,7 @@ const POSITION = /^# (?:run: (\d{1,15}) (\d{1,10})|cluster: (\d{1,15})) (\d{1,19
 const HOME = /^# home: (\d{1,15}) (\d{1,15})$/;
 const ARRIVAL = /^# arrival: (\d{1,19})$/;
 const CALL = /^# call: (\d{1,15}) (\d{1,10})$/;
+const COPY = /^# copy: (\d{1,10})$/;
 
 const CLOCK_TITLES = {
   clock: "clock time",
@@ -100,6 +104,8 @@ export function formatSnapshotLine(line: SnapshotLine): string | undefined {
       return `# arrival: ${line.lamportTime}\n`;
     case "call":
       return `# call: ${line.run} ${line.number}\n`;
+    case "copy":
+      return `# copy: ${line.hash}\n`;
     case "cluster":
       return `# cluster: ${line.id} ${line.lastTime}\n`;
     case "leave":
@@ -171,6 +177,8 @@ function parseComment(line: string): ParsedLine {
   if (arrival !== undefined) return { kind: "arrival", lamportTime: BigInt(arrival) };
   const call = CALL.exec(line);
   if (call !== null) return { kind: "call", run: Number(call[1]), number: Number(call[2]) };
+  const [, copy] = COPY.exec(line) ?? [];
+  if (copy !== undefined) return { kind: "copy", hash: Number(copy) };
   const [, run, next, cluster, time] = POSITION.exec(line) ?? [];
   const id = Number(run ?? cluster);
   if (time === undefined || id >= ID_SPAN || Number(next) > NUMBER_SPAN) return { kind: "nothing" };

@@ -149,6 +149,11 @@ export class SnapshotLog {
       this.#append({ kind: "call", run, number }, nowMs);
   }
 
+  /** Records that an event is delivered as a plain copy. */
+  recordCopy(hash: number, nowMs: number): void {
+    if (this.#recordsDeliveries) this.#append({ kind: "copy", hash }, nowMs);
+  }
+
   /** Records the id of this member's cluster, until the leave. */
   recordCluster(id: number, nowMs: number): void {
     if (this.#hasLeft || id === this.#state.cluster) return;

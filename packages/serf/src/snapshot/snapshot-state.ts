@@ -42,6 +42,8 @@ export const PROBLEM_LIMIT = 64;
 
 const DEFAULT_ALIVE_LIMIT = 262_144;
 const DEFAULT_FAILED_LIMIT = 1024;
+/** Plain copies that are remembered, the latest ones. A push/pull has those of 512 Lamport times. */
+const COPY_LIMIT = 1024;
 
 /** Ends a line. */
 const LINE_FEED = 0x0a;
@@ -63,6 +65,8 @@ export class SnapshotState implements RecoveredSnapshot {
   positionsTime: LamportTime = 0n;
   /** The highest number of the direct queries of each run, the latest run last. */
   readonly calledNumbers: Map<number, number> = new Map();
+  /** The hashes of the events that were delivered as plain copies, the latest last. */
+  readonly copyHashes: Map<number, true> = new Map();
   hasIgnoredLeave = false;
   readonly #options: SnapshotStateOptions;
 
@@ -125,6 +129,8 @@ export class SnapshotState implements RecoveredSnapshot {
       case "call":
         this.calledNumbers.delete(line.run);
         return setBounded(this.calledNumbers, line.run, line.number, RUN_LIMIT);
+      case "copy":
+        return setBounded(this.copyHashes, line.hash, true, COPY_LIMIT);
       case "query-clock":
         this.queryLamportTime = line.lamportTime;
         return;
@@ -151,6 +157,7 @@ export class SnapshotState implements RecoveredSnapshot {
       ...(this.calledNumbers.size > 0 && {
         calls: [...this.calledNumbers].map(([run, number]) => ({ run, number })),
       }),
+      ...(this.copyHashes.size > 0 && { copies: [...this.copyHashes.keys()] }),
       hasIgnoredLeave: this.hasIgnoredLeave,
       problems: [...this.problems],
     };
@@ -170,6 +177,7 @@ export class SnapshotState implements RecoveredSnapshot {
       lines.push({ kind: "cluster", id: this.cluster ?? 0, lastTime: this.positionsTime });
     }
     for (const [run, number] of this.calledNumbers) lines.push({ kind: "call", run, number });
+    for (const hash of this.copyHashes.keys()) lines.push({ kind: "copy", hash });
     if (this.coordinate) lines.push({ kind: "coordinate", coordinate: this.coordinate });
     lines.push(
       { kind: "clock", lamportTime: this.lamportTime },
@@ -208,6 +216,7 @@ export class SnapshotState implements RecoveredSnapshot {
     this.alive.clear();
     this.failed.clear();
     this.#clearPositions();
+    this.copyHashes.clear();
     this.lamportTime = 0n;
     this.eventLamportTime = 0n;
     // Deviation: the reference resets the query clock too. A recorded query would then run again.

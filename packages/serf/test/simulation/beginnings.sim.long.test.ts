@@ -302,6 +302,44 @@ describe("a newcomer that joins through a plain member", () => {
     expect(["m0", "new1", "new2"].map(sorted)).toEqual(Array(3).fill("a b c x y z"));
   });
 
+  it("catches up after a cut if it had a cluster of its own before", () => {
+    const story = new Story(3, {
+      options: { eventBufferSlots: 1 },
+      optionsOf: (name) => (name === "m1" ? PLAIN : {}),
+    });
+    story.add("new1");
+    story.arrive("new2", "new1");
+    const cut = story.simulation.partition([["m0", "m2"]]);
+    story.wait(60_000).join("new1", "m1");
+    story.wait(10_000).send("m0", "a b c").wait(10_000);
+
+    cut.heal();
+
+    const sorted = (name: string): string => story.got(name).split(" ").toSorted().join(" ");
+    story.wait(100_000);
+    expect(sorted("new1")).toBe("a b c");
+    // It lacks the names, and may learn the date of the merger too late.
+    expect(["a b c", "-? c"]).toContain(sorted("new2"));
+  });
+
+  it.each([1, 2])("gives its events to a cluster that has merged meanwhile (%i)", (seed) => {
+    const story = new Story(2, {
+      seed,
+      options: { eventBufferSlots: 1 },
+      optionsOf: (name) => (name === "m1" ? PLAIN : {}),
+    });
+    for (const name of ["new", "x", "y"]) story.add(name);
+    const cut = story.simulation.partition([["m1", "new"]]);
+    story.join("y", "x");
+    story.wait(60_000).join("new", "m1");
+    story.wait(1_000).send("new", "a b c").wait(5_000).join("x", "m0");
+    story.wait(5_000);
+
+    cut.heal();
+
+    expect(story.wait(100_000).got("m0").split(" ").toSorted().join(" ")).toBe("a b c");
+  });
+
   it("gets the events of a sender whose Lamport time has stood still", () => {
     const story = new Story(2, { optionsOf });
     const cut = story.simulation.isolate("m0");
@@ -319,6 +357,19 @@ describe("a newcomer that joins through a plain member", () => {
 
     expect(story.got("new")).toBe("c");
   });
+});
+
+it("a member that has got the plain copy of an event does not run it again after a restart", () => {
+  const story = new Story(3, { optionsOf: (name) => (name === "m1" ? PLAIN : {}) });
+  story.kill("m2").send("m0", "deploy").wait(10_000);
+  const cut = story.simulation.partition([["m0"]]);
+  story.revive("m2", "m1").wait(5_000);
+  expect(story.got("m2")).toBe("deploy");
+
+  story.kill("m2").revive("m2", "m1").wait(1_000);
+  cut.heal();
+
+  expect(story.wait(60_000).send("m0", "next").wait(60_000).got("m2")).toBe("deploy next");
 });
 
 it.each([

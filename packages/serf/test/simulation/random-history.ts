@@ -57,6 +57,7 @@ class History {
       onEvent: (name, event, nowMs) => {
         const life = this.#lives.get(name);
         if (life !== undefined) this.judge.hear(life, event, nowMs);
+        else if (event.kind === "user") this.judge.atPlainMember.add(event.name);
         this.#lists.hear(name, event);
       },
     });

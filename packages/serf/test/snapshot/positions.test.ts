@@ -72,22 +72,24 @@ it("a clock that no start believes is replaced by the next time", () => {
   expect(state.eventLamportTime).toBe(4n);
 });
 
-describe("the lines about arrival, homes and calls", () => {
+describe("the lines about arrival, homes, calls and copies", () => {
   const text = (): string => {
     const log = new SnapshotLog(new SnapshotState(options));
     log.recordCluster(77, 0);
     log.recordArrival(4n, 0);
     for (const next of [2, 3]) log.recordRun({ id: 5, next, lastTime: 8n, home: 66 }, 0);
     for (const number of [2, 1]) log.recordCall({ run: 9, number }, 0);
+    log.recordCopy(2 ** 32 - 1, 0);
     return new TextDecoder().decode(log.takePending());
   };
 
   it("are written once, and survive a compaction", () => {
     const runs = [{ id: 5, next: 3, lastTime: 8n, home: 66 }];
     const calls = [{ run: 9, number: 2 }];
-    const expected = { cluster: 77, arrivalTime: 4n, eventLamportTime: 4n, runs, calls };
+    const copies = [2 ** 32 - 1];
+    const expected = { cluster: 77, arrivalTime: 4n, eventLamportTime: 4n, runs, calls, copies };
 
-    expect(text().match(/^# (home|call|arrival)/gm)).toHaveLength(3);
+    expect(text().match(/^# (home|call|arrival|copy)/gm)).toHaveLength(4);
     expect(replay(text()).copy()).toMatchObject(expected);
     expect(replay(replay(text()).compactedText()).copy()).toMatchObject(expected);
   });
@@ -106,7 +108,7 @@ describe("the state of a snapshot", () => {
 
     expect(state.compactedText()).toBe("clock: 3\nevent-clock: 0\nquery-clock: 0\n");
     expect(
-      ["cluster", "arrivalTime", "runs", "calls"].filter((key) => key in state.copy()),
+      ["cluster", "arrivalTime", "runs", "calls", "copies"].filter((key) => key in state.copy()),
     ).toEqual([]);
   });
 

@@ -42,6 +42,7 @@ export class MemorySnapshot {
       recordCluster: (id) => write(() => log.recordCluster(id, 0)),
       recordArrival: (lamportTime) => write(() => log.recordArrival(lamportTime, 0)),
       recordCall: (position) => write(() => log.recordCall(position, 0)),
+      recordCopy: (hash) => write(() => log.recordCopy(hash, 0)),
       recordLeave(settled) {
         write(() => log.recordLeave(0));
         settled();

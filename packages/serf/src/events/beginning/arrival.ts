@@ -11,6 +11,7 @@
  * event clock of that moment, which decides where dates are missing.
  */
 import type { Meeting } from "./lineage.ts";
+import { setBounded } from "../../core/bounded-map.ts";
 import { nameHash } from "../../core/random-id.ts";
 import type { SerfContext } from "../../serf-context.ts";
 import type { LamportTime } from "../../serf-event.ts";
@@ -19,6 +20,8 @@ import type { LineageReport } from "../../wire/run-codec.ts";
 
 /** This long after it has heard of another cluster, a member that is in touch with others knows that cluster's runs. */
 export const SETTLE_MS = 30_000;
+/** How many members from the lists of plain seeds are remembered. */
+const LISTED_LIMIT = 65_536;
 
 /** What is known about the member whose lineage has come. */
 export interface OtherMember {
@@ -42,8 +45,8 @@ export class Arrival {
   #hasMetSavedMember = false;
   /** When it last heard of a cluster whose runs it may not know; `undefined` if it is settled. */
   #unsettledMs: number | undefined;
-  /** The `nameHash` of the members that a plain seed has listed, until this member has spoken with them. */
-  readonly #listedBySeed = new Set<number>();
+  /** By `nameHash`: since when a member that a plain seed has listed is in one cluster with this one, until both have spoken. */
+  readonly #listedBySeed = new Map<number, number>();
 
   constructor(context: SerfContext) {
     this.#context = context;
@@ -134,11 +137,15 @@ export class Arrival {
   }
 
   /**
-   * Takes the first state, if a plain member has written it. That has no cluster's id, so during a cut this member may
-   * get another id than the rest. But the state lists the members, and to meet one of them later is no merger.
+   * Takes the state of a plain member through which this one has entered a cluster. That has no cluster's id, so during
+   * a cut this member may keep another id than the rest. But the state lists the members, and when it meets one of them
+   * later, their merger gets the date of the entry.
    */
-  notePlainSeed({ leftMembers, statusTimes }: PushPullStateMessage): void {
-    for (const [name] of statusTimes ?? []) this.#listedBySeed.add(nameHash(name));
+  notePlainSeed({ leftMembers, statusTimes }: PushPullStateMessage, enteredMs: number): void {
+    for (const [name] of statusTimes ?? []) {
+      const hash = nameHash(name);
+      setBounded(this.#listedBySeed, hash, this.#listedBySeed.get(hash) ?? enteredMs, LISTED_LIMIT);
+    }
     for (const name of leftMembers ?? []) this.#listedBySeed.delete(nameHash(name));
   }
 
@@ -146,7 +153,8 @@ export class Arrival {
   meet(other: LineageReport, { name, namesRuns, sinceMs }: OtherMember, nowMs: number): Meeting {
     const { clocks, environment, lineage } = this.#context;
     const knewAllClusters = lineage.covers(other);
-    const togetherMs = this.#listedBySeed.delete(nameHash(name)) ? this.atMs : Infinity;
+    const togetherMs = this.#listedBySeed.get(nameHash(name));
+    this.#listedBySeed.delete(nameHash(name));
     const meeting = lineage.meet(other, sinceMs, nowMs, togetherMs);
     const isOtherSettled = other.clusters.every(({ ageMs }) => ageMs > SETTLE_MS);
     const hasGotAllRuns = meeting === "adopted" && namesRuns && isOtherSettled;

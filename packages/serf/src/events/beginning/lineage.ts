@@ -37,6 +37,12 @@ export class Lineage {
     return this.#sinceMs.get(cluster);
   }
 
+  /** The cluster whose events have been ours for the longest time. */
+  get oldestCluster(): number {
+    const firstMs = Math.min(...this.#sinceMs.values());
+    return [...this.#sinceMs].find(([, ms]) => ms === firstMs)?.[0] ?? this.cluster;
+  }
+
   has(cluster: number): boolean {
     return this.#sinceMs.has(cluster);
   }

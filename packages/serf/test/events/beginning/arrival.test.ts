@@ -118,8 +118,8 @@ describe("the arrival of a member", () => {
     const member = new Member().meet(5);
     const startMs = member.nowMs;
     member.context.firstMeeting.note(startMs);
-    member.arrival.notePlainSeed(state());
-    member.arrival.notePlainSeed({ ...state(["named", "left"]), leftMembers: ["left"] });
+    member.arrival.notePlainSeed(state(), startMs);
+    member.arrival.notePlainSeed({ ...state(["named", "left"]), leftMembers: ["left"] }, startMs);
 
     member.advance(10).meet(6, { name: "named" }).meet(7, { name: "left" });
 

@@ -66,6 +66,8 @@ export class FiveSentences {
   hasPlainMember = false;
   /** A poor network may need longer than `EXCHANGE_MS`. */
   exchangeMs = EXCHANGE_MS;
+  /** The names of the events that the plain member has got. It passes them on as the reference does. */
+  readonly atPlainMember = new Set<string>();
   #queryCount = 0;
   readonly #lives: Life[] = [];
   readonly #byName = new Map<string, Sent>();
@@ -215,6 +217,7 @@ export class FiveSentences {
     const nowhere = sent.filter(
       (one) =>
         one.name !== EQUAL &&
+        !this.atPlainMember.has(one.name) &&
         // An older one is forgotten, and the others count it as lost.
         sentMs(one) + REMEMBERED_MS > life.endMs &&
         witnesses.some(({ joinedMs }) => joinedMs <= sentMs(one) && isSentToAll(one)) &&
