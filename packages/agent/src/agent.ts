@@ -6,6 +6,7 @@
  *
  * Source: agent specification §3 (sequence).
  */
+import { respondWithin } from "@x/serf/internal";
 import { type LocalSerf, startSerf } from "@x/serf/node";
 import { searchingSerf } from "@x/serf/node/internal";
 import { prepareAead, resolveJoinAddress } from "@x/swim/internal";
@@ -32,6 +33,7 @@ import { agentLines, limitLines } from "./log/line-limit.ts";
 import { ServiceLog } from "./log/service-log.ts";
 import type { RpcServer } from "./rpc/server/session/rpc-server.ts";
 import type { ServiceCalls } from "@x/services/internal";
+import { confirmAnswer } from "./services/confirm-query.ts";
 import { fileFaultStats } from "./services/file-faults.ts";
 import { agentCalls } from "./services/member/agent-calls.ts";
 import { AgentServices } from "./services/member/agent-services.ts";
@@ -199,6 +201,9 @@ export class Agent {
     deliver = (event) => {
       if (event.kind !== "query") return events.handle(event);
       agent.#memory.catalogue.answer(event);
+      respondWithin(event, serf.localMember.name, () =>
+        confirmAnswer(event, () => agent.#memory.catalogue.read()),
+      );
       if (!answersVersionQuery(event, answering) && !own.answers(event)) events.handle(event);
     };
     for (const event of early.splice(0)) deliver(event);

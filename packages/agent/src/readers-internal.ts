@@ -10,6 +10,17 @@ export { RpcFollower } from "./services/reader/rpc-follower.ts";
 export type { WatchedConnection } from "./services/reader/watched-connection.ts";
 export type { AgentLink } from "./readiness.ts";
 export type { AskCluster } from "./rpc/client/check-query.ts";
+export { compileMembersFilter } from "./rpc/server/requests/members-filter.ts";
+export {
+  CONFIRM_QUERY,
+  type ConfirmAnswer,
+  confirmAnswer,
+  type ConfirmingReader,
+  type ConfirmQuestion,
+  confirmQuestion,
+  emptyServices,
+  readConfirmAnswer,
+} from "./services/confirm-query.ts";
 export { tagDrains } from "./rpc/client/tag-drains.ts";
 export {
   fetchInstanceDetails,

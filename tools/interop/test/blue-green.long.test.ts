@@ -1,4 +1,4 @@
-/** The deployment of `docs/services.md`, word for word, on a good day and on two bad ones. */
+/** The deployment of `docs/services.md`, word for word but for the names, on a good day and on two bad ones. */
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
 import { describe, it } from "vitest";
@@ -7,8 +7,10 @@ import { ourProgram } from "../src/programs.ts";
 import { commandsOf, root } from "../src/recipe-cluster.ts";
 import { until } from "../src/running-program.ts";
 
-const EXAMPLE = commandsOf("docs/services.md").find((block) => block.includes("green.json")) ?? "";
 const BALANCER = "ip-10-77-0-2.eu-west-1.compute.internal";
+const EXAMPLE = (commandsOf("docs/services.md").find((block) => block.includes("green.json")) ?? "")
+  .replace("lb-1", BALANCER)
+  .replace("lb-2", "web");
 const SERVER = `for (const port of process.argv.slice(1))
   require("node:http").createServer((_, answer) => answer.end()).listen(port)`;
 
@@ -77,6 +79,7 @@ describe.skipIf(!(await canRunPods()))(
       const said = await site.run(site.web, EXAMPLE);
 
       expect(said).toMatch(/^Registered green\ngreen is passing\n[^]*Deregistered blue\nexit 0\n$/);
+      expect(said).toContain(`Confirmed by ${BALANCER}, web\nWaiting 10s`);
       expect(said).not.toContain("Warning");
       expect(await site.served()).toBe("green");
       await until("the balancer has logged it", () => site.balancerLog().includes("no longer"));
@@ -109,9 +112,7 @@ describe.skipIf(!(await canRunPods()))(
 
       const said = await site.run(site.web, EXAMPLE);
 
-      expect(said).toMatch(
-        new RegExp(`does not reach ${BALANCER} .* this drain .*\n.*\nexit 1\n$`),
-      );
+      expect(said).toMatch(new RegExp(`Error: no answer from ${BALANCER}.*\n.*\nexit 1\n$`));
       expect(await site.run(site.web, "serf services web")).toContain("blue");
       await until("it has failed", async () =>
         (await site.run(site.web, "serf members")).includes("failed"),

@@ -34,7 +34,7 @@ const CONDITION_AFTER: Partial<Record<MemberHappeningKind, Condition>> = {
 };
 
 /** The queries with which agents, commands and this page fetch what they show. */
-const OWN_QUERY = /^(?:serf\.(?:check|document|instance|version)|_serf_ping)$/;
+const OWN_QUERY = /^(?:serf\.(?:check|confirm|document|instance|version)|_serf_ping)$/;
 
 const NO_PROTOCOL = { min: 0, max: 0, version: 0 };
 

@@ -123,7 +123,14 @@ describe("the timeline", () => {
   it("leaves out the queries that only fetch what the page shows", () => {
     const model = new ClusterModel();
 
-    for (const name of ["serf.document", "serf.instance", "serf.check", "serf.version", "uptime"]) {
+    for (const name of [
+      "serf.document",
+      "serf.instance",
+      "serf.check",
+      "serf.confirm",
+      "serf.version",
+      "uptime",
+    ]) {
       model.happened({ kind: "query", atMs: 0, name, payload: "" }, false);
     }
 

@@ -23,6 +23,7 @@ export const namedKinds: ReadonlySet<string> = new Set([
  */
 const OWN_QUERIES: ReadonlySet<string> = new Set([
   "serf.check",
+  "serf.confirm",
   "serf.document",
   "serf.instance",
   "serf.version",

@@ -31,3 +31,12 @@ export function jsonText(value: unknown): string {
 export function sortedKeys<Value>(map: Readonly<Record<string, Value>>): Record<string, Value> {
   return Object.fromEntries(Object.entries(map).sort(([left], [right]) => (left < right ? -1 : 1)));
 }
+
+/** The fields of a JSON text from another member; none if it is no JSON. */
+export function parsedObject(line: string): Readonly<Record<string, unknown>> {
+  try {
+    return Object(JSON.parse(line)) as Readonly<Record<string, unknown>>;
+  } catch {
+    return {};
+  }
+}

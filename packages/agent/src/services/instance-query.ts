@@ -6,18 +6,25 @@
  */
 import type { ServiceInstance } from "@x/serf/services";
 import { DOCUMENT_QUERY, DOCUMENT_TAG, type Drain } from "@x/services/internal";
+import { parsedObject } from "../formats/json.ts";
 import {
   type AskCluster,
   askMember,
   CHECK_QUERY,
   fetchPortTagOutputs,
 } from "../rpc/client/check-query.ts";
+import { CONFIRM_QUERY } from "./confirm-query.ts";
 
 /** The name of the query. */
 export const INSTANCE_QUERY = "serf.instance";
 
 /** The names of all queries about services. @internal */
-export const SERVICE_QUERIES: readonly string[] = [CHECK_QUERY, INSTANCE_QUERY, DOCUMENT_QUERY];
+export const SERVICE_QUERIES: readonly string[] = [
+  CHECK_QUERY,
+  INSTANCE_QUERY,
+  DOCUMENT_QUERY,
+  CONFIRM_QUERY,
+];
 
 /** Members of earlier releases do not answer, so this is also how long they delay a reader. */
 const ANSWER_TIMEOUT_MS = 1_000;
@@ -161,12 +168,4 @@ function readDetails(answer: string): InstanceDetails | undefined {
       },
     }),
   };
-}
-
-function parsedObject(line: string): Readonly<Record<string, unknown>> {
-  try {
-    return Object(JSON.parse(line)) as Readonly<Record<string, unknown>>;
-  } catch {
-    return {};
-  }
 }

@@ -3,20 +3,25 @@ import { userInfo } from "node:os";
 import { setTimeout as delay } from "node:timers/promises";
 import { valueFlag } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";
+import { emptyServices } from "@x/agent/readers/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
-import { type DrainTarget, followServices } from "@x/agent/services";
+import { type DrainTarget, type FollowedServices, followServices } from "@x/agent/services";
 import { DEFAULT_DRAIN_REASON } from "@x/services/internal";
-import { covers, targetText, wordOf } from "@x/agent/services/internal";
+import { targetText, wordOf } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, numberFlag, textFlag } from "../command.ts";
+import { chooseMembers, type Confirmers, readConfirmers, statusIn } from "../confirmers.ts";
+import { askToConfirm } from "../confirmation.ts";
 import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
-import { findUnreached, strictFlag, unheardWarnings, warn } from "../warnings.ts";
+import { findUnreached, namesText, strictFlag, unheardWarnings, warn } from "../warnings.ts";
 
 const DEFAULT_WAIT_MS = 10_000;
 const LONGEST_WAIT_MS = 24 * 3_600_000;
 /** How long the documents of other members may delay the warning about a last instance. */
 const DOCUMENT_WAIT_MS = 2_000;
+const STRICT_STOP = "Error: -strict stops at a warning.";
+const GOES_ON = "The drain goes on until serf drain -off";
 
 /** `serf drain`. */
 export const drainCommand: Command = {
@@ -32,9 +37,27 @@ export const drainCommand: Command = {
       shownDefault: DEFAULT_DRAIN_REASON,
     }),
     valueFlag("duration", "for", "duration", "End the drain after this time."),
-    valueFlag("duration", "wait", "duration", "How long to wait after the cluster has been told.", {
-      shownDefault: "10s",
-    }),
+    valueFlag(
+      "duration",
+      "wait",
+      "duration",
+      "How long to wait after the drain is told or confirmed.",
+      {
+        shownDefault: "10s",
+      },
+    ),
+    valueFlag(
+      "list",
+      "confirm-node",
+      "name",
+      "Fail unless this member confirms the drain, and a usable instance is left. May be repeated.",
+    ),
+    valueFlag(
+      "list",
+      "confirm-tag",
+      "key=regexp",
+      "The same for all members whose tag matches and that have not left. May be repeated.",
+    ),
     strictFlag("Fail if a member is not reached, or a service has no usable instance left."),
     { name: "off", kind: "boolean", help: "End the drain." },
     ...connectionFlags,
@@ -51,44 +74,82 @@ export const drainCommand: Command = {
       service: textFlag(flags, "service") || undefined,
       id: textFlag(flags, "id") || undefined,
     };
-    return withAgent(invocation, "Error", async (client) => {
-      const isEnd = booleanFlag(flags, "off");
-      const isStrict = booleanFlag(flags, "strict");
-      const warnings = await (isEnd ? end : start)(client, target, invocation);
-      warn(terminal, warnings);
-      const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
-      if (!isEnd && waitMs > 0 && !(isStrict && warnings.length > 0)) {
-        terminal.writeOut(`Waiting ${waitMs / 1_000}s for requests that are under way\n`);
-        await delay(waitMs);
-        const later = (await warningsAfterWait(client)).filter((text) => !warnings.includes(text));
-        warn(terminal, later);
-        warnings.push(...later);
-      }
-      if (!isStrict || warnings.length === 0) return 0;
-      const state = isEnd ? "has ended" : "goes on until serf drain -off";
-      return fail(terminal, `Error: -strict stops at a warning. The drain ${state}`);
-    });
+    let confirmers: Confirmers | undefined;
+    try {
+      confirmers = readConfirmers(flags);
+    } catch (error) {
+      return fail(terminal, `Error: ${errorText(error)}`);
+    }
+    return withAgent(invocation, "Error", (client) =>
+      booleanFlag(flags, "off")
+        ? end(client, target, invocation)
+        : start(client, { target, confirmers }, invocation),
+    );
   },
 };
 
 function flagFault(flags: Invocation["flags"]): string | undefined {
-  const { values } = flags;
+  const { values, lists } = flags;
   // An empty variable in a script must not drain the whole member.
   const empty = ["service", "id"].find((name) => values.get(name) === "");
   if (empty !== undefined) return `-${empty} is empty`;
   if (values.has("service") && values.has("id")) return "give -service or -id, not both";
-  if (booleanFlag(flags, "off")) return values.has("for") ? "-off takes no -for" : undefined;
+  if (booleanFlag(flags, "off")) {
+    const given = ["for", "confirm-tag", "confirm-node"].find(
+      (name) => values.has(name) || (lists.get(name) ?? []).length > 0,
+    );
+    return given && `-off takes no -${given}`;
+  }
   if (numberFlag(flags, "for", 1) < 1) return "-for must be at least 1ms";
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
   return waitMs < 0 || waitMs > LONGEST_WAIT_MS ? "-wait must be from 0s to 24h" : undefined;
 }
 
-/** @returns the warnings that `-strict` makes a failure. So does `end`. */
 async function start(
+  client: RpcClient,
+  {
+    target,
+    confirmers,
+  }: { readonly target: DrainTarget; readonly confirmers?: Confirmers | undefined },
+  invocation: Invocation,
+): Promise<number> {
+  const { terminal, flags } = invocation;
+  const isStrict = booleanFlag(flags, "strict");
+  await announce(client, target, invocation);
+  // Who has named the members that matter does not want to hear of the others.
+  const mindsAll = confirmers === undefined || isStrict;
+  const warnings = mindsAll ? unheardWarnings(await findUnreached(client), "this drain") : [];
+  {
+    // The drain comes first, since reading the services may take some time.
+    await using services = await followServices(client, {
+      waitMs: DOCUMENT_WAIT_MS,
+      makesTries: false,
+    });
+    if (mindsAll) warnings.push(...lastInstanceWarnings(services, target));
+    warn(terminal, warnings);
+    if (isStrict && warnings.length > 0) return fail(terminal, `${STRICT_STOP} ${GOES_ON}`);
+    const faults =
+      confirmers && (await confirm(client, { services, target, confirmers }, terminal));
+    if (faults !== undefined && faults.length > 0) {
+      const lines = faults.map((text) => `Error: ${harmless(text)}\n`);
+      return fail(terminal, `${lines.join("")}${GOES_ON}`);
+    }
+  }
+  const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
+  if (waitMs === 0) return 0;
+  terminal.writeOut(`Waiting ${waitMs / 1_000}s for requests that are under way\n`);
+  await delay(waitMs);
+  if (!mindsAll) return 0;
+  const later = (await warningsAfterWait(client)).filter((text) => !warnings.includes(text));
+  warn(terminal, later);
+  return isStrict && later.length > 0 ? fail(terminal, `${STRICT_STOP} ${GOES_ON}`) : 0;
+}
+
+async function announce(
   client: RpcClient,
   target: DrainTarget,
   { terminal, flags }: Invocation,
-): Promise<string[]> {
+): Promise<void> {
   const forMs = numberFlag(flags, "for", 0) || undefined;
   const reason = textFlag(flags, "reason");
   const account = accountName(terminal);
@@ -96,20 +157,52 @@ async function start(
   const until = forMs && new Date(Date.now() + forMs).toISOString().replace(/\.\d+/, "");
   terminal.writeOut(`Draining ${harmless(targetText(target))}${until ? ` until ${until}` : ""}\n`);
   warn(terminal, warnings);
-  const unheard = unheardWarnings(await findUnreached(client), "this drain");
-  return [...unheard, ...(await lastInstanceWarnings(client, target))];
+}
+
+/** A drain that has been announced, and who must confirm it. */
+interface Confirmed {
+  readonly services: FollowedServices;
+  readonly target: DrainTarget;
+  readonly confirmers: Confirmers;
+}
+
+/** @returns why the deployment must not go on; nothing if it may. */
+async function confirm(
+  client: RpcClient,
+  { services, target, confirmers }: Confirmed,
+  terminal: Terminal,
+): Promise<readonly string[]> {
+  const { asked, faults: unmatched } = chooseMembers(confirmers, services);
+  // A list that is not complete may lack the other instances. The balancers know better then.
+  const known = services.incomplete === "" ? lastInstanceWarnings(services, target) : [];
+  if (unmatched.length + known.length > 0) return [...unmatched, ...known];
+  const question = { ...target, member: services.self };
+  const { confirmed, acknowledged, faults } = await askToConfirm(question, asked, {
+    ask: (query) => client.query(query),
+    statusOf: (name) => statusIn(services, name),
+    nowMs: () => performance.now(),
+    pause: delay,
+  });
+  const say = (text: string): void => terminal.writeOut(`${harmless(text)}\n`);
+  if (confirmed.length > 0) say(`Confirmed by ${namesText(confirmed)}`);
+  if (acknowledged.length === 0) return faults;
+  say(`Acknowledged by ${namesText(acknowledged)}, which cannot say whether the drain is shown`);
+  return [...faults, ...lastInstanceWarnings(services, target)];
 }
 
 async function end(
   client: RpcClient,
   target: DrainTarget,
-  { terminal }: Invocation,
-): Promise<string[]> {
+  { terminal, flags }: Invocation,
+): Promise<number> {
   const { hasEnded, warnings } = await client.services.endDrain(target);
   const text = hasEnded ? "Ended the drain of" : "There is no drain of";
   terminal.writeOut(`${text} ${harmless(targetText(target))}\n`);
   warn(terminal, warnings);
-  return unheardWarnings(await findUnreached(client), "the end of this drain");
+  const unheard = unheardWarnings(await findUnreached(client), "the end of this drain");
+  warn(terminal, unheard);
+  const isStopped = booleanFlag(flags, "strict") && unheard.length > 0;
+  return isStopped ? fail(terminal, `${STRICT_STOP} The drain has ended`) : 0;
 }
 
 /** The agent takes some seconds to notice a cut, so it is asked again. */
@@ -121,22 +214,12 @@ async function warningsAfterWait(client: RpcClient): Promise<string[]> {
   }
 }
 
-/** The drain comes first, since finding this out may take some time. */
-async function lastInstanceWarnings(client: RpcClient, target: DrainTarget): Promise<string[]> {
-  await using services = await followServices(client, {
-    waitMs: DOCUMENT_WAIT_MS,
-    makesTries: false,
-  });
+function lastInstanceWarnings(services: FollowedServices, target: DrainTarget): string[] {
   const { self } = services;
   if ([...services.missingDocuments()].some(({ members }) => members.has(self))) {
     return ["this member's instances are not all known yet: see 'serf services' for what is left."];
   }
-  const names = services
-    .instancesOn(self)
-    .filter((instance) => covers(target, instance))
-    .flatMap(({ service }) => services.service(service) ?? [])
-    .flatMap(({ name, usableCount }) => (usableCount === 0 ? name : []));
-  return [...new Set(names)].map(
+  return emptyServices(services, { ...target, member: self }).map(
     (name) => `the service ${wordOf(name)} has no usable instance left.`,
   );
 }

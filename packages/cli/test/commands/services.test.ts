@@ -60,6 +60,11 @@ describe("serf drain", () => {
     [["-id="], "-id is empty"],
     [["-id=a", "-service=web"], "not both"],
     [["-for=0s"], "-for must be at least"],
+    [["-confirm-node="], "-confirm-node is empty"],
+    [["-confirm-tag=lb"], "Invalid tag: 'lb'"],
+    [["-confirm-tag=role="], "-confirm-tag=role= has no expression"],
+    [["-confirm-tag=role=(lb"], "Failed to compile regex"],
+    [["-off", "-confirm-node=lb-1"], "-off takes no -confirm-node"],
     [["-for=2h"], "needs this program's agent"],
   ])("changes nothing for %j", async (words, text) => {
     agent.statsGroups = { tags: { "service.web": "80:passing" } };

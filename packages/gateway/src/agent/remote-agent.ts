@@ -13,6 +13,7 @@ import type { ServiceCalls } from "@x/agent/services";
 import { forwardedCalls } from "@x/services/internal";
 import type { Coordinate } from "@x/vivaldi";
 import { RecordFeed } from "../records/record-feed.ts";
+import { confirmDrain } from "./confirm-drain.ts";
 import { eventRecord } from "./event-record.ts";
 import { copyStream } from "./followed-stream.ts";
 import {
@@ -222,6 +223,7 @@ export class RemoteAgent implements GatewayAgent {
     copyStream(events, this.events, (event) => {
       // Whoever hears of a change finds it in the list.
       if ("members" in event) this.#follower.expire();
+      void confirmDrain(event, connection, this.#follower.kept);
       return eventRecord(event);
     }).catch((error: unknown) => {
       // A silent agent and a lost connection show in `link` by themselves.

@@ -37,6 +37,7 @@ const instances = "tools/interop/test/instances.long.test.ts";
 const switches = [instances, "switches from blue to green, also for an earlier release"] as const;
 const beats = [instances, "takes heartbeats, and has everything again after a crash"] as const;
 const blueGreen = "tools/interop/test/blue-green.long.test.ts";
+const confirmedDrain = "tools/interop/test/confirmed-drain.long.test.ts";
 const consul = [
   "tools/interop/test/consul-agent.long.test.ts",
   "has its datacenter in the API and in DNS, also beside the agent",
@@ -102,7 +103,9 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "command register -service": switches,
   "command register -id": switches,
   "command register -wait": [blueGreen, "keeps blue if green never starts"],
-  "command drain -strict": [
+  "command drain -confirm-tag": [confirmedDrain, "goes on while a worker is dead"],
+  "command drain -strict": [confirmedDrain, "goes on while a worker is dead"],
+  "command drain -confirm-node": [
     blueGreen,
     "stops before blue goes if the balancer has just been cut off",
   ],

@@ -3,9 +3,9 @@
  *
  * Source: RPC specification §5.1, members-filtered.
  */
-import type { Member } from "@x/serf";
 import { Re2Error } from "@x/serf/internal";
 import { RequestFilters } from "@x/serf/node/internal";
+import type { TaggedMember } from "@x/services/internal";
 import type { RequestBody } from "../../codec/command.ts";
 
 /**
@@ -24,7 +24,7 @@ const ANCHOR_BYTES = 2;
  */
 export function compileMembersFilter(
   request: RequestBody<"members-filtered">,
-): (member: Member) => boolean {
+): (member: TaggedMember) => boolean {
   const filters = new RequestFilters();
   const tags = Object.entries(request.Tags).map(
     ([tag, expression]) => [tag, compileAnchored(filters, expression)] as const,
@@ -38,7 +38,7 @@ export function compileMembersFilter(
 }
 
 /** A missing tag counts as an empty one. */
-function tagOf(member: Member, tag: string): string {
+function tagOf(member: TaggedMember, tag: string): string {
   return Object.hasOwn(member.tags, tag) ? (member.tags[tag] ?? "") : "";
 }
 

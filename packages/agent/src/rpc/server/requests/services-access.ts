@@ -45,7 +45,7 @@ const IS_ALLOWED: Readonly<Record<Exclude<CommandName, "query">, boolean>> = {
   doctor: false,
 };
 
-/** Of queries, it may send those that fetch documents and the outputs of checks. */
+/** Of queries, it may send those that fetch documents and the outputs of checks, and confirm a drain. */
 export function isAllowedForServices(request: Request): boolean {
   return request.command === "query"
     ? SERVICE_QUERIES.includes(request.body.Name)

@@ -1,0 +1,91 @@
+/**
+ * The query that asks a reader whether it shows a member's drain.
+ *
+ * Question and answer are JSON. The question names its member, since a program beside HashiCorp's agent
+ * does not learn who has sent a query.
+ */
+import { type CatalogueView, covers, drainReason, type DrainTarget } from "@x/services/internal";
+import { parsedObject } from "../formats/json.ts";
+
+/** The name of the query. */
+export const CONFIRM_QUERY = "serf.confirm";
+
+/** An answer names at most so many services, so that it always fits. */
+const NAME_LIMIT = 5;
+
+/** The drain that a reader is asked about. */
+export interface ConfirmQuestion extends DrainTarget {
+  readonly member: string;
+}
+
+/** What a reader shows. Its texts come from another member: escape them before you show them. */
+export interface ConfirmAnswer {
+  /** Whether it has a list. Without one it leaves its files as they are, whatever it has heard. */
+  readonly hasList: boolean;
+  readonly showsDrain: boolean;
+  /** The services of the drained instances that have no usable instance left there. */
+  readonly emptyServices: readonly string[];
+}
+
+/** What answers the query: the list of an agent, or of a gateway beside it. */
+export interface ConfirmingReader {
+  readonly catalogue: CatalogueView;
+  readonly isTrusted: boolean;
+}
+
+/** The payload of the query. */
+export function confirmQuestion({ member, service, id }: ConfirmQuestion): Uint8Array {
+  return Buffer.from(JSON.stringify({ member, service, id }));
+}
+
+/**
+ * @param read - is called only for this query, since an agent fetches no documents before it is read.
+ * @returns `undefined` for any other query. Do not answer then.
+ */
+export function confirmAnswer(
+  query: { readonly name: string; readonly payload: Uint8Array },
+  read: () => ConfirmingReader,
+): Uint8Array | undefined {
+  if (query.name !== CONFIRM_QUERY) return undefined;
+  const { member, service, id } = parsedObject(Buffer.from(query.payload).toString());
+  if (typeof member !== "string" || !isTextOrAbsent(service) || !isTextOrAbsent(id))
+    return undefined;
+  const { catalogue, isTrusted } = read();
+  const question = { member, service, id };
+  const answer: ConfirmAnswer = {
+    hasList: isTrusted,
+    showsDrain: showsDrain(catalogue, question),
+    emptyServices: emptyServices(catalogue, question).slice(0, NAME_LIMIT),
+  };
+  return Buffer.from(JSON.stringify(answer));
+}
+
+/** @returns `undefined` for any other answer, such as that of a handler for all queries. */
+export function readConfirmAnswer(payload: Uint8Array): ConfirmAnswer | undefined {
+  const { hasList, showsDrain, emptyServices } = parsedObject(Buffer.from(payload).toString());
+  if (typeof hasList !== "boolean" || typeof showsDrain !== "boolean") return undefined;
+  const names: readonly unknown[] = Array.isArray(emptyServices) ? emptyServices : [];
+  return { hasList, showsDrain, emptyServices: names.filter((name) => typeof name === "string") };
+}
+
+/** The services of the instances that a drain covers, if they have no usable instance. */
+export function emptyServices(catalogue: CatalogueView, drain: ConfirmQuestion): string[] {
+  const names = catalogue
+    .instancesOn(drain.member)
+    .filter((instance) => covers(drain, instance))
+    .flatMap(({ service }) => catalogue.service(service) ?? [])
+    .flatMap(({ name, usableCount }) => (usableCount === 0 ? name : []));
+  return [...new Set(names)];
+}
+
+/** An instance that the reader does not list is no proof: it may still learn of it from an older announcement. */
+function showsDrain(catalogue: CatalogueView, { member, service, id }: ConfirmQuestion): boolean {
+  if (id === undefined)
+    return drainReason(catalogue.member(member)?.tags ?? {}, service) !== undefined;
+  const instance = catalogue.instancesOn(member).find((each) => each.id === id);
+  return instance?.drainReason !== undefined;
+}
+
+function isTextOrAbsent(value: unknown): value is string | undefined {
+  return value === undefined || typeof value === "string";
+}

@@ -1,0 +1,60 @@
+/** Which members must confirm a drain: `-confirm-node` and `-confirm-tag`. Each flag adds members. */
+import type { ParsedFlags } from "@x/agent/flags";
+import { parseTag } from "@x/agent/formats";
+import { compileMembersFilter } from "@x/agent/readers/internal";
+import type { CatalogueView, TaggedMember } from "@x/services/internal";
+import type { AskedGroup } from "./confirmation.ts";
+
+/** What the flags say. */
+export interface Confirmers {
+  readonly names: readonly string[];
+  readonly tags: readonly (readonly [key: string, expression: string])[];
+}
+
+/**
+ * @returns `undefined` if neither flag is given.
+ * @throws with the text for the operator if a flag is empty, no tag, or no expression.
+ */
+export function readConfirmers({ lists }: ParsedFlags): Confirmers | undefined {
+  const names = lists.get("confirm-node") ?? [];
+  const tags = (lists.get("confirm-tag") ?? []).map(parseTag);
+  // An empty variable in a script would ask the members without that tag.
+  if (names.includes("")) throw new RangeError("-confirm-node is empty");
+  for (const [key, expression] of tags) {
+    if (expression === "") throw new RangeError(`-confirm-tag=${key}= has no expression`);
+    tagFilter(key, expression);
+  }
+  return names.length + tags.length === 0 ? undefined : { names, tags };
+}
+
+/**
+ * Failed and missing members count, since a balancer runs on without its agent.
+ *
+ * @returns a fault for each tag that nobody has.
+ */
+export function chooseMembers(
+  { names, tags }: Confirmers,
+  catalogue: CatalogueView,
+): { readonly asked: readonly AskedGroup[]; readonly faults: readonly string[] } {
+  const present = catalogue.members().filter(({ status }) => !["leaving", "left"].includes(status));
+  const tagged = tags.map((tag) => ({
+    tag,
+    names: present.filter(tagFilter(...tag)).map(({ name }) => name),
+  }));
+  const faults = tagged
+    .filter((group) => group.names.length === 0)
+    .map(({ tag }) => `no member that this agent knows matches -confirm-tag=${tag.join("=")}.`);
+  return { asked: [...tagged, { names }], faults };
+}
+
+/** A member's status as the own agent sees it, for people. */
+export function statusIn(catalogue: CatalogueView, name: string): string {
+  if (catalogue.absent?.has(name) === true) return "missing";
+  if (catalogue.suspects.has(name)) return "suspected";
+  return catalogue.member(name)?.status ?? "unknown to this agent";
+}
+
+/** The whole value must match, as for `serf members -tag`. */
+function tagFilter(key: string, expression: string): (member: TaggedMember) => boolean {
+  return compileMembersFilter({ Tags: { [key]: expression }, Status: "", Name: "" });
+}
