@@ -121,16 +121,16 @@ tests:
   - name: a member stays dead after a power cut
     interval: 1m
     input_series:
-      - { series: 'serf_members_absent{job="serf",instance="a"}', values: 7 7 1x20 }
-      - { series: 'serf_members_absent{job="serf",instance="b"}', values: 7 7 0x20 }
+      - { series: 'serf_members_missing{job="serf",instance="a"}', values: 7 7 1x20 }
+      - { series: 'serf_members_missing{job="serf",instance="b"}', values: 7 7 0x20 }
     alert_rule_test:
-      - alertname: SerfMemberAbsent
+      - alertname: SerfMemberMissing
         eval_time: 12m
         exp_alerts:
           - exp_labels: { job: serf, instance: a, severity: warning }
             exp_annotations:
-              summary: a remembers members that it cannot reach
-              description: serf services there names them. Start them, or run serf force-leave.
+              summary: a has had missing members since its start
+              description: serf doctor there names them. Start them, or run serf force-leave.
 
   - name: a standby is no trouble, until it fails or becomes a second active instance
     interval: 1m

@@ -104,13 +104,13 @@ groups:
           description: "/v1/status or serf services there says why."
 
       # After a restart of the whole site, a machine that stays dead is in no list of members.
-      - alert: SerfMemberAbsent
-        expr: serf_members_absent > 0
+      - alert: SerfMemberMissing
+        expr: serf_members_missing > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} remembers members that it cannot reach"
-          description: "serf services there names them. Start them, or run serf force-leave."
+          summary: "{{ $labels.instance }} has had missing members since its start"
+          description: "serf doctor there names them. Start them, or run serf force-leave."
 
       # A gateway that has died has no metrics. Prometheus' own `up` tells of it.
       - alert: SerfAgentDown

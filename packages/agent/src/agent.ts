@@ -111,6 +111,8 @@ export class Agent {
     });
     events.subscribe((event) => this.#handlers.handle(event));
     events.subscribeLosses((event) => this.#handlers.handle(event));
+    // The former name of a machine is never missing.
+    if (found?.saved?.formerName !== undefined) serf.giveUpMissing?.(found.saved.formerName);
     this.#readiness = new ReadinessWatch({
       serf,
       config,
@@ -226,7 +228,7 @@ export class Agent {
 
   /** Whether the list of members can be trusted, and why not. */
   get readiness(): Readiness {
-    return this.#readiness.readiness;
+    return { ...this.#readiness.readiness, missingMembers: this.#memory.catalogue.missingMembers };
   }
 
   /**

@@ -5,6 +5,7 @@
  * @packageDocumentation
  */
 export { OwnCatalogue, toRpcMember } from "./services/reader/own-catalogue.ts";
+export { missingMembersOf } from "./services/reader/missing-members.ts";
 export { RemoteLink } from "./services/reader/remote-link.ts";
 export { RpcFollower } from "./services/reader/rpc-follower.ts";
 export type { WatchedConnection } from "./services/reader/watched-connection.ts";

@@ -26,7 +26,7 @@ export interface Readiness {
   readonly isInDoubt: boolean;
   /** The last outcome at each address of `start_join`, `retry_join` and `discover`. */
   readonly joinAddresses: readonly AddressOutcome[];
-  /** Members of its snapshot that have neither come back nor left. */
+  /** The members that it knew before its start, and that have neither come back nor left. */
   readonly missingMembers: readonly MissingMember[];
   /** The names of the members that do not answer, but have not failed yet. */
   readonly suspects: readonly string[];

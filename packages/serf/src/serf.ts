@@ -112,6 +112,9 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#departure = new Departure(context, membership, this.#userEvents);
     this.#upkeep = new Upkeep(context, new Reaper(context, membership, intents));
     this.keys = new KeyManager(context, this.#queries);
+    // Delayed, since the vote may end while SWIM handles a message.
+    const loseName = (nowMs: number): void =>
+      void context.timers.set(nowMs, (atMs) => this.#stop("name-conflict", atMs));
     const parts: HookParts = {
       context,
       membership,
@@ -124,7 +127,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
       }),
       userEvents: this.#userEvents,
       joins: this.#joins,
-      conflicts: new NameConflicts(context, this.#queries, (nowMs) => this.#loseName(nowMs)),
+      conflicts: new NameConflicts(context, this.#queries, loseName),
       pushPull: new PushPullState(context, membership, this.#userEvents),
       coordinates: this.#coordinates,
     };
@@ -288,6 +291,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   missingMembers(): readonly MissingMember[] {
     return this.#membership.missing.list();
   }
+  /** Takes a member off that list, and out of the snapshot. @internal */
+  giveUpMissing(name: string): void {
+    this.#membership.missing.giveUp(name);
+  }
 
   member(name: string): Member | undefined {
     return this.#context.registry.find(name)?.member;
@@ -372,11 +379,6 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#responder.pauses.observe(this, nowMs);
     this.#context.nowMs = nowMs;
     return this.#context;
-  }
-
-  /** Delayed, since the vote may end while SWIM handles a message. */
-  #loseName(nowMs: number): void {
-    this.#context.timers.set(nowMs, (atMs) => this.#stop("name-conflict", atMs));
   }
 
   #stop(reason: "requested" | "name-conflict", nowMs: number, onUnsent?: UnsentListener): void {

@@ -71,6 +71,8 @@ export class ReadinessWatch {
     this.#isTold = this.#outcomes.size > 0 || config.discover !== "" || this.#missing.length > 0;
     this.#wasInDoubt = this.#isTold && !this.#hasMetOthers;
     this.#wasWaiting = this.#wasInDoubt;
+    // Its snapshot may have had nobody but its former name.
+    if (!this.#isTold) serf.noteSeeds?.([]);
     // It rejects when the agent stops.
     serf.ready.then(
       () => this.#noteReady(),

@@ -78,7 +78,7 @@ export class ServiceLog {
         }
         known.set(name, after);
         const [old, now] = [instanceFacts(before), instanceFacts(after)];
-        // A member that is only remembered from before a restart has not been seen.
+        // A missing member has not been seen.
         const { stage = "told" } = this.#seen.get(name) ?? {};
         if (stage !== "told") this.#drains(drainLines(old, now));
         if (stage === "changed") this.#states(stateLines(old, now));

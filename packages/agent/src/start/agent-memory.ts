@@ -1,6 +1,6 @@
 /** Gives an agent its catalogue, and keeps that in a file if the agent has a snapshot. */
 import type { SerfReport } from "@x/serf";
-import type { RunningSerf } from "@x/serf/node";
+import type { LocalSerf } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { ReadinessWatch } from "../joining/readiness-watch.ts";
@@ -25,17 +25,17 @@ export interface FoundMemory {
 
 /** Never rejects. @returns `undefined` for an agent without a snapshot. */
 export async function findMemory(
-  { snapshotPath }: CompleteAgentConfig,
+  { snapshotPath, nodeName }: CompleteAgentConfig,
   log: WriteLine,
 ): Promise<FoundMemory | undefined> {
   if (!(await keepsState(snapshotPath))) return undefined;
   const path = cataloguePath(snapshotPath);
-  return { path, saved: await readCatalogueFile(path, log) };
+  return { path, saved: await readCatalogueFile(path, { nodeName, log }) };
 }
 
 /** The parts of a running agent that its catalogue follows. */
 export interface MemoryParts {
-  readonly serf: RunningSerf;
+  readonly serf: LocalSerf;
   readonly config: CompleteAgentConfig;
   readonly readiness: ReadinessWatch;
   readonly found: FoundMemory | undefined;
@@ -62,6 +62,7 @@ export class AgentMemory {
     const file = new CatalogueFile(found.path, {
       parts: () => catalogue.parts(),
       isWhole: () => catalogue.isWhole,
+      nodeName: config.nodeName,
       log,
     });
     this.#file = file;

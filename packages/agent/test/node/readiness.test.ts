@@ -184,14 +184,59 @@ describe("the readiness of an agent", () => {
     expect(second.agent.readiness.isReady).toBe(false);
   });
 
-  it("gives up a member of the snapshot after reconnect_timeout", async () => {
+  it("gives up a missing member after reconnect_timeout, but not before it has met its cluster", async () => {
+    const seed = await agents.start("seed");
     const snapshotPath = snapshotWith("timeout", { [WEB]: `127.0.0.1:${await freePort()}` });
-    const { agent } = await agents.start("balancer", { snapshotPath, reconnectTimeoutMs: 50 });
+    const settings = { snapshotPath, reconnectTimeoutMs: 1, readyTimeoutMs: 100 };
+    const { agent } = await agents.start("balancer", settings);
+    await until("the end of the wait", () => agent.readiness.isReady);
+    expect(agent.readiness.missingMembers).toHaveLength(1);
 
+    await agent.serf.join(seed.address);
     await until("no missing member", () => agent.readiness.missingMembers.length === 0);
     await agent.close();
 
     const next = await agents.start("balancer", { snapshotPath });
-    expect(next.agent.readiness.isToldWhereToJoin).toBe(false);
+    expect(next.agent.readiness.missingMembers.map(({ name }) => name)).toEqual(["seed"]);
+  });
+
+  it("misses a member that only its catalogue file has, and so does the doctor", async () => {
+    const [seed, web] = [await agents.start("seed"), await agents.start(WEB)];
+    const snapshotPath = snapshotWith("lost", {});
+    const first = await agents.start("balancer", { snapshotPath, startJoin: [web.address] });
+    await Promise.all([first.agent.close(), web.agent.close()]);
+    snapshotWith("lost", {});
+
+    const { agent } = await agents.start("balancer", { snapshotPath, startJoin: [seed.address] });
+
+    expect(agent.readiness.missingMembers).toEqual([{ name: WEB, address: web.address }]);
+    expect((await agent.backend.operator?.diagnose(undefined))?.findings).toContainEqual(
+      expect.objectContaining({ member: WEB, problem: expect.stringContaining("is missing") }),
+    );
+  });
+
+  it("misses nobody of the image that it has started from, and takes them out of its files", async () => {
+    const [seed, web] = [await agents.start("seed"), await agents.start(WEB)];
+    const snapshotPath = snapshotWith("image", { "only-here": `[::1]:${await freePort()}` });
+    const builder = await agents.start("builder", { snapshotPath, startJoin: [web.address] });
+    await Promise.all([builder.agent.close(), web.agent.close()]);
+
+    const { agent } = await agents.start("clone", { snapshotPath });
+    expect(agent.readiness).toMatchObject({ isReady: false, missingMembers: [] });
+    await agent.serf.join(seed.address);
+    await until("a clean snapshot", () => agent.serf.missingMembers?.length === 0);
+    await agent.close();
+
+    const next = await agents.start("clone", { snapshotPath });
+    expect(next.agent.readiness.missingMembers).toEqual([{ name: "seed", address: seed.address }]);
+  });
+
+  it("does not wait for its former name", async () => {
+    const snapshotPath = snapshotWith("renamed", {});
+    await (await agents.start("before", { snapshotPath })).agent.close();
+
+    const { agent } = await agents.start("after", { snapshotPath });
+
+    expect(agent.readiness).toMatchObject({ isReady: true, isInDoubt: false, missingMembers: [] });
   });
 });

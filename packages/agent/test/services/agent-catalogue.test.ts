@@ -88,7 +88,7 @@ describe("the catalogue of our agent", () => {
     expect(observe([own], lonely)).toBe("other failed,own alive,web failed");
     expect(kept.catalogue.service("web")?.serving).toHaveLength(1);
     expect(observe([own, other], ready)).toBe("other alive,own alive,web failed");
-    expect(kept.catalogue.absent).toEqual(new Set(["web"]));
+    expect(kept.catalogue.missing).toEqual(new Set(["web"]));
 
     kept.update({ removed: ["web"] });
     expect(shown()).toBe("other alive,own alive");

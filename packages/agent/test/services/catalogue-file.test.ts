@@ -16,6 +16,7 @@ const member = toRpcMember(
 let path: string;
 let lines: string[];
 const log = (level: string, text: string): void => void lines.push(`${level} ${text}`);
+const own = { nodeName: "lb-1", log };
 beforeEach(async () => {
   const folder = await mkdtemp(join(tmpdir(), "catalogue-"));
   [path, lines] = [join(folder, "snapshot.catalogue"), []];
@@ -23,13 +24,13 @@ beforeEach(async () => {
   await new CatalogueFile(path, {
     parts: () => [{ members, documents: [] }],
     isWhole: () => true,
-    log,
+    ...own,
   }).close();
   return () => rm(folder, { recursive: true });
 });
 
 it("gives back the members that had not left, as failed", async () => {
-  const saved = await readCatalogueFile(path, log);
+  const saved = await readCatalogueFile(path, own);
 
   expect(saved?.isWhole).toBe(true);
   expect(saved?.parts.flatMap(({ members }) => members)).toMatchObject([
@@ -46,7 +47,7 @@ it.each([
 ])("a file that is %s is no memory, and the log says so", async (_, change, reason) => {
   await writeFile(path, change(await readFile(path, "utf8")));
 
-  expect(await readCatalogueFile(path, log)).toBeUndefined();
+  expect(await readCatalogueFile(path, own)).toBeUndefined();
   expect(lines).toEqual([expect.stringMatching(`^WARN .*snapshot.catalogue.*${reason}`)]);
 });
 
@@ -59,9 +60,9 @@ it.each([
 ])("a file that was copied with %s is the same", async (_, change) => {
   await writeFile(path, change(await readFile(path, "utf8")));
 
-  expect((await readCatalogueFile(path, log))?.parts).toHaveLength(1);
+  expect((await readCatalogueFile(path, own))?.parts).toHaveLength(1);
 });
 
 it("a missing file is no fault", async () => {
-  expect([await readCatalogueFile(`${path}.none`, log), lines]).toEqual([undefined, []]);
+  expect([await readCatalogueFile(`${path}.none`, own), lines]).toEqual([undefined, []]);
 });

@@ -50,15 +50,15 @@ async function readCatalogue(
   terminal: Terminal,
 ): Promise<CatalogueView<RpcMember>> {
   const catalogue = await followServices(client, { waitMs: DOCUMENTS_MS });
-  const { incomplete, absent = [] } = catalogue;
+  const { incomplete, missing = [] } = catalogue;
   await catalogue.close();
   const warn = (text: string): void => terminal.writeErr(`Warning: ${lineText(text)}\n`);
   if (incomplete !== "") warn(`this list is not complete: ${incomplete}`);
-  const lost = [...absent].sort();
+  const lost = [...missing].sort();
   if (lost.length > 0) {
     const more = lost.length > NAMED_LIMIT ? ` and ${lost.length - NAMED_LIMIT} more` : "";
     warn(
-      `remembered from before the agent's restart, and not seen since: ${lost.slice(0, NAMED_LIMIT).join(", ")}${more}. ` +
+      `missing since the agent's start: ${lost.slice(0, NAMED_LIMIT).join(", ")}${more}. ` +
         "For a member that is gone for good, run 'serf force-leave NAME'",
     );
   }

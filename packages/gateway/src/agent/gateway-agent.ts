@@ -108,7 +108,7 @@ export interface GatewayAgent {
   trusted?(maxAgeMs?: number): Promise<TrustedList>;
   /** Call it through `readyCatalogue` or `currentCatalogue`, which have a default. */
   catalogue?(maxAgeMs?: number): Promise<KeptCatalogue>;
-  /** Empty if the agent does not know of any, as HashiCorp's never does. */
+  /** The members that the agent knew before its start, and has not heard of since. */
   missingMembers?(): Promise<readonly MissingMember[]>;
   stats(): Promise<AgentStats>;
   /** @returns `undefined` if the agent does not know that member's coordinate. */

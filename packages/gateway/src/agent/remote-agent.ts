@@ -7,7 +7,7 @@
 import type { MetricsSnapshot } from "@x/agent";
 import { diagnose, type Diagnosis } from "@x/agent/doctor";
 import { namedKinds } from "@x/agent/formats/internal";
-import { RpcFollower, type WatchedConnection } from "@x/agent/readers/internal";
+import { missingMembersOf, RpcFollower, type WatchedConnection } from "@x/agent/readers/internal";
 import { type RpcClient, RpcError, type RpcEvent, type Subscription } from "@x/agent/rpc-client";
 import type { ServiceCalls } from "@x/agent/services";
 import { forwardedCalls } from "@x/services/internal";
@@ -149,10 +149,14 @@ export class RemoteAgent implements GatewayAgent {
     return (await fileBasis(this, 0))?.list;
   }
 
-  missingMembers(): Promise<readonly MissingMember[]> {
+  async missingMembers(): Promise<readonly MissingMember[]> {
     const ask = async (client: RpcClient): Promise<readonly MissingMember[]> =>
       (await client.readiness())?.missingMembers ?? [];
-    return this.#missing.orLast("missing", () => this.#read(ask));
+    // The catalogue of an earlier release lacks those that only its snapshot has.
+    const told = await this.#missing.orLast("missing", () => this.#read(ask));
+    await this.#follower.refresh(DEFAULT_AGE_MS);
+    const all = [...told, ...missingMembersOf(this.#follower.kept.catalogue)];
+    return [...new Map(all.map((member) => [member.name, member])).values()];
   }
 
   stats(): Promise<AgentStats> {

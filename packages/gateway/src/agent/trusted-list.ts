@@ -114,11 +114,12 @@ export async function fileBasis(
   };
 }
 
-/** The members that the agent itself lists: without those that are only remembered. */
+/** The members that the agent itself lists: without the missing ones. */
 export function listedMembers(catalogue: ClusterCatalogue): readonly ClusterMember[] {
-  const { absent } = catalogue;
+  const { missing, inherited } = catalogue;
   const members = catalogue.members();
-  return absent?.size ? members.filter(({ name }) => !absent.has(name)) : members;
+  if (!missing?.size && !inherited?.size) return members;
+  return members.filter(({ name }) => !missing?.has(name) && !inherited?.has(name));
 }
 
 function listOf(catalogue: ClusterCatalogue): TrustedList {

@@ -70,9 +70,10 @@ export function metricsText(parts: MetricsParts): string {
     page.add("serf_catalogue_complete", "gauge", completeHelp, [
       ["", Number(link.incomplete === "")],
     ]);
-    const absentHelp =
-      "Members that are remembered from before a restart, and have not been seen since";
-    page.add("serf_members_absent", "gauge", absentHelp, [["", catalogue.absent?.size ?? 0]]);
+    const missing: Sample[] = [["", parts.missingCount]];
+    const missingHelp = "Members that the agent knew before its start, and has not heard of since";
+    page.add("serf_members_missing", "gauge", missingHelp, missing);
+    page.add("serf_members_absent", "gauge", "An earlier name of serf_members_missing", missing);
     addMembers(page, listedMembers(catalogue));
     addServices(page, catalogue);
   }
@@ -87,11 +88,7 @@ export function metricsText(parts: MetricsParts): string {
   if (depths.length > 0) {
     page.add("serf_queue_depth", "gauge", "Messages that wait to be sent on", depths);
   }
-  if (snapshot !== undefined) {
-    const help = "Members that the snapshot knew, and that were not seen since the agent's start";
-    page.add("serf_members_missing", "gauge", help, [["", parts.missingCount]]);
-    addSnapshot(page, snapshot);
-  }
+  if (snapshot !== undefined) addSnapshot(page, snapshot);
   return page.text;
 }
 

@@ -58,7 +58,7 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
         })
         .sort((a, b) => a.lot - b.lot);
     this.#members = [...known(recovered.alive), ...known(recovered.failed)];
-    this.#membership.missing.start(this.#members, nowMs);
+    this.#membership.missing.start(this.#members);
     if (this.#members.length === 0) return;
     this.#context.firstMeeting.expect(nowMs);
     this.#tryFrom(0, nowMs);
@@ -119,6 +119,7 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
   }
 
   #retryLater(nowMs: number): void {
+    if (this.due().length === 0) return;
     const retryInMs = this.nextWaitMs();
     this.#context.report({ kind: "rejoin-failed", triedCount: this.#members.length, retryInMs });
     this.#context.timers.set(nowMs + retryInMs, (atMs) => this.#tryFrom(0, atMs));

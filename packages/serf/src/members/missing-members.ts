@@ -15,7 +15,10 @@ export interface MissingMember {
   readonly address: string;
 }
 
-/** A member stops being missing when it is back, has left, or after `reconnectTimeoutMs`. */
+/**
+ * A member stops being missing when it is back, has left, or `reconnectTimeoutMs` after the first
+ * exchange. An agent stores a clock for each, and gives it up earlier.
+ */
 export class MissingMembers {
   readonly #context: SerfContext;
   readonly #byName = new Map<string, MissingMember>();
@@ -24,10 +27,14 @@ export class MissingMembers {
     this.#context = context;
   }
 
-  start(members: readonly MissingMember[], nowMs: number): void {
-    const { options, timers } = this.#context;
+  start(members: readonly MissingMember[]): void {
     for (const { name, address } of members) this.#byName.set(name, { name, address });
-    if (members.length === 0) return;
+  }
+
+  /** Until this member has heard from its cluster, it may be the one that is cut off. */
+  noteFirstExchange(): void {
+    const { nowMs, options, timers } = this.#context;
+    if (this.#byName.size === 0) return;
     timers.set(nowMs + options.reconnectTimeoutMs, () => {
       for (const name of this.#byName.keys()) this.giveUp(name);
     });

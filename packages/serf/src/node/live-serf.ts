@@ -130,6 +130,10 @@ export class LiveSerf implements LocalSerf {
     return this.#clusterWait.isReady;
   }
 
+  giveUpMissing(name: string): void {
+    this.#core.giveUpMissing(name);
+  }
+
   noteSeeds(outcomes: readonly AddressOutcome[]): void {
     this.#clusterWait.noteSeeds(outcomes);
   }

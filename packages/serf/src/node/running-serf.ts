@@ -228,4 +228,6 @@ export interface LocalSerf extends StartedSerf {
   readonly catchUp?: () => number;
   /** @internal With the option `joinsLater`: takes in the last outcome at every seed. */
   noteSeeds?(outcomes: readonly AddressOutcome[]): void;
+  /** @internal For the agent: takes a member out of `missingMembers` and of the snapshot. */
+  giveUpMissing?(name: string): void;
 }

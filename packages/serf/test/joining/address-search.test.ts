@@ -94,10 +94,7 @@ describe("the members of a snapshot", () => {
     expect(isAnnouncedAfter(ANSWERED)).toBe(true);
     parts.advance(2_000);
     expect([UNANSWERED, ANSWERED].map(isAnnouncedAfter)).toEqual([false, true]);
-    // Only the timer that ends the wait for missing members is left.
-    expect(parts.joined("b").advance(60_000).context.timers.nextDueMs).toBe(
-      parts.context.options.reconnectTimeoutMs,
-    );
+    expect(parts.joined("b").advance(60_000).context.timers.nextDueMs).toBe(Infinity);
   });
 
   it("are searched for by two members of the cluster at first, and then by up to 16", () => {

@@ -131,7 +131,7 @@ describe("a pruned member", () => {
 
   it("is no longer missed by a member that was down during the prune", () => {
     const reader = new SerfParts();
-    reader.membership.missing.start([{ name: "web", address: "10.0.0.2:7946" }], 0);
+    reader.membership.missing.start([{ name: "web", address: "10.0.0.2:7946" }]);
 
     expect(hear(reader, teller(true)).membership.missing.list()).toEqual([]);
   });

@@ -455,13 +455,25 @@ describe("Membership, members that it does not know", () => {
   it("misses those of the snapshot until they come back or leave", () => {
     const parts = new SerfParts();
     const { missing } = parts.membership;
-    missing.start(
-      ["back", "gone", "silent"].map((name) => ({ name, address: "10.0.0.2:7946" })),
-      0,
-    );
+    missing.start(["back", "gone", "silent"].map((name) => ({ name, address: "10.0.0.2:7946" })));
 
     parts.joined("back").leaveIntent("gone", 5n);
 
     expect(missing.list()).toMatchObject([{ name: "silent" }]);
+  });
+
+  it("gives them up after the time of failed ones, counted from the first exchange", () => {
+    const parts = new SerfParts();
+    const { missing } = parts.membership;
+    const { reconnectTimeoutMs } = parts.context.options;
+    missing.start([{ name: "silent", address: "10.0.0.2:7946" }]);
+
+    parts.advance(2 * reconnectTimeoutMs);
+    missing.noteFirstExchange();
+    parts.advance(reconnectTimeoutMs - 1);
+    expect(missing.list()).toHaveLength(1);
+
+    parts.advance(1);
+    expect(missing.list()).toEqual([]);
   });
 });

@@ -185,7 +185,7 @@ describe("documents", () => {
 describe("an instance of a failed member", () => {
   const plain = offering([{ service: "web", port: 80 }]);
 
-  it("is tried at once, every 10 s for a minute, and then every minute for an hour", async () => {
+  it("is tried at once, every 10 s for a minute, and then every minute", async () => {
     const reader = start(answerer([]));
 
     reader.enter([plain], "failed");
@@ -193,11 +193,10 @@ describe("an instance of a failed member", () => {
 
     const seconds = reader.triedMs.map((atMs) => atMs / 1_000);
     expect(seconds.slice(0, 9)).toEqual([0, 10, 20, 30, 40, 50, 60, 120, 180]);
-    expect(seconds.at(-1)).toBeLessThanOrEqual(3_600);
-    expect(reader.driver.catalogue.service("web")?.serving).toEqual([]);
+    expect(seconds.at(-1)).toBeGreaterThan(7_100);
+    expect(reader.driver.catalogue.service("web")?.serving).toHaveLength(1);
     expect(reader.warnings).toEqual([
       expect.stringContaining("As a last resort, instances on failed members"),
-      'The service "web" no longer uses a last resort',
     ]);
   });
 

@@ -22,8 +22,12 @@ export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
   readonly isAlone: boolean;
   /** The alive members that the own agent suspects. Their instances are doubtful. */
   readonly suspects: ReadonlySet<string>;
-  /** The members that it only remembers from before a restart of the agent. They count as failed. */
+  /** The members that the agent knew before its start, and has not heard of since. They count as failed. */
+  readonly missing?: ReadonlySet<string> | undefined;
+  /** @deprecated Use `missing`. */
   readonly absent?: ReadonlySet<string> | undefined;
+  /** Such members from the files of another node name, as in a machine's image. They are not in `missing`. */
+  readonly inherited?: ReadonlySet<string> | undefined;
   /** Capitals make no difference. @returns `undefined` if no member has an instance of it. */
   service(name: string): CatalogueService<Member> | undefined;
   /** Sorted by name. */
@@ -35,7 +39,7 @@ export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
   members(): readonly Member[];
   /** Sorted by service, then by id. */
   instancesOn(member: string): readonly Instance<Member>[];
-  /** While `isAlone`: the members that failed in the last hour, by name. They may well be alive. */
+  /** While `isAlone`: the members that failed or went missing in the last hour, by name. They may well be alive. */
   presumedAlive(): readonly Member[];
   /** The members that announce these have their previous instances, and after a while their port tags. */
   missingDocuments(): Iterable<MissingDocument>;
@@ -49,13 +53,13 @@ export interface MemberNews<Member extends TaggedMember = TaggedMember> {
   readonly self?: string | undefined;
   /** Members that may be new or changed. */
   readonly members?: Iterable<Member> | undefined;
-  /** Whether `members` and `listed` have them all, so that the others are gone, or absent after a restart. */
+  /** Whether `members` and `listed` have them all, so that the others are gone, or missing after a restart. */
   readonly isComplete?: boolean | undefined;
   /** The names of members that have come in earlier calls. */
   readonly listed?: Iterable<string> | undefined;
   /** What another catalogue knows. It replaces what this one knows of the same members. */
   readonly memories?: Memories<Member> | undefined;
-  /** How long after its failure an absent member goes. Default: 24 hours. */
+  /** How long a member stays missing: `reconnect_timeout`. Default: 24 hours. */
   readonly absentMs?: number | undefined;
   /** The names of members that the agent has forgotten, or that are known to have left. */
   readonly removed?: Iterable<string> | undefined;

@@ -5,7 +5,7 @@
  * clock. Its driver fetches `missingDocuments`, makes the `wantedTries`, and tells it the results.
  * One member's change touches only that member's services, however large the cluster is.
  *
- * A restart of its agent forgets nothing: a member that the new list lacks is absent, and counts as
+ * A restart of its agent forgets nothing: a member that the new list lacks is missing, and counts as
  * failed until it is listed again, is known to have left, or its time is over.
  *
  * Read `heard-member.ts` and `traffic-rule.ts` next.
@@ -17,15 +17,18 @@ import type { Instance, TaggedMember } from "../instance/instance.ts";
 import type { CatalogueChange, CatalogueView, MemberNews } from "./catalogue-view.ts";
 import { TRIED_LIMIT } from "./connection-tries.ts";
 import type { MissingDocument } from "./document-shelf.ts";
-import { asAbsent, type HeardMember, withoutEarlier, withRecord } from "./heard-member.ts";
+import { asMissing, type HeardMember, withoutEarlier, withRecord } from "./heard-member.ts";
 import { MemberEntries } from "./member-entries.ts";
 import {
+  failureMemory,
   heardMemory,
   mayBeRemembered,
   type MemberMemory,
   type Memories,
   recalled,
+  recalledFacts,
 } from "./member-memory.ts";
+import { isEqual } from "./plain-equal.ts";
 import { ServiceTable } from "./service-table.ts";
 import type { CatalogueService, LastResort } from "./traffic-rule.ts";
 
@@ -44,14 +47,17 @@ export class Catalogue<
   readonly #members: MemberEntries<Member>;
   readonly #services: ServiceTable<Member>;
   readonly #listeners = new Set<(change: CatalogueChange) => void>();
-  /** After `noteRestart`: when the agent was last heard. */
-  #lastHeardMs: number | undefined;
+  /** From `noteRestart` until the next whole list. */
+  #hasRestarted = false;
   #isAlone = false;
   #revision = 0;
 
   constructor(driver: CatalogueOptions = {}) {
     const { fetchesDocuments = false, makesTries = false, sliceSize = Infinity } = driver;
-    this.#services = new ServiceTable(makesTries ? TRIED_LIMIT : 0);
+    this.#services = new ServiceTable(
+      makesTries ? TRIED_LIMIT : 0,
+      ({ member, id }) => this.#members.get(member.name)?.refused?.includes(id) === true,
+    );
     this.#members = new MemberEntries(this.#services, { fetchesDocuments, sliceSize });
   }
 
@@ -71,8 +77,22 @@ export class Catalogue<
     return this.#members.suspects;
   }
 
+  get missing(): ReadonlySet<string> {
+    return this.#members.missing;
+  }
+
+  /** @deprecated Use `missing`. */
   get absent(): ReadonlySet<string> {
-    return this.#members.absent;
+    return this.missing;
+  }
+
+  get inherited(): ReadonlySet<string> {
+    return this.#members.inherited;
+  }
+
+  /** Set it while the agent has not heard from its cluster: no missing member goes by time then. */
+  set keepsMissing(keepsMissing: boolean) {
+    this.#members.keepsMissing = keepsMissing;
   }
 
   /** The members whose instances are left out, since the catalogue has as many as it may. */
@@ -163,6 +183,7 @@ export class Catalogue<
 
   /** When `handleTimeout` is due; `Infinity` if never. */
   nextDeadlineMs(): number {
+    if (this.#spareInherited().length > 0) return 0;
     return Math.min(this.#members.nextMs, this.#services.nextMs);
   }
 
@@ -170,17 +191,15 @@ export class Catalogue<
   update(news: MemberNews<Member>, nowMs: number): void {
     const entries = this.#members;
     entries.self = news.self ?? entries.self;
-    entries.absentMs = news.absentMs ?? entries.absentMs;
+    entries.reconnectTimeoutMs = news.absentMs ?? entries.reconnectTimeoutMs;
     const given = new Set(news.listed);
     if (news.memories !== undefined) this.#recall(news.memories, nowMs);
     for (const member of news.members ?? []) {
       given.add(member.name);
       const before = entries.get(member.name);
-      if (isEqual(member, before?.heard.member) && before?.isAbsent !== true) continue;
-      entries.put(
-        { ...before, heard: withRecord(before?.heard, member, entries.shelf), isAbsent: false },
-        nowMs,
-      );
+      if (isEqual(member, before?.heard.member) && before?.missedMs === undefined) continue;
+      const heard = withRecord(before?.heard, member, entries.shelf);
+      entries.put({ ...before, heard, missedMs: undefined, isInherited: false }, nowMs);
     }
     for (const name of news.removed ?? []) if (!given.has(name)) entries.remove(name, nowMs);
     if (news.isComplete === true) this.#keepOnly(given, nowMs);
@@ -189,12 +208,12 @@ export class Catalogue<
   }
 
   /**
-   * The agent has restarted, or may have. What its next complete list lacks is absent, and not gone.
+   * The agent has restarted, or may have. What its next complete list lacks is missing, and not gone.
    *
-   * @param lastHeardMs - when the members were last known to be as they are here.
+   * @param _lastHeardMs - has no effect: a member's time begins with the list that misses it.
    */
-  noteRestart(lastHeardMs: number, nowMs: number): void {
-    this.#lastHeardMs ??= lastHeardMs;
+  noteRestart(_lastHeardMs: number, nowMs: number): void {
+    this.#hasRestarted = true;
     this.#services.restartUsableTimes(nowMs);
   }
 
@@ -205,7 +224,7 @@ export class Catalogue<
     const members = [...names].flatMap((name): MemberMemory<Member>[] => {
       const entry = this.#members.get(name);
       if (entry === undefined) return [];
-      const { heard, failedMs, isAbsent, instances } = entry;
+      const { heard, failedMs, instances } = entry;
       const hash = heard.shown?.hash;
       if (hash !== undefined && !documents.has(hash))
         documents.set(hash, decodeName(shelf.bytesOf(hash)));
@@ -221,7 +240,7 @@ export class Catalogue<
         (service) => this.#services.find(service)?.isStranded(name) !== true,
       );
       const forgotten = [...new Set([...(entry.forgotten ?? []), ...lost])];
-      return [{ ...memory, failedAgoMs: nowMs - failedMs, forgotten, isAbsent }];
+      return [{ ...memory, ...failureMemory(entry, nowMs), forgotten }];
     });
     return { members, documents: [...documents] };
   }
@@ -264,15 +283,27 @@ export class Catalogue<
 
   /** One of `wantedTries` has failed. */
   noteFailedTry(instance: Instance<Member>): void {
-    this.#services.tries.noteFailure(instance);
+    const { name } = instance.member;
+    const { instances = [], refused = [] } = this.#members.get(name) ?? {};
+    if (instances.includes(instance)) this.#members.setRefused(name, [...refused, instance.id]);
     this.#publish();
   }
 
   /** Ends waits and last resorts whose time is over, and makes the next slice. Calling it early is harmless. */
   handleTimeout(nowMs: number): void {
     this.#services.forgetReplaced(this.#members.change, nowMs);
+    for (const name of this.#spareInherited()) this.#members.remove(name, nowMs);
     this.#members.catchUp(nowMs);
     this.#publish();
+  }
+
+  /** The members of an image go as soon as no service depends on them. */
+  #spareInherited(): readonly string[] {
+    const { inherited, keepsMissing } = this.#members;
+    if (keepsMissing || this.isBehind) return [];
+    return [...inherited].filter(
+      (name) => !this.instancesOn(name).some((each) => this.#services.isLastResort(each)),
+    );
   }
 
   #shelve(hash: string, bytes: Uint8Array): { members: readonly string[]; refusal?: string } {
@@ -308,22 +339,13 @@ export class Catalogue<
     for (const memory of members) {
       const own = entries.get(memory.member.name);
       // What a restarted agent has from its file may be a few seconds older than what is known here.
-      const isOlder =
-        memory.isAbsent === true && own !== undefined && this.#lastHeardMs !== undefined;
+      const isOlder = memory.isAbsent === true && own !== undefined && this.#hasRestarted;
       if (isOlder && !mayBeRemembered(own.heard.member)) continue;
       const heard = isOlder
-        ? asAbsent(own.heard, shelf)
+        ? asMissing(own.heard, shelf)
         : recalled(memory, own?.heard, { documents: shelf, nowMs });
-      const { failedAgoMs, forgotten, isAbsent, refusal } = memory;
-      entries.put(
-        {
-          heard,
-          failedMs: failedAgoMs === undefined ? undefined : nowMs - failedAgoMs,
-          forgotten,
-          isAbsent,
-        },
-        nowMs,
-      );
+      entries.put({ heard, ...recalledFacts(memory, nowMs) }, nowMs);
+      const { refusal } = memory;
       if (refusal !== undefined) shelf.note(heard.waiting.at(-1)?.hash ?? "", { refusal });
     }
     for (const name of waiting) entries.putAgain(name, nowMs);
@@ -331,24 +353,16 @@ export class Catalogue<
   }
 
   #keepOnly(listed: ReadonlySet<string>, nowMs: number): void {
-    const [entries, lastHeardMs] = [this.#members, this.#lastHeardMs];
-    this.#lastHeardMs = undefined;
+    const entries = this.#members;
     for (const name of entries.names()) {
       const entry = entries.get(name);
-      if (entry === undefined || listed.has(name) || entry.isAbsent === true) continue;
-      if (lastHeardMs === undefined || !mayBeRemembered(entry.heard.member))
-        entries.remove(name, nowMs);
-      else
-        entries.put(
-          {
-            ...entry,
-            heard: asAbsent(entry.heard, entries.shelf),
-            failedMs: entry.failedMs ?? lastHeardMs,
-            isAbsent: true,
-          },
-          nowMs,
-        );
+      if (entry === undefined || listed.has(name) || entry.missedMs !== undefined) continue;
+      if (this.#hasRestarted && mayBeRemembered(entry.heard.member)) {
+        const heard = asMissing(entry.heard, entries.shelf);
+        entries.put({ ...entry, heard, missedMs: nowMs }, nowMs);
+      } else entries.remove(name, nowMs);
     }
+    this.#hasRestarted = false;
   }
 
   #setSuspects(suspects: ReadonlySet<string>, nowMs: number): void {
@@ -370,6 +384,7 @@ export class Catalogue<
   #publish(): void {
     const wasAlone = this.#isAlone;
     this.#isAlone = this.#seesNobody();
+    if (this.#isAlone && !wasAlone) this.#members.pardonRefused();
     const change = this.#members.takeChange();
     this.#services.settle({ isAlone: this.#isAlone }, change);
     const isPresumptionNew = wasAlone !== this.#isAlone && this.#members.lately.size > 0;
@@ -377,15 +392,4 @@ export class Catalogue<
     this.#revision += 1;
     for (const listener of this.#listeners) listener(change);
   }
-}
-
-/** Compares plain data. HashiCorp's agent sends the tags of a member in another order each time. */
-function isEqual(left: unknown, right: unknown): boolean {
-  if (left === right) return true;
-  if (typeof left !== "object" || typeof right !== "object" || !left || !right) return false;
-  const entries = Object.entries(left);
-  return (
-    entries.length === Object.keys(right).length &&
-    entries.every(([key, value]) => isEqual(value, Reflect.get(right, key)))
-  );
 }

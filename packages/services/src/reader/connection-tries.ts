@@ -3,7 +3,7 @@
  *
  * An instance is listed while it is tried, until a try fails. So a service whose agents are dead
  * keeps its traffic, and a dead machine loses it. A reader that sees no other member may be cut off
- * itself, and a try would prove nothing: it lists them all.
+ * itself, and a try would prove nothing: it lists all at which none has failed.
  */
 import { addressBytes } from "@x/swim/wire/internal";
 import { isIpAddress } from "../instance/instance-fields.ts";
@@ -13,23 +13,27 @@ import type { ServiceTraffic } from "./traffic-rule.ts";
 /** How many instances a reader tries at most. */
 export const TRIED_LIMIT = 64;
 
-/** Which instances of failed members are being tried, and what the tries have shown. */
+/** What speaks against trying an instance. */
+export interface TryObstacles<Member extends TaggedMember> {
+  /** A living member has its address now. A try would reach that one. */
+  readonly isTaken: (instance: Instance<Member>) => boolean;
+  /** A try has failed. */
+  readonly isRefused: (instance: Instance<Member>) => boolean;
+}
+
+/** Which instances of failed members are being tried. */
 export class ConnectionTries<Member extends TaggedMember> {
   /** The services that have nothing better. */
   readonly #needy = new Set<ServiceTraffic<Member>>();
   readonly #limit: number;
-  readonly #isTaken: (instance: Instance<Member>) => boolean;
+  readonly #obstacles: TryObstacles<Member>;
   #wanted: ReadonlyMap<Instance<Member>, ServiceTraffic<Member>> = new Map();
-  #refused = new WeakSet<Instance<Member>>();
   #isAlone = false;
   #isSettled = true;
 
-  /**
-   * @param limit - 0 for a reader that makes no tries.
-   * @param isTaken - whether a living member has an instance's address now. A try would reach that one.
-   */
-  constructor(limit: number, isTaken: (instance: Instance<Member>) => boolean) {
-    this.#isTaken = isTaken;
+  /** @param limit - 0 for a reader that makes no tries. */
+  constructor(limit: number, obstacles: TryObstacles<Member>) {
+    this.#obstacles = obstacles;
     this.#limit = limit;
   }
 
@@ -38,7 +42,7 @@ export class ConnectionTries<Member extends TaggedMember> {
   }
 
   readonly isListed = (instance: Instance<Member>): boolean =>
-    this.#isAlone || this.#wanted.has(instance);
+    this.#isAlone ? !this.#obstacles.isRefused(instance) : this.#wanted.has(instance);
 
   /** Takes in a change of a service. */
   note(entry: ServiceTraffic<Member>): void {
@@ -47,22 +51,15 @@ export class ConnectionTries<Member extends TaggedMember> {
     this.#isSettled = false;
   }
 
-  /** The answers of `isTaken` may have changed. */
-  noteAddresses(): void {
+  /** The obstacles may have changed. */
+  noteChange(): void {
     if (this.#needy.size > 0) this.#isSettled = false;
-  }
-
-  noteFailure(instance: Instance<Member>): void {
-    this.#refused.add(instance);
-    this.#isSettled = false;
   }
 
   /** Chooses anew after the notes. @returns the services whose lists have changed by that. */
   settle({ isAlone }: { readonly isAlone: boolean }): ReadonlySet<ServiceTraffic<Member>> {
     const changed = new Set(isAlone === this.#isAlone ? [] : this.#needy);
     if (this.#isSettled && isAlone === this.#isAlone) return changed;
-    // The last tries may have failed because this reader was being cut off.
-    if (isAlone) this.#refused = new WeakSet();
     const before = this.#wanted;
     this.#wanted = isAlone ? new Map() : this.#choose();
     this.#isAlone = isAlone;
@@ -88,10 +85,11 @@ export class ConnectionTries<Member extends TaggedMember> {
   }
 
   *#candidates(entry: ServiceTraffic<Member>): Generator<Instance<Member>> {
+    const { isRefused, isTaken } = this.#obstacles;
     for (const instance of entry.stranded()) {
       const { port, host, member } = instance;
       const canBeTried = port !== undefined && (host === memberHost(member) || !isReadersOwn(host));
-      if (canBeTried && !this.#refused.has(instance) && !this.#isTaken(instance)) yield instance;
+      if (canBeTried && !isRefused(instance) && !isTaken(instance)) yield instance;
     }
   }
 }

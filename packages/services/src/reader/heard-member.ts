@@ -183,8 +183,8 @@ function asFailed<Member extends TaggedMember>(
   return { ...heard, member: { ...heard.member, status: "failed" } };
 }
 
-/** What counts for a member that is only remembered. */
-export function asAbsent<Member extends TaggedMember>(
+/** What counts for a missing member. */
+export function asMissing<Member extends TaggedMember>(
   heard: HeardMember<Member>,
   documents: Documents,
 ): HeardMember<Member> {

@@ -16,12 +16,12 @@ import {
 } from "./heard-member.ts";
 import type { GrowingChange, ServiceTable } from "./service-table.ts";
 
-/** How long after its failure a member may serve as the last resort, in milliseconds. */
-export const LAST_RESORT_MS = 3_600_000;
+/** For how long an agent that sees nobody presumes a failed or missing member alive, in milliseconds. */
+export const PRESUMED_MS = 3_600_000;
 /** How many instances of all members a catalogue holds. Each takes about half a kilobyte. */
 export const CATALOGUE_INSTANCE_LIMIT = 300_000;
 /** The default of `reconnect_timeout`. */
-const ABSENT_MS = 86_400_000;
+const RECONNECT_TIMEOUT_MS = 86_400_000;
 
 /** What is known of one member. */
 export interface MemberFacts<Member extends TaggedMember> {
@@ -30,8 +30,12 @@ export interface MemberFacts<Member extends TaggedMember> {
   readonly failedMs?: number | undefined;
   /** The services for which another catalogue has forgotten it. */
   readonly forgotten?: readonly string[] | undefined;
-  /** It is only remembered from before a restart of the agent. */
-  readonly isAbsent?: boolean | undefined;
+  /** The ids of its instances at which a try has failed. */
+  readonly refused?: readonly string[] | undefined;
+  /** For a missing member: when the agent has started without it. */
+  readonly missedMs?: number | undefined;
+  /** A missing member from the files of another node name. */
+  readonly isInherited?: boolean | undefined;
 }
 
 /** One member with its instances. */
@@ -52,9 +56,11 @@ export interface EntrySettings {
 export class MemberEntries<Member extends TaggedMember> {
   readonly shelf: DocumentShelf = new DocumentShelf();
   readonly alive: Set<string> = new Set();
-  /** Failed within `LAST_RESORT_MS`. */
+  /** Failed or missed within `PRESUMED_MS`. */
   readonly lately: Set<string> = new Set();
-  readonly absent: Set<string> = new Set();
+  readonly missing: Set<string> = new Set();
+  /** They are not in `missing`. */
+  readonly inherited: Set<string> = new Set();
   /** Alive, and their newest document is neither here nor given up. */
   readonly awaited: Set<string> = new Set();
   /** Their instances wait for the next slice. */
@@ -65,14 +71,15 @@ export class MemberEntries<Member extends TaggedMember> {
   change: GrowingChange = { services: new Set(), members: new Set() };
   self = "";
   suspects: ReadonlySet<string> = new Set();
-  /** How long after its failure an absent member goes. */
-  absentMs: number = ABSENT_MS;
+  /** How long after its failure a missing member goes. */
+  reconnectTimeoutMs: number = RECONNECT_TIMEOUT_MS;
   readonly #entries = new Map<string, MemberEntry<Member>>();
   readonly #deadlines = new Deadlines();
   readonly #services: ServiceTable<Member>;
   readonly #settings: EntrySettings;
   #sorted: readonly Member[] | undefined;
   #madeCount = 0;
+  #keepsMissing = false;
 
   constructor(services: ServiceTable<Member>, settings: EntrySettings) {
     this.#services = services;
@@ -84,6 +91,17 @@ export class MemberEntries<Member extends TaggedMember> {
     return this.behind.size > 0 || (this.leftOut.size > 0 && this.#hasRoom)
       ? 0
       : this.#deadlines.nextMs;
+  }
+
+  /** Whether missing and inherited members stay, whatever their age. */
+  get keepsMissing(): boolean {
+    return this.#keepsMissing;
+  }
+
+  set keepsMissing(keepsMissing: boolean) {
+    if (this.#keepsMissing && !keepsMissing)
+      for (const name of [...this.missing, ...this.inherited]) this.#deadlines.set(name, 0);
+    this.#keepsMissing = keepsMissing;
   }
 
   get(name: string): MemberEntry<Member> | undefined {
@@ -121,6 +139,21 @@ export class MemberEntries<Member extends TaggedMember> {
     }
   }
 
+  /** Its instances stay the same objects, so that the tries of the others go on. */
+  setRefused(name: string, refused: readonly string[] | undefined): void {
+    const entry = this.#entries.get(name);
+    if (entry?.failedMs === undefined || entry.refused === refused) return;
+    this.#entries.set(name, { ...entry, refused });
+    this.#services.tries.noteChange();
+    this.change.members.add(name);
+  }
+
+  /** The reader sees nobody any more, so its latest tries may have failed because it was being cut off. */
+  pardonRefused(): void {
+    for (const name of this.lately)
+      if (this.#entries.get(name)?.missedMs === undefined) this.setRefused(name, undefined);
+  }
+
   putAgain(name: string, nowMs: number): void {
     const entry = this.#entries.get(name);
     if (entry !== undefined) this.put(entry, nowMs);
@@ -134,34 +167,36 @@ export class MemberEntries<Member extends TaggedMember> {
     const heard = this.#settings.fetchesDocuments ? next : withoutWait(next);
     const hasFailed = status === "failed" || heard.shown?.member.status === "failed";
     const failedMs = hasFailed ? (facts.failedMs ?? nowMs) : undefined;
-    const { isAbsent = false } = facts;
-    const goneMs = isAbsent ? (failedMs ?? nowMs) + this.absentMs : Infinity;
+    const { missedMs, isInherited = false } = facts;
+    const isMissed = missedMs !== undefined;
+    const goneMs =
+      isMissed && !this.#keepsMissing ? (failedMs ?? nowMs) + this.reconnectTimeoutMs : Infinity;
     if (nowMs >= goneMs) return this.remove(name, nowMs);
-    const lastResortEndMs = (failedMs ?? -Infinity) + LAST_RESORT_MS;
-    const isLately = nowMs < lastResortEndMs;
+    const presumedEndMs = (missedMs ?? failedMs ?? -Infinity) + PRESUMED_MS;
+    const isLately = status === "failed" && nowMs < presumedEndMs;
+    if (isLately !== this.lately.has(name)) this.change.members.add(name);
     this.shelf.hold(name, hashesOf(before?.heard), hashesOf(heard));
     this.#deadlines.set(
       name,
-      Math.min(heardDeadlineMs(heard, nowMs), isLately ? lastResortEndMs : Infinity, goneMs),
+      Math.min(heardDeadlineMs(heard, nowMs), isLately ? presumedEndMs : Infinity, goneMs),
     );
     include(this.alive, name, status === "alive");
-    include(this.lately, name, status === "failed" && isLately);
-    include(this.absent, name, isAbsent);
+    include(this.lately, name, isLately);
+    include(this.missing, name, isMissed && !isInherited);
+    include(this.inherited, name, isMissed && isInherited);
     include(
       this.awaited,
       name,
       status === "alive" && heard.waiting.length > 0 && heard.isGivenUp !== true,
     );
-    if (heard.member !== before?.heard.member || isAbsent !== before.isAbsent) {
+    if (heard.member !== before?.heard.member || missedMs !== before.missedMs) {
       this.#sorted = undefined;
       this.change.members.add(name);
     }
     const { instances = [], madeOf = [] } = before ?? {};
-    const forgotten = hasFailed ? facts.forgotten : undefined;
-    this.#entries.set(
-      name,
-      this.#withInstances({ heard, failedMs, forgotten, isAbsent, instances, madeOf }, nowMs),
-    );
+    const { forgotten, refused } = hasFailed ? facts : {};
+    const known = { heard, failedMs, forgotten, refused, missedMs, isInherited };
+    this.#entries.set(name, this.#withInstances({ ...known, instances, madeOf }, nowMs));
   }
 
   remove(name: string, nowMs: number): void {
@@ -169,9 +204,10 @@ export class MemberEntries<Member extends TaggedMember> {
     if (before === undefined) return;
     this.shelf.hold(name, hashesOf(before.heard), []);
     this.#deadlines.set(name, Infinity);
-    const { alive, lately, absent, awaited, behind, leftOut } = this;
-    for (const table of [this.#entries, alive, lately, absent, awaited, behind, leftOut])
-      table.delete(name);
+    const { alive, lately, missing, inherited, awaited, behind, leftOut } = this;
+    for (const names of [alive, lately, missing, inherited, awaited, behind, leftOut])
+      names.delete(name);
+    this.#entries.delete(name);
     this.#sorted = undefined;
     const gone = {
       name,
@@ -193,15 +229,13 @@ export class MemberEntries<Member extends TaggedMember> {
 
   /** Until a member's turn has come, its earlier instances stand. */
   #withInstances(entry: MemberEntry<Member>, nowMs: number): MemberEntry<Member> {
-    const { heard, failedMs = -Infinity, forgotten, instances: before } = entry;
+    const { heard, failedMs, forgotten, instances: before } = entry;
     const { name } = heard.member;
     const isSuspected = this.suspects.has(name);
-    const isLately = nowMs < failedMs + LAST_RESORT_MS;
     const madeOf = [
       heard.shown,
       heard.isOverdue === true && heard.member,
       isSuspected,
-      isLately,
       forgotten?.length,
     ];
     const isCurrent =
@@ -214,7 +248,7 @@ export class MemberEntries<Member extends TaggedMember> {
     const instances = isLeftOut ? [] : shownInstances(heard, this.shelf, { isSuspected });
     this.#madeCount += 1 + Math.max(instances.length, before.length);
     const failedMsFor = (service: string): number | undefined =>
-      isLately && !isStopped(heard.shown, service) && forgotten?.includes(service) !== true
+      !isStopped(heard.shown, service) && forgotten?.includes(service) !== true
         ? failedMs
         : undefined;
     this.#services.replace(

@@ -9,6 +9,7 @@ import {
   type HeardMember,
   withRecord,
 } from "./heard-member.ts";
+import type { MemberFacts } from "./member-entries.ts";
 
 /** One member. */
 export interface MemberMemory<Member extends TaggedMember> {
@@ -23,8 +24,14 @@ export interface MemberMemory<Member extends TaggedMember> {
   readonly failedAgoMs?: number | undefined;
   /** The services, in lower case, for which it is no last resort any more. */
   readonly forgotten?: readonly string[] | undefined;
-  /** The agent does not list it: it is only remembered from before a restart. */
+  /** The ids of its instances at which a try has failed while the agent saw others. */
+  readonly refused?: readonly string[] | undefined;
+  /** It is missing. Files and RPC keep this name for earlier releases. */
   readonly isAbsent?: boolean | undefined;
+  /** For a missing member: the time since the agent's start. */
+  readonly missedAgoMs?: number | undefined;
+  /** It is missing only since the agent has started from the files of another node name. */
+  readonly isInherited?: boolean | undefined;
 }
 
 /** Some members, with the documents that they need. */
@@ -66,25 +73,51 @@ export function recalled<Member extends TaggedMember>(
   );
 }
 
+/** The part of a memory that only a failed or missing member has. */
+export function failureMemory(
+  { failedMs = 0, missedMs, refused, isInherited }: MemberFacts<TaggedMember>,
+  nowMs: number,
+): Omit<MemberMemory<never>, "member"> {
+  const failed = { failedAgoMs: nowMs - failedMs, refused, isAbsent: missedMs !== undefined };
+  return missedMs === undefined
+    ? failed
+    : { ...failed, missedAgoMs: nowMs - missedMs, isInherited };
+}
+
+/** The reverse of `failureMemory`. */
+export function recalledFacts(
+  memory: MemberMemory<TaggedMember>,
+  nowMs: number,
+): Omit<MemberFacts<never>, "heard"> {
+  const { failedAgoMs, forgotten, refused, isAbsent, missedAgoMs = 0, isInherited } = memory;
+  const failedMs = failedAgoMs === undefined ? undefined : nowMs - failedAgoMs;
+  const missedMs = isAbsent === true ? nowMs - missedAgoMs : undefined;
+  return { failedMs, forgotten, refused, missedMs, isInherited };
+}
+
 /**
- * What counts after a restart of the agent: a member has failed when it was last known alive.
+ * What counts after a restart of the agent: every member is missing. The time of one that was alive
+ * begins now, and that of a failed one goes on.
  *
  * @param ageMs - how old the memories are.
+ * @param areInherited - whether they are those of another node name.
  */
 export function afterRestart<Member extends TaggedMember>(
   memories: Memories<Member>,
-  ageMs: number,
+  { ageMs, areInherited }: { readonly ageMs: number; readonly areInherited: boolean },
 ): Memories<Member> {
   const members = memories.members
     .filter(({ member }) => mayBeRemembered(member))
-    .map(({ member, previous, failedAgoMs = 0, forgotten }) => {
-      const failed = { ...member, status: "failed" };
+    .map(({ member, previous, failedAgoMs, forgotten, refused, isInherited }) => {
+      const hasFailed = member.status === "failed" && failedAgoMs !== undefined;
       return {
-        member: failed,
+        member: { ...member, status: "failed" },
         previous,
-        failedAgoMs: failedAgoMs + ageMs,
+        failedAgoMs: hasFailed ? failedAgoMs + ageMs : 0,
         forgotten,
+        refused,
         isAbsent: true,
+        isInherited: areInherited || isInherited,
       };
     });
   return { ...memories, members };

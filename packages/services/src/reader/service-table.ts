@@ -33,8 +33,11 @@ export class ServiceTable<Member extends TaggedMember> {
   #instanceCount = 0;
 
   /** @param triedLimit - 0 for a reader that makes no tries. */
-  constructor(triedLimit: number) {
-    this.tries = new ConnectionTries(triedLimit, (instance) => this.#living.isTaken(instance));
+  constructor(triedLimit: number, isRefused: (instance: Instance<Member>) => boolean) {
+    this.tries = new ConnectionTries(triedLimit, {
+      isTaken: (instance) => this.#living.isTaken(instance),
+      isRefused,
+    });
   }
 
   get instanceCount(): number {
@@ -52,6 +55,12 @@ export class ServiceTable<Member extends TaggedMember> {
 
   find(name: string): ServiceTraffic<Member> | undefined {
     return this.#services.get(name.toLowerCase());
+  }
+
+  /** Whether this instance of a failed member gets traffic. */
+  isLastResort(instance: Instance<Member>): boolean {
+    const traffic = this.find(instance.service);
+    return traffic?.needsStranded === true && traffic.lists(instance);
   }
 
   sorted(): readonly CatalogueService<Member>[] {
@@ -80,7 +89,7 @@ export class ServiceTable<Member extends TaggedMember> {
     }
     this.#instanceCount += instances.length - before.length;
     this.#living.set(name, member?.status === "alive" ? { member, instances } : undefined);
-    this.tries.noteAddresses();
+    this.tries.noteChange();
     if (groups.size > 0) this.#sorted = undefined;
     change.members.add(name);
   }

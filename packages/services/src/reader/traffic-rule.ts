@@ -110,6 +110,13 @@ export class ServiceTraffic<Member extends TaggedMember> {
     return this.#stranded.has(member);
   }
 
+  /** Whether an instance is in the last resort `failed-member`. */
+  readonly lists = (instance: Instance<Member>): boolean =>
+    this.#stranded.has(instance.member.name) &&
+    isFailed(instance) &&
+    wouldBeUsable(instance) &&
+    this.#isListed(instance);
+
   *stranded(): Generator<Instance<Member>> {
     for (const { instances } of this.#stranded.values()) yield* instances;
   }
@@ -117,7 +124,7 @@ export class ServiceTraffic<Member extends TaggedMember> {
   /**
    * Replaces the instances of one member.
    *
-   * @param times - `failedMs` is when the member failed, if that was not long ago.
+   * @param times - `failedMs` is when the member failed, if its instances may be a last resort.
    */
   set(
     member: string,
@@ -177,14 +184,9 @@ export class ServiceTraffic<Member extends TaggedMember> {
       usableCount: usable.length,
     };
     if (usable.length > 0) return { ...service, serving: usable, lastResort: undefined };
-    const isStranded = (instance: Instance<Member>): boolean =>
-      this.#stranded.has(instance.member.name) &&
-      isFailed(instance) &&
-      wouldBeUsable(instance) &&
-      this.#isListed(instance);
     const rules = [
       ["held", isHeld],
-      ["failed-member", isStranded],
+      ["failed-member", this.lists],
       ["fail-open", failsOpen],
     ] as const;
     for (const [lastResort, applies] of rules) {

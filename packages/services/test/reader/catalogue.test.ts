@@ -15,6 +15,8 @@ import { type Offer, type Offering, offering } from "../support/offers.ts";
 
 type Member = TaggedMember & { readonly address: string };
 
+const HOUR_MS = 3_600_000;
+const DAY_MS = 24 * HOUR_MS;
 const web = { service: "web", port: 80 };
 
 let catalogue: Catalogue<Member>;
@@ -153,17 +155,17 @@ describe("who gets traffic", () => {
 });
 
 describe("the instances of failed members", () => {
-  it("are listed until a try fails, and for an hour at most", () => {
+  it("are listed until a try fails, however long that takes", () => {
     for (const name of ["a", "b"]) enter(name, [web]);
     enter("c", [{ ...web, state: "held" }]);
     setStatus("failed", "a", "b", "c");
     expect(traffic()).toBe("failed-member: a,b");
 
     failTries("a");
-    catalogue.handleTimeout(3_599_999);
-    expect([traffic(), catalogue.nextDeadlineMs()]).toEqual(["failed-member: b", 3_600_000]);
+    catalogue.handleTimeout(7 * DAY_MS);
+    expect([traffic(), catalogue.nextDeadlineMs()]).toEqual(["failed-member: b", Infinity]);
 
-    catalogue.handleTimeout(3_600_000);
+    failTries("b");
     expect([traffic(), [...catalogue.wantedTries()]]).toEqual(["none", []]);
   });
 
@@ -249,7 +251,7 @@ describe("the instances of failed members", () => {
 
     failTries("a");
 
-    expect(changes).toEqual([{ services: new Set(["web"]), members: new Set() }]);
+    expect(changes).toEqual([{ services: new Set(["web"]), members: new Set(["a"]) }]);
   });
 
   it("all stay while the reader sees nobody else, and are tried anew after that", () => {
@@ -602,27 +604,94 @@ describe("a reader that suspects the last alive member", () => {
 });
 
 describe("a catalogue that is made of the memories of another", () => {
-  function restart(downMs: number): void {
+  function restart(ageMs: number, { areInherited = false } = {}): void {
     const names = catalogue.members().map(({ name }) => name);
     const memories = afterRestart<Member>(
       JSON.parse(JSON.stringify(catalogue.memoriesOf(names, nowMs))),
-      downMs,
+      { ageMs, areInherited },
     );
     [catalogue, nowMs] = [new Catalogue({ fetchesDocuments: true, makesTries: true }), 0];
+    catalogue.keepsMissing = true;
     catalogue.update({ self: "own", memories }, nowMs);
     enter("own", []);
   }
 
-  it("has their documents, and does not renew the hour of a failed member", () => {
+  function exchange(): void {
+    enter("other-balancer", []);
+    catalogue.keepsMissing = false;
+    wait(0);
+  }
+
+  function wait(durationMs: number): void {
+    nowMs += durationMs;
+    if (catalogue.nextDeadlineMs() <= nowMs) catalogue.handleTimeout(nowMs);
+  }
+
+  it("has their documents at any age, and loses nobody before the first exchange", () => {
     enter("a", [{ ...web, id: "blue" }]);
     setStatus("failed", "a");
-    nowMs = 50 * 60_000;
 
-    restart(9 * 60_000);
+    restart(30 * DAY_MS);
+    wait(2 * DAY_MS);
     expect([traffic(), states("a")]).toEqual(["failed-member: a", "blue failed"]);
 
-    catalogue.handleTimeout((nowMs = 60_000));
-    expect(traffic()).toBe("none");
+    exchange();
+    expect([traffic(), catalogue.missing]).toEqual(["none", new Set()]);
+  });
+
+  it("counts from a failure that it saw, or else from the first start, and no restart renews that", () => {
+    for (const name of ["seen", "unseen"]) enter(name, [web]);
+    setStatus("failed", "seen");
+    restart(10 * HOUR_MS);
+
+    const missing = [13, 1, 8, 2].map((hours) => {
+      restart(hours * HOUR_MS);
+      exchange();
+      return [...catalogue.missing].join();
+    });
+
+    expect(missing).toEqual(["seen,unseen", "unseen", "unseen", ""]);
+  });
+
+  it("presumes missing members alive for an hour from the start", () => {
+    restart(3 * DAY_MS);
+    wait(HOUR_MS - 1);
+    expect(catalogue.presumedAlive().map(({ name }) => name)).toEqual(["other-balancer"]);
+    const changes = watch();
+
+    wait(1);
+
+    expect([catalogue.presumedAlive(), changes.length]).toEqual([[], 1]);
+  });
+
+  it("does not list again where a try has failed while the agent saw others", () => {
+    for (const name of ["dead", "working"]) enter(name, [web]);
+    setStatus("failed", "dead", "working");
+    failTries("dead");
+
+    for (const ageMs of [0, HOUR_MS]) restart(ageMs);
+
+    expect([catalogue.isAlone, traffic()]).toEqual([true, "failed-member: working"]);
+  });
+
+  it("misses nobody of an image, and keeps its members only while they get traffic", () => {
+    enter("old-web", [web]);
+    enter("old-db", [{ service: "db", port: 5432 }]);
+    restart(HOUR_MS, { areInherited: true });
+    restart(0);
+    expect([catalogue.missing.size, traffic()]).toEqual([0, "failed-member: old-web"]);
+
+    enter("new-web", [{ ...web, port: 81 }]);
+    exchange();
+    expect([catalogue.missing.size, ...catalogue.inherited]).toEqual([0, "old-db"]);
+
+    failTries("old-db");
+    wait(0);
+    expect(catalogue.members().map(({ name }) => name)).toEqual([
+      "new-web",
+      "other-balancer",
+      "own",
+    ]);
   });
 
   it("does not revive an old primary", () => {

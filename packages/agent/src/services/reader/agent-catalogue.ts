@@ -75,6 +75,7 @@ export class AgentCatalogue<Member extends TaggedMember> {
   constructor(options: CatalogueDriverOptions, waitMs: number = REJOIN_MS) {
     this.#options = { ...options, warn: (text) => options.warn(harmless(text)) };
     this.#driver = new CatalogueDriver(this.#options);
+    this.#driver.core.keepsMissing = true;
     this.#driver.watch(() => this.#judge());
     this.#waitMs = waitMs;
   }
@@ -174,6 +175,7 @@ export class AgentCatalogue<Member extends TaggedMember> {
    */
   noteLoss(lastHeardMs: number = this.#options.clock.nowMs()): void {
     this.#driver.core.noteRestart(lastHeardMs, this.#options.clock.nowMs());
+    this.#driver.core.keepsMissing = true;
     this.#isRemembered = this.isTrusted;
     [this.#knowledge, this.#verdict, this.#needed] = [undefined, undefined, undefined];
     [this.#isComplete, this.#hasWaited] = [false, false];
@@ -246,6 +248,7 @@ export class AgentCatalogue<Member extends TaggedMember> {
     if (this.#isComplete) this.#timer?.cancel();
     else if (this.#isRead)
       this.#timer ??= this.#options.clock.startTimer(() => this.#endWait(), this.#waitMs);
+    this.#driver.keepMissing(!this.#isComplete && (this.#isRead || knowledge.lack !== undefined));
     const told = JSON.stringify(this.verdict);
     if (told === this.#toldVerdict) return;
     this.#toldVerdict = told;

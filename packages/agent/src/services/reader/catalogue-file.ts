@@ -1,8 +1,8 @@
 /**
  * `SNAPSHOT.catalogue`: what an agent remembers of other members across a restart.
  *
- * Its first line is `{"version":1,"savedMs":…,"isWhole":…,"sha256":…}`, and each further line has some
- * members with their documents. The hash is that of those lines. A file that is missing, damaged or of
+ * Its first line is `{"version":1,"savedMs":…,"isWhole":…,"node":…,"sha256":…}`, and each further line has
+ * some members with their documents. The hash is that of those lines. A file that is missing, damaged or of
  * another version is no memory, and does no other harm.
  */
 import { createHash } from "node:crypto";
@@ -19,14 +19,16 @@ const NEW_FILE_MODE = 0o600;
 /** The least time between two writes. A long file waits longer: a millisecond for so many bytes. */
 const PAUSE_MS = 3_000;
 const BYTES_PER_MS = 200;
-/** The file is also written without a change, since its time says when its members were last alive. */
+/** The file is also written without a change, so that a step of the system's clock does not age it for long. */
 const REFRESH_MS = 300_000;
 
-/** What a start finds. Every member in it counts as failed. */
+/** What a start finds. Every member in it is missing. */
 export interface SavedCatalogue {
   readonly parts: readonly Memories<RpcMember>[];
-  /** Whether it was a list that could be trusted. */
+  /** Whether it was a complete or remembered list. */
   readonly isWhole: boolean;
+  /** The node name that has written it, if that is another one. Earlier releases wrote none. */
+  readonly formerName?: string | undefined;
 }
 
 /** The path of the file. */
@@ -37,20 +39,22 @@ export function cataloguePath(snapshotPath: string): string {
 /** Never rejects. */
 export async function readCatalogueFile(
   path: string,
-  log: WriteLine,
+  { nodeName, log }: Pick<CatalogueSource, "nodeName" | "log">,
 ): Promise<SavedCatalogue | undefined> {
   try {
     await refuseSpecialFile(path);
     const [head = "", ...lines] = (await readFile(path, "utf8")).trim().split(/\r?\n/);
-    const { version, savedMs, isWhole, sha256 } = parsedHead(head);
+    const { version, savedMs, isWhole, node, sha256 } = parsedHead(head);
     if (version !== VERSION) throw new Error(`it is no file of version ${VERSION}`);
     if (sha256 !== hashOf(lines) || typeof savedMs !== "number") throw new Error("it is damaged");
     // The clock may have been set back.
     const ageMs = Math.max(0, Date.now() - savedMs);
+    const formerName = typeof node === "string" && node !== nodeName ? node : undefined;
+    const restart = { ageMs, areInherited: formerName !== undefined };
     const parts = lines.map((line) =>
-      afterRestart(withAddressBytes(JSON.parse(line) as Memories<RpcMember>), ageMs),
+      afterRestart(withAddressBytes(JSON.parse(line) as Memories<RpcMember>), restart),
     );
-    return { parts, isWhole: isWhole === true };
+    return { parts, isWhole: isWhole === true, formerName };
   } catch (error) {
     const { code } = error as NodeJS.ErrnoException;
     if (code !== "ENOENT")
@@ -64,6 +68,7 @@ export interface CatalogueSource {
   /** All members, in parts that each take a moment. */
   readonly parts: () => Iterable<Memories<RpcMember>>;
   readonly isWhole: () => boolean;
+  readonly nodeName: string;
   readonly log: WriteLine;
 }
 
@@ -114,9 +119,9 @@ export class CatalogueFile {
 
   /** @returns about how many bytes it has. */
   async #write(): Promise<number> {
-    const { parts, isWhole, log } = this.#source;
+    const { parts, isWhole, nodeName, log } = this.#source;
     this.#isDue = false;
-    const head = { version: VERSION, savedMs: Date.now(), isWhole: isWhole() };
+    const head = { version: VERSION, savedMs: Date.now(), isWhole: isWhole(), node: nodeName };
     const lines: string[] = [];
     for (const part of parts()) {
       if (lines.push(membersJson(part)) > 1) await longDelay(1, this.#closing.signal);

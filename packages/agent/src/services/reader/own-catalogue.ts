@@ -2,10 +2,12 @@
  * The one catalogue of our agent. Its gateway reads it, and readers over RPC copy it, so all processes
  * of a machine give the same answer.
  *
+ * It has the agent's one list of missing members: those of its file and those of the snapshot.
+ *
  * It costs nothing until its first reader comes, or until it is given something to keep.
  */
-import type { Member, QueryEvent } from "@x/serf";
-import type { RunningSerf } from "@x/serf/node";
+import type { Member, MissingMember, QueryEvent } from "@x/serf";
+import type { LocalSerf, RunningSerf } from "@x/serf/node";
 import { type CatalogueDriverOptions, MemberNewsFeed, tryTcp } from "@x/serf/services/internal";
 import type { MemberNews, Memories } from "@x/services/internal";
 import { systemClock } from "@x/swim/internal";
@@ -16,6 +18,7 @@ import { AgentCatalogue, REJOIN_MS } from "./agent-catalogue.ts";
 import type { SavedCatalogue } from "./catalogue-file.ts";
 import type { CataloguePage } from "./catalogue-page.ts";
 import { ChangeLog } from "./change-log.ts";
+import { missingMembersOf, snapshotMemories } from "./missing-members.ts";
 
 /** A page ends after so many members, or bytes of their documents, so that it takes a moment. */
 const PAGE_MEMBERS = 500;
@@ -28,7 +31,7 @@ const DAY_MS = 86_400_000;
 export interface OwnCataloguePorts extends Partial<
   Pick<CatalogueDriverOptions, "clock" | "tryConnection">
 > {
-  readonly serf: RunningSerf;
+  readonly serf: RunningSerf & Pick<LocalSerf, "giveUpMissing">;
   /** `undefined` if the agent's settings are unknown. */
   readonly knowledge: () => AgentKnowledge | undefined;
   readonly warn: (text: string) => void;
@@ -57,6 +60,12 @@ export class OwnCatalogue {
   get isWhole(): boolean {
     // Without a reader nobody fetches the documents that it lacks.
     return this.#kept?.isTrusted === true && (this.#isRead || !this.#kept.core.isWaiting);
+  }
+
+  /** The members that the agent knew before its start, and has not heard of since. */
+  get missingMembers(): readonly MissingMember[] {
+    this.#feed?.flush();
+    return this.#kept === undefined ? [] : missingMembersOf(this.#kept.catalogue);
   }
 
   /** Follows the members from now on, for a file. Call it before the first reader comes. */
@@ -133,7 +142,8 @@ export class OwnCatalogue {
 
   /** A member that the agent does not list has left. A reader may still remember it. */
   noteLeft(name: string): void {
-    if (this.#kept?.catalogue.absent?.has(name) === true) this.#kept.update({ removed: [name] });
+    const { missing, inherited } = this.#kept?.catalogue ?? {};
+    if (missing?.has(name) || inherited?.has(name)) this.#kept?.update({ removed: [name] });
     else this.#note([name]);
   }
 
@@ -166,10 +176,17 @@ export class OwnCatalogue {
     );
     this.#kept = kept;
     kept.setDuties({ fetches: false, isRead: false });
-    kept.catalogue.subscribe(({ members }) => this.#note(members));
+    kept.catalogue.subscribe(({ members }) => {
+      for (const name of members) if (!kept.catalogue.member(name)) serf.giveUpMissing?.(name);
+      this.#note(members);
+    });
     kept.subscribeVerdict(() => this.#note([]));
     kept.remember({ absentMs }, { isWhole: saved?.isWhole === true });
     for (const memories of saved?.parts ?? []) kept.update({ memories });
+    const further = (serf.missingMembers ?? []).filter(({ name }) => !kept.catalogue.member(name));
+    kept.update({
+      memories: snapshotMemories(further, { areInherited: saved?.formerName !== undefined }),
+    });
     this.#feed = new MemberNewsFeed(serf, this.#clock, (news) => this.#observe(news));
     return kept;
   }

@@ -131,7 +131,9 @@ export class Machine {
     const ageMs = this.#network.clock.nowMs() - savedMs;
     return {
       isWhole,
-      parts: lines.map((line) => afterRestart(withAddressBytes(JSON.parse(line)), ageMs)),
+      parts: lines.map((line) =>
+        afterRestart(withAddressBytes(JSON.parse(line)), { ageMs, areInherited: false }),
+      ),
     };
   }
 

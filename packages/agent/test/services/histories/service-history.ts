@@ -227,7 +227,7 @@ class History {
       this.#fail(`${machine.name} has an empty list of db`);
     if (has("db") && !this.#sawDbMs.has(machine)) this.#sawDbMs.set(machine, this.#nowMs);
     if (isDue) this.#count("looks at a list that was due");
-    if (catalogue.absent?.has("anchor")) this.#count("looks at a remembered list");
+    if (catalogue.missing?.has("anchor")) this.#count("looks at a remembered list");
   }
 
   #judgeEnd({ name, reader }: Machine): void {
@@ -238,7 +238,7 @@ class History {
     const shown = instances.map(({ member, id, port }) => `${member.name} ${id} ${port}`);
     if (shown.sort().join() !== truth.sort().join())
       this.#fail(`${name} ends with ${shown.join()}, not ${truth.join()}`);
-    if (!reader?.verdict.isComplete || reader.catalogue.absent?.size)
+    if (!reader?.verdict.isComplete || reader.catalogue.missing?.size)
       this.#fail(`${name} ends incomplete`);
     const own = (member: string) =>
       this.#machines.find((each) => each.name === member)?.reader?.catalogue.instancesOn(member);

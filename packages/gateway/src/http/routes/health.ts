@@ -19,7 +19,7 @@ const statusSchema = z.object({
   doubt: z.string().describe("Set if the agent is ready only because it has waited long enough"),
   missing: z
     .array(z.object({ name: z.string(), addr: z.string() }))
-    .describe("Members that the snapshot knew, and that were not seen since the agent's start"),
+    .describe("Members that the agent knew before its start, and has not heard of since"),
   may: z
     .object({ change: z.boolean(), keys: z.boolean(), logs: z.boolean() })
     .describe("What this client may do besides reading"),

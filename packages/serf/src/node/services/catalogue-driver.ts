@@ -10,7 +10,6 @@ import {
   CATALOGUE_INSTANCE_LIMIT,
   type CatalogueView,
   documentAnswer,
-  LAST_RESORT_MS,
   type LastResort,
   lastResortText,
   type MemberNews,
@@ -118,6 +117,11 @@ export class CatalogueDriver<Member extends TaggedMember> {
     if (isNew) this.#follow(this.core.serviceNames());
   }
 
+  keepMissing(keepsMissing: boolean): void {
+    this.core.keepsMissing = keepsMissing;
+    if (!this.#isClosed) this.#expiry.set(this.core.nextDeadlineMs());
+  }
+
   update(news: MemberNews<Member>): void {
     this.core.update(news, this.#options.clock.nowMs());
     this.lookAgain();
@@ -213,7 +217,7 @@ export class CatalogueDriver<Member extends TaggedMember> {
     this.#options.warn(
       isCutOff
         ? "All other members have failed, so this agent may be cut off. Lists that would be empty " +
-            `keep the members that were usable when they failed, for ${LAST_RESORT_MS / 60_000} minutes`
+            "keep the members that were usable when they failed"
         : "Lists no longer keep members that have failed",
     );
   }

@@ -64,8 +64,15 @@ export function followedServices<Member extends TaggedMember>(
     get suspects() {
       return catalogue.suspects;
     },
+    get missing() {
+      return catalogue.missing;
+    },
+    // oxlint-disable-next-line typescript/no-deprecated -- The released name gives the same list.
     get absent() {
-      return catalogue.absent;
+      return catalogue.missing;
+    },
+    get inherited() {
+      return catalogue.inherited;
     },
     get incomplete() {
       return source.incomplete ?? "";

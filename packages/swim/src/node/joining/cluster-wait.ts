@@ -35,6 +35,7 @@ export class ClusterWait {
   readonly ready: Promise<void>;
   readonly #missing: NonNullable<ClusterWaitOptions["missing"]>;
   readonly #timers: LongTimer[] = [];
+  readonly #isTold: boolean;
   #isReady = false;
   #seeds: readonly AddressOutcome[] = [];
   #settle: { resolve(): void; reject(reason: Error): void } | undefined;
@@ -42,6 +43,7 @@ export class ClusterWait {
   constructor(options: ClusterWaitOptions) {
     const { clock, isTold, missing = () => [], timeoutMs = DEFAULT_TIMEOUT_MS } = options;
     this.#missing = missing;
+    this.#isTold = isTold;
     this.ready = new Promise((resolve, reject) => {
       this.#settle = { resolve, reject };
     });
@@ -63,7 +65,8 @@ export class ClusterWait {
   noteSeeds(outcomes: readonly AddressOutcome[]): void {
     if (this.#isReady) return;
     this.#seeds = outcomes;
-    const isOwnSeed = outcomes.length > 0 && outcomes.every(({ kind }) => kind === "only-itself");
+    const hasTried = outcomes.length > 0 || !this.#isTold;
+    const isOwnSeed = hasTried && outcomes.every(({ kind }) => kind === "only-itself");
     if (isOwnSeed && this.#missing().length === 0) this.end();
   }
 

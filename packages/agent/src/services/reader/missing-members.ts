@@ -1,0 +1,37 @@
+/** Converts between the missing members of a catalogue, and the names and addresses that a snapshot has. */
+import type { MissingMember } from "@x/serf";
+import { afterRestart, type CatalogueView, isIpAddress, type Memories } from "@x/services/internal";
+import { endpointText, splitAddress } from "@x/swim/address/internal";
+import { addressBytes } from "@x/swim/wire/internal";
+import type { RpcMember } from "../../rpc/client/client-records.ts";
+
+const NO_VERSIONS: RpcMember["versions"] = {
+  protocolMin: 0,
+  protocolMax: 0,
+  protocolCurrent: 0,
+  delegateMin: 0,
+  delegateMax: 0,
+  delegateCurrent: 0,
+};
+
+/** The missing members of a catalogue, with their last addresses. */
+export function missingMembersOf(catalogue: CatalogueView<RpcMember>): readonly MissingMember[] {
+  return [...(catalogue.missing ?? [])]
+    .flatMap((name) => catalogue.member(name) ?? [])
+    .map((member) => ({ name: member.name, address: endpointText(member) }));
+}
+
+/** Missing members whose last announcement is not known. */
+export function snapshotMemories(
+  missing: readonly MissingMember[],
+  { areInherited }: { readonly areInherited: boolean },
+): Memories<RpcMember> {
+  const members = missing.map(({ name, address }) => {
+    const { host, port = "0" } = splitAddress(address);
+    // People may edit a snapshot.
+    const bytes = isIpAddress(host) ? addressBytes(host) : new Uint8Array(4);
+    const place = { address: host, addressBytes: bytes, port: Number(port) };
+    return { member: { name, ...place, tags: {}, status: "failed", versions: NO_VERSIONS } };
+  });
+  return afterRestart({ members, documents: [] }, { ageMs: 0, areInherited });
+}
