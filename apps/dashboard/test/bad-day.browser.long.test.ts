@@ -93,7 +93,10 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
 
     await page.getByRole("region", { name: "Services" }).getByText("500").waitFor();
     const card = page.getByRole("listitem").filter({ hasText: "500" });
-    expect(await card.innerText()).toMatch(new RegExp(`${host(0)}\\s+passing`));
+    expect(await card.innerText()).toMatch(
+      new RegExp(`${host(1)}\\s+critical[^]*${host(0)}\\s+passing`),
+    );
+    expect(await page.locator(".headline").innerText()).not.toMatch(/alive|No member has failed/);
     await page
       .getByRole("region", { name: "Timeline" })
       .getByText("reports web is critical")
@@ -183,7 +186,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
   it("keeps its charts when it is loaded again", async () => {
     const firstSecond = async (): Promise<unknown> => {
       await page.reload();
-      await headline(page, "All 7 members are alive.");
+      await headline(page, "web runs on 2 of 3 instances.");
       return page.evaluate('JSON.parse(sessionStorage.getItem("serf-charts /"))[0].second');
     };
 
@@ -199,14 +202,14 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await startOwn();
 
     await headline(page, `1 of 7 members is missing: ${host(4)}`);
-    await page.getByText("Its services are not counted below.").waitFor();
+    await page.getByText("It counts as failed, with the services").waitFor();
     await page.getByRole("region", { name: "Timeline" }).getByText("may be missing").waitFor();
     const name = await page.getByRole("heading", { level: 1 }).getByRole("button").boundingBox();
     expect(name?.height, "the name in the headline takes one line").toBeLessThan(50);
     await page.getByRole("heading", { level: 1 }).getByRole("button").click();
     await page.getByRole("button", { name: /mark as left/ }).click();
     await page.getByRole("button", { name: "Mark it as left" }).click();
-    await headline(page, "All 6 members are alive.");
+    await page.getByText("is missing").first().waitFor({ state: "detached" });
     await closePanel(page);
   });
 
@@ -215,11 +218,11 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
 
     await headline(page, "2 of 6 members have failed");
     expect(await page.getByRole("heading", { level: 1 }).innerText()).toBe(
-      "cache has only a last resort.",
+      "cache has no usable instance, so requests go to failed members.",
     );
     expect(await page.getByText("may be cut off").count()).toBe(0);
     const cards = page.getByRole("region", { name: "Services" });
-    await cards.getByText("Last resort: instances on failed members").waitFor();
+    await cards.getByText("Only their agents may be out of reach.").waitFor();
     await cards.getByText("still gets traffic").first().waitFor();
     expect(await seriousFindings(page)).toEqual([]);
   });

@@ -30,6 +30,15 @@ export interface ServiceView {
   readonly notPassing: readonly InstanceView[];
 }
 
+/** Where the requests of a service without a usable instance go, and why that may work. */
+export const requestTargets: Readonly<
+  Record<LastResort, { readonly who: string; readonly why: string }>
+> = {
+  held: { who: "unsteady ones", why: "They keep failing and recovering, and pass at the moment." },
+  "failed-member": { who: "failed members", why: "Only their agents may be out of reach." },
+  "fail-open": { who: "failing ones", why: "They have fail_open: an error beats no answer." },
+};
+
 const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "last-resort", "degraded", "healthy"];
 const FAULTS: readonly ShownState[] = ["critical", "held", "failed"];
 const STATE_ORDER: readonly ShownState[] = [...FAULTS, "warning", "draining", "standby"];

@@ -4,9 +4,10 @@
  *
  * The result is data without markup, so that tests can check it and screen readers can read it.
  */
+import { LAST_RESORTS } from "@x/services/internal";
 import type { ClusterModel } from "./cluster-model.ts";
 import { byName, type MemberView } from "./member-view.ts";
-import { isServiceTag, type ServiceView } from "./services.ts";
+import { isServiceTag, requestTargets, type ServiceView } from "./services.ts";
 import type { TimelineEntry } from "./timeline.ts";
 import { countText, numberText } from "./time-text.ts";
 
@@ -58,12 +59,6 @@ const TROUBLES = [
   { condition: "failed", tone: "failure", one: "has failed", many: "have failed" },
   { condition: "missing", tone: "failure", one: "is missing", many: "are missing" },
   { condition: "suspect", tone: "warning", one: "does not answer", many: "do not answer" },
-] as const;
-
-const SERVICE_TROUBLES = [
-  { health: "down", tone: "failure", isOutage: true, text: "no usable instance" },
-  { health: "last-resort", tone: "warning", isOutage: true, text: "only a last resort" },
-  { health: "degraded", tone: "warning", isOutage: false, text: "lost instances" },
 ] as const;
 
 const TONE_ORDER: readonly Summary["tone"][] = ["failure", "warning", "unknown", "calm"];
@@ -125,10 +120,10 @@ export function caveatsOf({ counts, status }: ClusterModel): readonly string[] {
     caveats.push(`This list may be incomplete: ${doubt}.`);
   }
   if (missing > 0) {
-    const whose = missing === 1 ? "Its" : "Their";
+    const [they, them] = missing === 1 ? ["It counts", "it"] : ["They count", "them"];
     caveats.push(
       `This agent has not heard of ${countText(missing, "member")} since its own restart. ` +
-        `${whose} services are not counted below.`,
+        `${they} as failed, with the services that the agent remembers of ${them}.`,
     );
   }
   return caveats;
@@ -141,43 +136,40 @@ export interface ServiceFact extends Pick<Summary, "tone" | "sentence"> {
 }
 
 /** The state of the services, the worst first; nothing if there are none, or it is not known. */
-export function serviceFactsOf({ counts, services, status }: ClusterModel): readonly ServiceFact[] {
-  const [worst] = services.all;
-  // An agent that has not found its cluster knows only its own services.
-  if (worst === undefined || status.doubt !== "") return [];
-  const facts = SERVICE_TROUBLES.flatMap(({ health, text, ...fact }) => {
-    const affected = services.all.filter((service) => service.health === health);
-    const [only] = affected;
-    if (only === undefined) return [];
-    if (health !== "degraded" || affected.length > 1) {
-      return { ...fact, sentence: `${subjectOf(affected)} ${text}.` };
-    }
-    const share = `${numberText(only.usableCount)} of ${countText(only.instances.length, "instance")}`;
-    return { ...fact, sentence: `${only.name} runs on ${share}.` };
-  });
+export function serviceFactsOf(model: ClusterModel): readonly ServiceFact[] {
+  const { counts, status } = model;
+  const services = knownServices(model);
+  const [worst] = services;
+  if (worst === undefined) return [];
+  const facts = [...outagesOf(services), ...lossesOf(services)];
   // A missing member may have had the only instance of another service.
-  if (facts.length > 0 || counts.missing > 0) return facts;
-  const { length } = services.all;
+  if (facts.length > 0 || counts.missing > 0 || status.doubt !== "") return facts;
+  const { length } = services;
   const all = length === 2 ? "Both services are" : `All ${numberText(length)} services are`;
   const sentence = `${length === 1 ? `${worst.name} is` : all} up.`;
   return [{ tone: "calm", isOutage: false, sentence }];
 }
 
-/** All facts of the top of the page, the worst first. Only that one is the headline. */
+/**
+ * All facts of the top of the page, the worst first. Only that one is the headline. Good news is left
+ * out under a warning, where it would read as "all is well".
+ */
 export function factsOf(model: ClusterModel): readonly (Summary | ServiceFact)[] {
   const rank = (fact: Summary | ServiceFact): number =>
     "isOutage" in fact && fact.isOutage ? -1 : TONE_ORDER.indexOf(fact.tone);
-  return [...serviceFactsOf(model), summaryOf(model)].toSorted(
-    (one, other) => rank(one) - rank(other),
-  );
+  const facts = [...serviceFactsOf(model), summaryOf(model)];
+  const troubles = facts.filter(({ tone }) => tone !== "calm");
+  return troubles.length === 0 ? facts : troubles.sort((one, other) => rank(one) - rank(other));
 }
 
 /** The title of the browser's tab, which shows trouble while the page is hidden. */
-export function titleOf({ connection, counts, services, status }: ClusterModel): string {
+export function titleOf(model: ClusterModel): string {
+  const { connection, counts, status } = model;
   if (connection.kind === "lost") return "Disconnected – Serf";
-  if (status.doubt !== "") return "No cluster found – Serf";
-  const [worst] = services.all;
+  const [worst] = knownServices(model);
   if (worst?.health === "down") return `${worst.name} is down – Serf`;
+  if (worst?.health === "last-resort") return `${worst.name} has no usable instance – Serf`;
+  if (status.doubt !== "") return "No cluster found – Serf";
   if (mayBeCutOff(counts)) return "Perhaps cut off – Serf";
   if (counts.failed > 0) return `${counts.failed} failed – Serf`;
   if (counts.missing > 0) return `${counts.missing} missing – Serf`;
@@ -185,6 +177,43 @@ export function titleOf({ connection, counts, services, status }: ClusterModel):
     return `${worst.name} ${worst.usableCount}/${worst.instances.length} – Serf`;
   }
   return counts.alive > 0 ? `${counts.alive} alive – Serf` : "Serf";
+}
+
+/** An agent that has not found its cluster, and remembers none, knows only its own instances. */
+function knownServices({ ownName, services, status }: ClusterModel): readonly ServiceView[] {
+  const knowsOthers = (): boolean =>
+    services.all.some(({ instances }) => instances.some(({ name }) => name !== ownName));
+  return status.doubt === "" || knowsOthers() ? services.all : [];
+}
+
+/** One sentence for each thing that happens to the requests of services without a usable instance. */
+function outagesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
+  return [undefined, ...LAST_RESORTS].flatMap((lastResort) => {
+    const affected = services.filter(
+      (each) => each.usableCount === 0 && each.lastResort === lastResort,
+    );
+    if (affected.length === 0) return [];
+    const fact = `${subjectOf(affected)} no usable instance`;
+    return lastResort === undefined
+      ? { tone: "failure", isOutage: true, sentence: `${fact}.` }
+      : {
+          tone: "warning",
+          isOutage: true,
+          sentence: `${fact}, so requests go to ${requestTargets[lastResort].who}.`,
+        };
+  });
+}
+
+function lossesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
+  const affected = services.filter(({ health }) => health === "degraded");
+  const [only] = affected;
+  if (only === undefined) return [];
+  const share = `${numberText(only.usableCount)} of ${countText(only.instances.length, "instance")}`;
+  const sentence =
+    affected.length > 1
+      ? `${subjectOf(affected)} lost instances.`
+      : `${only.name} runs on ${share}.`;
+  return [{ tone: "warning", isOutage: false, sentence }];
 }
 
 /** An agent that reaches most of the members is not the one that is cut off. */

@@ -1,9 +1,15 @@
 /** One card for each service: how many instances are usable, and why the others are not. */
-import { lastResortText, shownState } from "@x/serf/services";
+import { shownState } from "@x/serf/services";
 import type { ComponentChild } from "preact";
 import { useState } from "preact/hooks";
 import type { ClusterModel } from "../model/cluster-model.ts";
-import { instanceKey, NAMED_LIMIT, troublesOf, type ServiceView } from "../model/services.ts";
+import {
+  instanceKey,
+  NAMED_LIMIT,
+  requestTargets,
+  troublesOf,
+  type ServiceView,
+} from "../model/services.ts";
 import { countText, numberText } from "../model/time-text.ts";
 import type { ClusterSource } from "../source/cluster-source.ts";
 import { useInstanceDetails } from "./instance-details.ts";
@@ -57,7 +63,7 @@ interface CardProps extends Pick<ServicesPanelProps, "nowMs" | "open" | "filter"
 function Card({ service, nowMs, open, filter }: CardProps): ComponentChild {
   const { health, instances, lastResort, name, usableCount } = service;
   const { named, unnamed } = troublesOf(service);
-  // Among many that stand by or fail, the few that get the traffic are the news.
+  // Among many that stand by or fail, the few that get the traffic are news too.
   const passing = instances.filter(({ state }) => state === "passing");
   const active = named.length > 0 && passing.length <= ACTIVE_LIMIT ? passing : [];
   const listMembers = (): void => filter(`service:${name}`);
@@ -74,12 +80,15 @@ function Card({ service, nowMs, open, filter }: CardProps): ComponentChild {
       </h2>
       <Bar service={service} />
       {lastResort !== undefined && (
-        <p class="instance last-resort">Last resort: {lastResortText(lastResort)}.</p>
+        <p class="instance last-resort">
+          No instance is usable, so requests go to {requestTargets[lastResort].who}.{" "}
+          {requestTargets[lastResort].why}
+        </p>
       )}
       {named.length === 0 && instances.length <= NAMED_LIMIT && (
         <MemberLinks names={[...new Set(instances.map((each) => each.name))]} open={open} />
       )}
-      {[...active, ...named].map((instance) => (
+      {[...named, ...active].map((instance) => (
         <div class="instance" key={instanceKey(instance)}>
           <p>
             <MemberLink name={instance.name} open={open} /> <InstanceState instance={instance} />

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { ClusterModel } from "../../src/model/cluster-model.ts";
 import { memberFilter } from "../../src/model/member-filter.ts";
 import { troublesOf } from "../../src/model/services.ts";
-import { caveatsOf, factsOf, serviceFactsOf } from "../../src/model/summary.ts";
+import { caveatsOf, factsOf, serviceFactsOf, titleOf } from "../../src/model/summary.ts";
 import type { SourceMember } from "../../src/source/cluster-source.ts";
 import { record, servicesJson } from "../support/member-records.ts";
 
@@ -31,7 +31,7 @@ describe("the services of the page", () => {
     ["web is up.", [passing, standby, standby]],
     ["web runs on 1 of 3 instances.", [passing, standby, held]],
     ["web has no usable instance.", [standby, standby]],
-    ["web has only a last resort.", [held, critical]],
+    ["web has no usable instance, so requests go to unsteady ones.", [held, critical]],
     ["web has no usable instance.", [critical, drained, database]],
     ["db and web have no usable instance.", [critical, { ...database, status: "failed" }]],
   ])("are summed up as %j", (sentence, members) => {
@@ -74,7 +74,7 @@ describe("the services of the page", () => {
     expect(found.map(({ name }) => name)).toEqual(["m2"]);
   });
 
-  it("are not called up while a member is missing, whose services nobody knows", () => {
+  it("are not called up while a member is missing, whose services may be unknown", () => {
     const model = modelOf(passing, passing);
     model.statusRead(
       { ...model.status, missing: [{ name: "db-1", address: "[fd00::3]:7946" }] },
@@ -82,7 +82,7 @@ describe("the services of the page", () => {
     );
 
     expect(serviceFactsOf(model)).toEqual([]);
-    expect(caveatsOf(model).join()).toContain("Its services are not counted");
+    expect(caveatsOf(model).join()).toContain("It counts as failed");
   });
 
   it("keep the output of a check until its instance has another state", () => {
@@ -134,10 +134,51 @@ describe("the top of the page", () => {
 
     expect(factsOf(model).map(({ sentence }) => sentence)).toEqual([
       "db has no usable instance.",
-      "api has only a last resort.",
+      "api has no usable instance, so requests go to failed members.",
       "2 of 4 members have failed:",
       "web runs on 1 of 2 instances.",
     ]);
+  });
+
+  it.each<[string[], Partial<SourceMember>[]]>([
+    [
+      ["web is up.", "Both members are alive."],
+      [passing, passing],
+    ],
+    [["web runs on 1 of 2 instances."], [passing, critical]],
+    [["1 of 3 members has failed:"], [passing, passing, { status: "failed" }]],
+  ])("has good news only if there is no other: %j", (sentences, members) => {
+    expect(factsOf(modelOf(...members)).map(({ sentence }) => sentence)).toEqual(sentences);
+  });
+
+  describe("of an agent that has restarted and met nobody", () => {
+    function alone(own: Partial<SourceMember>, remembered: readonly SourceMember[]): ClusterModel {
+      const model = modelOf(own);
+      model.figuresRead({ agent: { name: "m0" } }, 1_000);
+      const missing = [{ name: "billing-1", address: "[fd00::3]:7946" }];
+      model.statusRead({ ...model.status, doubt: "it has met nobody", missing }, 2_000);
+      model.servicesListed(servicesJson([record("m0", own), ...remembered]), 2_000);
+      return model;
+    }
+
+    it("begins with a service that it remembers, and that has no instance", () => {
+      const model = alone(passing, [record("billing-1", failedWith("billing"))]);
+
+      expect(factsOf(model).map(({ sentence }) => sentence)).toEqual([
+        "billing has no usable instance.",
+        "1 of 2 members is missing:",
+      ]);
+      expect(titleOf(model)).toBe("billing is down – Serf");
+    });
+
+    it("reports no outage if it knows only its own instances", () => {
+      const model = alone(critical, []);
+
+      expect(factsOf(model).map(({ sentence }) => sentence)).toEqual([
+        "1 of 2 members is missing:",
+      ]);
+      expect(titleOf(model)).toBe("No cluster found – Serf");
+    });
   });
 
   it.each([

@@ -51,8 +51,8 @@ export class GatewayClient {
   async json(method: string, path: string, options: RequestOptions = {}): Promise<unknown> {
     const signal = options.signal ?? AbortSignal.timeout(REQUEST_MS);
     const response = await this.#request(method, path, "application/json", { ...options, signal });
-    const text = await response.text();
-    return text === "" ? undefined : (JSON.parse(text) as unknown);
+    const text = await this.#arriving(response.text());
+    return text === "" ? undefined : parsed(text);
   }
 
   /** Calls `told` for each record of a stream. Resolves when the stream ends. */
@@ -68,11 +68,11 @@ export class GatewayClient {
     const reader = response.body.pipeThrough(new TextDecoderStream()).getReader();
     let rest = "";
     for (;;) {
-      const { done, value } = await reader.read();
+      const { done, value } = await this.#arriving(reader.read());
       if (done) return;
       const lines = (rest + value).split("\n");
       rest = lines.pop() ?? "";
-      for (const line of lines) if (line.trim() !== "") told(JSON.parse(line) as unknown);
+      for (const line of lines) if (line.trim() !== "") told(parsed(line));
     }
   }
 
@@ -86,24 +86,28 @@ export class GatewayClient {
     if (body !== undefined) headers.set("content-type", "application/json");
     if (this.key !== undefined) headers.set("authorization", `Bearer ${latin1(this.key)}`);
     if (lastRecordId !== undefined) headers.set("last-event-id", String(lastRecordId));
-    let response: Response;
-    try {
-      response = await fetch(new URL(path, this.#base), {
+    const response = await this.#arriving(
+      fetch(new URL(path, this.#base), {
         method,
         headers,
         ...(body !== undefined && { body: JSON.stringify(body) }),
         ...(signal !== undefined && { signal }),
-      });
-    } catch (error) {
-      throw this.#noAnswer(error);
-    }
+      }),
+    );
     this.#compareClocks(response.headers.get("date"));
     if (response.ok) return response;
-    const fault = await faultOf(response);
+    const fault = faultOf(response.status, await this.#arriving(response.text()));
     if (fault !== undefined) throw fault;
     const { status, statusText } = response;
     if (PROXY_STATUSES.has(status)) throw this.#noAnswer();
     throw new GatewayFault(status, `The server answered: ${`${status} ${statusText}`.trim()}.`);
+  }
+
+  /** A connection may break at any part of an answer, and each browser has its own words for that. */
+  #arriving<Part>(part: Promise<Part>): Promise<Part> {
+    return part.catch((error: unknown) => {
+      throw this.#noAnswer(error);
+    });
   }
 
   #noAnswer(cause?: unknown): GatewayFault {
@@ -122,13 +126,22 @@ export class GatewayClient {
   }
 }
 
+/** @throws {GatewayFault} for anything but JSON, such as the login page of a proxy. */
+function parsed(text: string): unknown {
+  try {
+    return JSON.parse(text);
+  } catch (error) {
+    const message = "Something else has answered, perhaps a proxy. Load this page again.";
+    throw new GatewayFault(502, message, undefined, error);
+  }
+}
+
 /** @returns `undefined` if the answer does not come from the gateway. */
-async function faultOf(response: Response): Promise<GatewayFault | undefined> {
-  const text = await response.text();
+function faultOf(status: number, text: string): GatewayFault | undefined {
   try {
     const fields = JSON.parse(text) as { readonly detail?: unknown };
     if (typeof fields.detail === "string") {
-      return new GatewayFault(response.status, fields.detail, fields);
+      return new GatewayFault(status, fields.detail, fields);
     }
   } catch {
     // The answer is not JSON: it comes from a proxy between us and the gateway.

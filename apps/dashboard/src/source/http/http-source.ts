@@ -216,7 +216,8 @@ export class HttpSource implements ClusterSource {
           observer.connectionChanged({ kind: "locked", wasRefused });
           pauseMs = Infinity;
         } else {
-          const reason = status === 503 || status === 0 ? `${message} ${RECONNECTS}` : message;
+          const reason =
+            status === 503 || status === 0 ? `${asSentence(message)} ${RECONNECTS}` : message;
           observer.connectionChanged({ kind: "lost", sinceMs: heardMs, reason });
           // If the agent is away when the page is opened, show the last data that the gateway has.
           if (heardMs === undefined && !hasLastData)
@@ -366,5 +367,11 @@ export class HttpSource implements ClusterSource {
 }
 
 function asFault(error: unknown): GatewayFault {
-  return error instanceof GatewayFault ? error : new GatewayFault(0, String(error));
+  if (error instanceof GatewayFault) return error;
+  return new GatewayFault(0, `The page could not use an answer (${String(error)}).`);
+}
+
+/** The gateway's own texts may lack a full stop. */
+function asSentence(text: string): string {
+  return /[.?!]$/.test(text) ? text : `${text}.`;
 }
