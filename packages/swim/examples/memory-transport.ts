@@ -12,6 +12,7 @@ export class MemoryTransport implements Transport {
     StreamId,
     { readonly other: MemoryTransport; readonly otherId: StreamId }
   >();
+  /** Accepted streams need even numbers. The member opens streams with odd ones. */
   #nextAcceptedId = 2;
   #handler: TransportHandler | undefined;
 

@@ -1,6 +1,7 @@
 /** What the parts of one core share: settings, member table, timers, outbox. */
 import { LocalHealth } from "./core/local-health.ts";
 import type { SwimQuantity } from "./core/measure.ts";
+import { guardedDelegate } from "./guarded-delegate.ts";
 import { MemberRecordPool } from "./members/member-record.ts";
 import { MemberTable } from "./members/member-table.ts";
 import { Outbox } from "./core/outbox.ts";
@@ -90,7 +91,7 @@ export function createContext(
   return {
     options,
     random: () => environment.random(),
-    delegate,
+    delegate: delegate.isTrusted === true ? delegate : guardedDelegate(delegate, outbox),
     settings,
     sourceFields: sourceFieldsOf(options),
     table: new MemberTable(records),

@@ -1,5 +1,5 @@
 /** The default value and the bounds of each option. Source: behaviour specification §14, §16. */
-import { argumentKinds, checkOptions } from "./core/arguments.ts";
+import { argumentKinds, checkOptions, payloadBytes } from "./core/arguments.ts";
 import { hasControlCharacter, META_LIMIT_BYTES } from "./member-limits.ts";
 import { NetworkList } from "./network-list.ts";
 import type { SwimOptions, SwimOptionsInput, SwimProfile } from "./swim-options.ts";
@@ -123,6 +123,7 @@ export function resolveSwimOptions(input: SwimOptionsInput): ResolvedSwimOptions
     bindPort: input.advertiseEndpoint.port,
     // An option that is `undefined` gets its default value.
     ...Object.fromEntries(Object.entries(given).filter(([, value]) => value !== undefined)),
+    meta: payloadBytes(given.meta, "meta") ?? OTHERS.meta,
   } as ResolvedSwimOptions;
   checkNumbers(options);
   checkIdentity(options);

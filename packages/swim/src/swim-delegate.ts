@@ -1,8 +1,7 @@
 /**
  * Synchronous hooks of the layer above.
  *
- * The core finishes a change of its state before it calls a hook. So a hook may call the core. It must not
- * throw: if it runs code of a user, it must catch the errors of that code.
+ * The core finishes a change of its state before it calls a hook. So a hook may call the core.
  *
  * Source: behaviour specification §11.
  */
@@ -18,8 +17,16 @@ export type NewsVerdict =
   /** It must not be forwarded: it is invalid, too old, for this member alone, or can wait for a round. */
   | { readonly kind: "refused" };
 
-/** The calls through which a layer above takes part in the protocol. */
+/**
+ * The calls through which a layer above takes part in the protocol. To share state, it needs four:
+ * `handleUserMessage`, `takeBroadcasts`, `localState` and `mergeRemoteState`.
+ *
+ * A hook that throws is reported as `hook-failed`, and the member goes on without its answer. A veto that throws
+ * refuses.
+ */
 export interface SwimDelegate {
+  /** The hooks are ours. An error in one is a bug, after which the member must not go on. @internal */
+  readonly isTrusted?: boolean;
   /** Each user message, from a datagram or a stream. */
   handleUserMessage?(payload: Uint8Array, nowMs: number): void;
   /**
@@ -47,7 +54,7 @@ export interface SwimDelegate {
   takeBroadcasts?(overheadBytes: number, limitBytes: number): Uint8Array[];
   /**
    * Whether `takeBroadcasts` would return anything. If this hook exists, gossip rounds stop while there is
-   * nothing to send; then call `requestGossip` when there is something again. Without it they never stop.
+   * nothing to send; then call `swim.requestGossip()` when there is something again. Without it they never stop.
    */
   hasBroadcasts?(): boolean;
   /** Whether a message waits that nothing repairs if the ring has missed a member. No round is skipped then. @internal */

@@ -6,6 +6,7 @@
  *
  * Source: behaviour specification §16 (defaults), §14 (limits).
  */
+import type { Payload } from "./core/arguments.ts";
 import type { Keyring } from "./keyring.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { WireLimits } from "./wire/index.ts";
@@ -178,8 +179,10 @@ export interface SwimOptions {
 }
 
 /** Options as a caller gives them. Only `name` and `advertiseEndpoint` are required. */
-export type SwimOptionsInput = Partial<SwimOptions> &
+export type SwimOptionsInput = Partial<Omit<SwimOptions, "meta">> &
   Pick<SwimOptions, "name" | "advertiseEndpoint"> & {
     /** Default `lan`. */
     readonly profile?: SwimProfile;
+    /** Metadata that all other members receive: at most 512 bytes. Text is sent as UTF-8. */
+    readonly meta?: Payload;
   };

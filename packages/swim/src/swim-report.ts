@@ -165,6 +165,8 @@ export type SwimReport = Readonly<
     }
   /** The operating system refused to send a datagram. */
   | { kind: "datagram-failed"; target: Endpoint; message: string }
+  /** A hook of the program's delegate has thrown `error`, or has returned what the member cannot use. */
+  | { kind: "hook-failed"; hook: string; message: string; error: unknown }
   /** A user message on a stream could not be delivered. */
   | { kind: "user-stream-failed"; endpoint: Endpoint; code: ExchangeFailureCode; message: string }
 >;
@@ -204,6 +206,7 @@ const LEVELS: Readonly<Record<SwimReport["kind"], ReportLevel>> = {
   "lost-member-tried": "debug",
   "reports-suppressed": "warn",
   "datagram-failed": "warn",
+  "hook-failed": "error",
   "user-stream-failed": "error",
 };
 

@@ -50,8 +50,8 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   #phase: "new" | "running" | "shut-down" = "new";
 
   /** @param options - from `resolveSwimOptions`. @throws {TypeError} for a keyring without an `aead`. */
-  constructor(options: SwimOptions, environment: SwimEnvironment, delegate: SwimDelegate = {}) {
-    const context = createContext(options, environment, delegate);
+  constructor(options: SwimOptions, environment: SwimEnvironment, delegate?: SwimDelegate) {
+    const context = createContext(options, environment, delegate ?? { isTrusted: true });
     const order = new ProbeOrder(context.random);
     this.#context = context;
     this.#dissemination = createGossip(context, (nowMs) => this.#pushPull.catchUpSoon(nowMs));
@@ -63,6 +63,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#membership = new Membership(context, this.#dissemination, order, {
       sendAccusation: (row, isFirst, nowMs) => this.#prober.sendAccusation(row, isFirst, nowMs),
       refuted: (nowMs) => this.#pushPull.repairSoon(nowMs),
+      memberDeparted: () => this.#own.handleDeparture(),
       call: (member, heardIn, nowMs) => returnCalls.plan(member, heardIn, nowMs),
     });
     this.#streams = new StreamTable(context, (streamId, remote, nowMs) => {

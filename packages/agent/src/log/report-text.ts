@@ -115,6 +115,7 @@ const SWIM_TEXTS: Texts<SwimReport> = {
   "reports-suppressed": (report) => `Held back ${report.count} more reports of ${report.of}`,
   "datagram-failed": (report) =>
     `Failed to send UDP message to ${at(report.target)}: ${report.message}`,
+  "hook-failed": (report) => `The hook ${report.hook} has failed: ${report.message}`,
   "user-stream-failed": (report) =>
     `Failed to send user message to ${at(report.endpoint)}: ${report.message}`,
 };

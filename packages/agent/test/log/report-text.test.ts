@@ -137,6 +137,10 @@ const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport
     { kind: "datagram-failed", target: bar, message: "EPERM" },
     "Failed to send UDP message to 127.0.0.1:21001: EPERM",
   ],
+  "hook-failed": [
+    { kind: "hook-failed", hook: "vetoAlive", message: "no JSON", error: undefined },
+    "The hook vetoAlive has failed: no JSON",
+  ],
   "user-stream-failed": [
     { kind: "user-stream-failed", endpoint: bar, code: "refused", message: "refused" },
     "Failed to send user message to 127.0.0.1:21001: refused",

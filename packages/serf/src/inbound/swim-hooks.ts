@@ -46,6 +46,7 @@ export function swimHooks(options: SerfOptions, parts: () => HookParts): SwimDel
     return taken;
   };
   return {
+    isTrusted: true,
     judgeUserMessage(payload, nowMs) {
       const entered = enter(nowMs);
       entered?.context.measure("message-received-bytes", payload.length);

@@ -134,7 +134,9 @@ const KNOWN = new Set([...Object.keys(KINDS), ...swimOptionNames.map((name) => `
 /** The options that `startSwim` takes directly, and `startSerf` in `swim`. */
 const PLACES = new Map(
   swimOptionNames.filter((name) => !(name in KINDS)).map((name) => [name, `swim.${name}`]),
-).set("meta", "tags");
+)
+  .set("meta", "tags")
+  .set("port", 'bind: "ADDRESS:PORT"');
 
 /** @throws {TypeError} naming an option of another type, or an entry of `retryJoin` that is no address. */
 export function checkStartOptions(options: StartSerfOptions): void {

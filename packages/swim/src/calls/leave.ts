@@ -3,6 +3,8 @@
  *
  * How often is set by the retransmit limit. This does not prove that all members have received it.
  *
+ * Deviation: the wait also ends when the last other member goes. The reference waits until its time is over.
+ *
  * Source: behaviour specification §3.6, §10.
  */
 import type { CoreContext } from "../core-context.ts";
@@ -16,6 +18,8 @@ export type AnnouncementSettled = (outcome: { readonly timedOut: boolean }) => v
 export class OwnAnnouncements {
   readonly #context: CoreContext;
   readonly #membership: Membership;
+  /** For each announcement that a caller still waits for, what ends the wait. */
+  readonly #waits = new Set<() => void>();
 
   constructor(context: CoreContext, membership: Membership) {
     this.#context = context;
@@ -48,19 +52,28 @@ export class OwnAnnouncements {
     );
   }
 
-  /** Without other live members, nobody need hear the news. */
+  /** A member has died or left. Without other live members, nobody need hear the news. */
+  handleDeparture(): void {
+    if (this.#isAlone) for (const finished of Array.from(this.#waits)) finished();
+  }
+
+  get #isAlone(): boolean {
+    return this.#context.table.liveCount <= (this.#membership.isLeaving ? 0 : 1);
+  }
+
   #announce(
     timeoutMs: number,
     nowMs: number,
     settled: AnnouncementSettled,
     announce: (finished: () => void) => void,
   ): void {
-    const { table, timers } = this.#context;
-    // Ask before the announcement, because it changes the table.
-    const isAlone = table.liveCount <= 1;
     const dueMs = timeoutMs > 0 ? nowMs + timeoutMs : Infinity;
-    const finished = timers.waitFor(dueMs, (timedOut) => settled({ timedOut }));
+    const finished = this.#context.timers.waitFor(dueMs, (timedOut) => {
+      this.#waits.delete(finished);
+      settled({ timedOut });
+    });
+    this.#waits.add(finished);
     announce(finished);
-    if (isAlone) finished();
+    if (this.#isAlone) finished();
   }
 }

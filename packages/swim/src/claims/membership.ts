@@ -50,6 +50,7 @@ export interface MembershipHooks {
   readonly sendAccusation: SendAccusation;
   /** This member has refuted an accusation. */
   refuted(nowMs: number): void;
+  memberDeparted(): void;
   readonly call: CallMember;
 }
 
@@ -128,8 +129,7 @@ export class Membership {
 
   handleAlive(claim: AliveMessage, origin: ClaimOrigin, nowMs: number): void {
     const { delegate, options, table } = this.#context;
-    const isSelf = claim.node === options.name;
-    if (isSelf && this.#isLeaving) return;
+    if (claim.node === options.name && this.#isLeaving) return;
     const known = table.find(claim.node);
     if (known !== undefined && this.#isOldOrRepeated(known, claim)) {
       return this.#returns.handleOld(known, claim, heardIn(origin), nowMs);
@@ -208,6 +208,7 @@ export class Membership {
     }
     this.#returns.successors.handleDeparture(claim.node, nowMs);
     this.#publish({ kind: "member-left", member: table.member(row) }, nowMs);
+    this.#hooks.memberDeparted();
   }
 
   /** The suspect's machine refused our TCP connection. */
@@ -274,9 +275,8 @@ export class Membership {
   ): boolean {
     const known = this.#context.table.incarnation(row);
     const refusal = this.#admission.refuseAccusation(claim.incarnation, known);
-    if (refusal === undefined) return false;
-    this.#reportRefusal(claim.node, refusal, origin);
-    return true;
+    if (refusal !== undefined) this.#reportRefusal(claim.node, refusal, origin);
+    return refusal !== undefined;
   }
 
   #add(name: string, description: MemberDescription): number {

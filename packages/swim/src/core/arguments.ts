@@ -75,10 +75,13 @@ export function checkOptions(
 }
 
 /** @throws {TypeError} for anything but text, bytes or nothing. @internal */
-export function payloadBytes(payload: Payload | null | undefined): Uint8Array | undefined {
+export function payloadBytes(
+  payload: Payload | null | undefined,
+  name: string = "payload",
+): Uint8Array | undefined {
   if (payload === undefined || payload === null || isBytes(payload)) return payload ?? undefined;
   if (typeof payload === "string") return encodeName(payload);
-  throw new TypeError(`payload is ${shownValue(payload)}: give text or a Uint8Array`);
+  throw new TypeError(`${name} is ${shownValue(payload)}: give text or a Uint8Array`);
 }
 
 /**
@@ -96,8 +99,8 @@ export function payloadText(received: Uint8Array | { readonly payload: Uint8Arra
   );
 }
 
-/** Also true for a `Uint8Array` of another realm, as in some test runners. */
-function isBytes(value: unknown): value is Uint8Array {
+/** Also true for a `Uint8Array` of another realm, as in some test runners. @internal */
+export function isBytes(value: unknown): value is Uint8Array {
   return value instanceof Uint8Array || tagOf(value) === "Uint8Array";
 }
 

@@ -31,6 +31,7 @@ export const provokedReports: ReadonlySet<SwimReport["kind"]> = new Set([
   "health-changed",
   "datagram-failed",
   "broadcast-queue-full",
+  "hook-failed",
 ]);
 
 interface KindLimit {

@@ -120,9 +120,11 @@ function looksLike(name: string, option: string): boolean {
   return editDistance(given, meant) <= errorLimit;
 }
 
-/** As `tags` is of `filterTags`. */
+/** As `tags` is of `filterTags`, but `port` is not of `transport`. */
 function isEndOf(name: string, option: string): boolean {
-  return letters(name).length >= SHORTEST_PART && letters(option).endsWith(letters(name));
+  const words = option.split(/(?=[A-Z])|[-_.]/);
+  const ends = words.map((_, first) => letters(words.slice(first).join("")));
+  return letters(name).length >= SHORTEST_PART && ends.includes(letters(name));
 }
 
 function letters(name: string): string {

@@ -30,6 +30,7 @@ import {
   addressOutcomes,
   unresolvedOutcome,
 } from "./joining/address-outcome.ts";
+import { noSeedAnswered } from "./joining/no-seed-answered.ts";
 import type { EventBuffer, Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
 import type { JoinResolver } from "./lookup/join-resolver.ts";
 import type { LoopDelay } from "./driver/loop-delay.ts";
@@ -181,29 +182,20 @@ export class RunningSwim implements AsyncDisposable {
       this.#core.join(targets, nowMs, settled),
     );
     const self = { endpoint: this.localMember.endpoint, hasCompany: this.#core.memberCount > 1 };
-    options.onOutcomes?.([
-      ...failures.map(({ text, message }) => unresolvedOutcome(text, message)),
-      ...addressOutcomes(targets, outcome, self),
-    ]);
+    const unresolved = failures.map(({ text, message }) => unresolvedOutcome(text, message));
+    const outcomes = [...unresolved, ...addressOutcomes(targets, outcome, self)];
+    options.onOutcomes?.(outcomes);
     if (outcome.joinedCount > 0) return outcome.joinedCount;
     for (const { target, message } of outcome.failures) {
       const { text, endpoint } = target;
       failures.push({ kind: "unanswered", text, endpoint, message });
     }
-    const places = new Map(addresses.map((text, place) => [text, place]));
-    failures.sort((a, b) => (places.get(a.text) ?? 0) - (places.get(b.text) ?? 0));
-    const [first] = failures;
-    const reason = first === undefined ? "" : `; ${first.text}: ${first.message}`;
-    throw new SwimError(
-      "no-seed-answered",
-      `no seed answered (${failures.length} tried): check the addresses or the keyring${reason}`,
-      { failures },
-    );
+    throw noSeedAnswered(addresses, failures, outcomes);
   }
 
   /**
-   * Announces that this member leaves, and waits until this was sent often enough. Until `close` it still
-   * answers.
+   * Announces that this member leaves, and waits until this was sent often enough or nobody is left to tell.
+   * Until `close` it still answers.
    *
    * @throws {SwimError} `timed-out` if the news was not sent often enough in time; `shut-down`.
    */
@@ -287,6 +279,11 @@ export class RunningSwim implements AsyncDisposable {
       (nowMs, settled) => this.#core.sendReliable(recipient, payload, nowMs, settled),
     );
     if (failure !== undefined) throw new SwimError("send-failed", failure.message);
+  }
+
+  /** Sends the new broadcasts of the delegate now, and not in the next round. Does nothing after `close`. */
+  requestGossip(): void {
+    if (!this.isClosed) this.#driver.call((nowMs) => this.#core.requestGossip(nowMs));
   }
 
   /**

@@ -60,7 +60,7 @@ export interface StartSwimOptions
   /** Hooks of the layer above. */
   readonly delegate?: SwimDelegate;
   /** Receives facts for the log; `swimReportLevel` returns their level. Default: they are dropped,
-   * except that another member with the same name causes a process warning. */
+   * except that a hook that fails, or another member with the same name, causes a process warning. */
   readonly onReport?: (report: SwimReport) => void;
   /** Receives facts about the sockets for the log. Default: they are dropped. */
   readonly onTransportReport?: (report: TransportReport) => void;
@@ -207,11 +207,12 @@ const START_KINDS: Readonly<
 
 const KNOWN = new Set([...Object.keys(START_KINDS), ...swimOptionNames]);
 
-/** Options of `startSerf`, and of the core alone. */
+/** Options of `startSerf`, of the core alone, and of most servers. */
 const PLACES = new Map([
   ["keyringPath", "keyring"],
   ["tags", "meta"],
   ["swim", "the options in it"],
+  ["port", 'bind: "ADDRESS:PORT"'],
   ["bindPort", "bind"],
   ["advertiseEndpoint", "advertise"],
 ]);
@@ -240,7 +241,7 @@ function listener(
   wait: ClusterWait,
 ): DriverListener<SwimEvent, SwimReport> {
   const { name = hostname() } = options;
-  const { onReport = conflictWarner(name), onTransportReport } = options;
+  const { onReport = reportWarner(name), onTransportReport } = options;
   return {
     onEvent(event) {
       if (event.kind === "member-joined" && event.member.name !== name) wait.end();
@@ -251,16 +252,20 @@ function listener(
   };
 }
 
-/** Warns once: the others ignore one of two members with one name, and nothing else would show it. */
-function conflictWarner(name: string): (report: SwimReport) => void {
-  let hasWarned = false;
+/** Warns once of each fault that nothing else would show. The others ignore one of two members with one name. */
+function reportWarner(name: string): (report: SwimReport) => void {
+  const warnedOf = new Set<string>();
+  const warn = (subject: string, message: string, code: string): void => {
+    if (!warnedOf.has(subject)) process.emitWarning(message, { code });
+    warnedOf.add(subject);
+  };
   return (report) => {
-    if (hasWarned || report.kind !== "name-conflict" || report.name !== name) return;
-    hasWarned = true;
-    process.emitWarning(
-      `the member at ${endpointText(report.other)} is called ${JSON.stringify(name)} too: ` +
-        "give each process a name of its own",
-      { code: "NAME_CONFLICT" },
-    );
+    if (report.kind === "hook-failed") {
+      const fact = `the hook ${report.hook} has failed with ${JSON.stringify(report.message)}`;
+      warn(report.hook, `${fact}: onReport gets every such error`, "HOOK_FAILED");
+    } else if (report.kind === "name-conflict" && report.name === name) {
+      const fact = `the member at ${endpointText(report.other)} is called ${JSON.stringify(name)} too`;
+      warn(report.kind, `${fact}: give each process a name of its own`, "NAME_CONFLICT");
+    }
   };
 }

@@ -127,6 +127,7 @@ export class StreamTable {
 
   #add(streamId: StreamId, remote: Endpoint, nowMs: number): void {
     const { options, outbox } = this.#context;
+    this.#checkAcceptedId(streamId);
     const sourceCount = this.#sourceCounts.get(remote.address) ?? 0;
     if (
       this.#accepted.size >= options.inboundStreamLimit ||
@@ -142,6 +143,16 @@ export class StreamTable {
     const session = this.#accept(streamId, remote, nowMs);
     this.#accepted.set(streamId, { remote, session, arrivedBytes: 0, heldBytes: 0 });
     this.#sessions.set(streamId, session);
+  }
+
+  /** Two connections with one number would get each other's bytes. Odd numbers that we have not reached do no harm. */
+  #checkAcceptedId(streamId: StreamId): void {
+    const isOurs = streamId % 2 === 1 && streamId <= this.#nextStreamId;
+    if (!isOurs && !this.#sessions.has(streamId)) return;
+    throw new RangeError(
+      `streamId of an accepted stream is ${streamId}: let the transport number them 2, 4, 6 and so on, ` +
+        "since the member opens streams with odd numbers",
+    );
   }
 
   #forget(streamId: StreamId): boolean {

@@ -175,7 +175,7 @@ describe("RunningSwim", () => {
 
     expect(error).toMatchObject({
       code: "no-seed-answered",
-      message: `no seed answered (2 tried): check the addresses or the keyring; ${address}: dial tcp ${address}: connect: connection refused`,
+      message: `no seed answered (2 tried): check the addresses; ${address}: dial tcp ${address}: connect: connection refused`,
       failures: [
         {
           kind: "unanswered",

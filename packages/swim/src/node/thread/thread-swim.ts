@@ -125,6 +125,8 @@ function swimIn(thread: MemberThread, events: EventBuffer<SwimEvent | Overflow>)
     send: (target, payload) => thread.call("member.send", target, payload),
     sendReliable: (target, payload, options) =>
       thread.request("member.sendReliable", [target, payload], options),
+    // A member in a thread has no delegate, and so no broadcasts of the program.
+    requestGossip: () => undefined,
     close,
     [Symbol.asyncDispose]: close,
   };

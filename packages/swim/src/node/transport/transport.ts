@@ -8,6 +8,8 @@
  *
  * - No method throws because of the network. Failures are reported to the handler.
  * - The handler is never called during a method call of the driver.
+ * - Accepted streams get even numbers, each only once: 2, 4, 6 and so on. The member opens streams with odd ones.
+ *   The handler throws a `RangeError` for a number that is taken.
  * - After `closeStream`, `resetStream` or a `failed` event, no event of that stream follows.
  */
 import type {

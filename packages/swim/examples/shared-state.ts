@@ -1,0 +1,46 @@
+/** Members share a set that only grows. Gossip brings news soon, and the exchange of state repairs gaps. */
+import { setTimeout as sleep } from "node:timers/promises";
+import { TransmitLimitedQueue } from "@x/gossip-broadcast";
+import { payloadText } from "@x/swim";
+import { startSwim } from "@x/swim/node";
+
+async function startWorker(name: string) {
+  const banned = new Set<string>();
+  const queue = new TransmitLimitedQueue({
+    retransmitMultiplier: 4,
+    memberCount: (): number => swim.members.length,
+  });
+  const ban = (user: string): void => {
+    if (banned.has(user)) return; // Pass on only what is new, or the gossip never ends.
+    banned.add(user);
+    queue.enqueue({ payload: Buffer.from(user) });
+    swim.requestGossip();
+  };
+  const swim = await startSwim({
+    name,
+    bind: "127.0.0.1:0",
+    delegate: {
+      handleUserMessage: (payload) => ban(payloadText(payload)),
+      takeBroadcasts: (overheadBytes, limitBytes) => queue.take(overheadBytes, limitBytes),
+      localState: () => Buffer.from(JSON.stringify([...banned])),
+      mergeRemoteState(state) {
+        for (const user of JSON.parse(payloadText(state)) as string[]) banned.add(user);
+      },
+    },
+  });
+  return { swim, banned, ban };
+}
+
+const ann = await startWorker("ann");
+const ben = await startWorker("ben");
+
+ann.ban("mallory");
+await ben.swim.join(`127.0.0.1:${ann.swim.localEndpoint.port}`); // A join exchanges state.
+console.log("ben knows:", [...ben.banned]);
+
+ben.ban("trudy");
+while (!ann.banned.has("trudy")) await sleep(10); // Gossip brings it.
+console.log("ann knows:", [...ann.banned]);
+
+await Promise.all([ann.swim.leave(), ben.swim.leave()]);
+await Promise.all([ann.swim.close(), ben.swim.close()]);
