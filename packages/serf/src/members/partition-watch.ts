@@ -3,7 +3,8 @@
  *
  * Each failure is reported as always. In addition, failures are counted here. A partition is
  * reported once, when no more failures follow, and again when it has healed. It has healed when no
- * large share is missing any more, since some of the members may really be dead.
+ * large share is missing any more, since some of the members may really be dead. Where machines come
+ * and go, each newcomer takes the place of a missing member that has been forgotten.
  */
 import type { Timer } from "@x/swim/core/internal";
 import type { Member } from "../member.ts";
@@ -25,6 +26,8 @@ export class PartitionWatch {
   readonly #cutOff: (name: string) => void;
   /** Members that failed together and are still missing, with their last record. */
   readonly #missing = new Map<string, Member>();
+  /** Those of them that have been reaped, oldest first. */
+  readonly #forgotten = new Set<string>();
   #lastFailureMs = -Infinity;
   /** The reported members, while the partition lasts. */
   #reported: readonly Member[] = [];
@@ -40,17 +43,25 @@ export class PartitionWatch {
 
   /** Called for every change of a member, after the table has changed. */
   note(kind: MemberEventKind, member: Member, nowMs: number): void {
-    // A member that was reaped after a long absence has not come back.
-    const isNews = kind !== "member-update" && kind !== "member-reap";
-    if (this.#context.options.partitionShare === 0 || !isNews) return;
+    if (this.#context.options.partitionShare === 0 || kind === "member-update") return;
+    if (kind === "member-reap") {
+      // A member that was reaped after a long absence has not come back.
+      if (this.#missing.has(member.name)) this.#forgotten.add(member.name);
+      return;
+    }
     if (kind === "member-failed") {
       const isNew = nowMs - this.#lastFailureMs > TOGETHER_MS && this.#reported.length === 0;
-      if (isNew) this.#missing.clear();
+      if (isNew) this.#clear();
       this.#missing.set(member.name, member);
       this.#lastFailureMs = nowMs;
       if (this.#isSplit(this.#missing.size - 1)) this.#cutOff(member.name);
       else if (this.#isSplit()) for (const name of this.#missing.keys()) this.#cutOff(name);
-    } else if (!this.#missing.delete(member.name)) return;
+    } else {
+      const isNewcomer = kind === "member-join" && !this.#missing.has(member.name);
+      const [name = member.name] = isNewcomer ? this.#forgotten : [];
+      this.#forgotten.delete(name);
+      if (!this.#missing.delete(name)) return;
+    }
     if (this.#isSplit() !== this.#reported.length > 0) this.#waitForQuiet(nowMs);
     else this.#stopWaiting();
   }
@@ -61,6 +72,11 @@ export class PartitionWatch {
     // All members except this one: the present ones and those that failed.
     const otherCount = Math.max(1, registry.presentCount - 1 + this.#missing.size);
     return missingCount >= LEAST_MEMBERS && missingCount / otherCount >= options.partitionShare;
+  }
+
+  #clear(): void {
+    this.#missing.clear();
+    this.#forgotten.clear();
   }
 
   #waitForQuiet(nowMs: number): void {
@@ -96,7 +112,7 @@ export class PartitionWatch {
     const missingCount = this.#missing.size;
     const lastedMs = nowMs - this.#reportedMs;
     this.#reported = [];
-    this.#missing.clear();
+    this.#clear();
     this.#context.report({ kind: "partition-healed", members, missingCount, lastedMs });
   }
 }

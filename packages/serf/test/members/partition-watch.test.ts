@@ -113,6 +113,26 @@ describe("PartitionWatch", () => {
     expect(story(member).at(-1)).toBe("healed m0,m1,m2 (1 missing)");
   });
 
+  it("ends when newcomers have replaced the forgotten, and then notices the next one", () => {
+    const member = parts();
+    fail(member, "m0", "m1", "m2", "m3");
+    member.advance(10_000);
+
+    for (const entry of Array.from(member.context.registry.failed)) {
+      member.membership.erase(entry, member.nowMs, false);
+    }
+    for (const name of ["n0", "n1", "n2", "n3"]) member.joined(name);
+    member.advance(60_000);
+    fail(member, "m4", "m5", "m6");
+    member.advance(60_000);
+
+    expect(story(member)).toEqual([
+      "detected m0,m1,m2,m3 (7 present)",
+      "healed  (0 missing)",
+      "detected m4,m5,m6 (8 present)",
+    ]);
+  });
+
   it("reports nothing if it is switched off", () => {
     const member = parts({ options: { partitionShare: 0 } });
 
