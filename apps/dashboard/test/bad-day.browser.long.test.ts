@@ -222,7 +222,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     );
     expect(await page.getByText("may be cut off").count()).toBe(0);
     const cards = page.getByRole("region", { name: "Services" });
-    await cards.getByText("Only their agents may be out of reach.").waitFor();
+    await cards.getByText("Perhaps only their agents are out of reach.").waitFor();
     await cards.getByText("still gets traffic").first().waitFor();
     expect(await seriousFindings(page)).toEqual([]);
   });

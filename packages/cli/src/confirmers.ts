@@ -49,7 +49,7 @@ export function chooseMembers(
 
 /** A member's status as the own agent sees it, for people. */
 export function statusIn(catalogue: CatalogueView, name: string): string {
-  if (catalogue.absent?.has(name) === true) return "missing";
+  if (catalogue.missing?.has(name) === true) return "missing";
   if (catalogue.suspects.has(name)) return "suspected";
   return catalogue.member(name)?.status ?? "unknown to this agent";
 }

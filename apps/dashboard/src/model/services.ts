@@ -35,7 +35,7 @@ export const requestTargets: Readonly<
   Record<LastResort, { readonly who: string; readonly why: string }>
 > = {
   held: { who: "unsteady ones", why: "They keep failing and recovering, and pass at the moment." },
-  "failed-member": { who: "failed members", why: "Only their agents may be out of reach." },
+  "failed-member": { who: "failed members", why: "Perhaps only their agents are out of reach." },
   "fail-open": { who: "failing ones", why: "They have fail_open: an error beats no answer." },
 };
 

@@ -335,6 +335,31 @@ describe("findings about IPv4 and IPv6", () => {
   });
 });
 
+describe("the remedy for many dead members", () => {
+  const dead = Array.from({ length: 40 }, (_, at) =>
+    member(`dead-${at}`, 10 + at, { status: "failed" }),
+  );
+  const living = Array.from({ length: 150 }, (_, at) => path(member(`m${at}`, 100 + at)));
+
+  it.each([
+    ["whose machines run", "refused", living],
+    ["whose machines are off", "unanswered", living],
+    ["who are most of the cluster", "unanswered", living.slice(0, 3)],
+    [
+      "whose addresses others have",
+      "untried",
+      dead.map((_, at) => path(member(`m${at}`, 10 + at))),
+    ],
+  ] as const)("names all %s", (_, tcp, others) => {
+    const found = find({ paths: [...others, ...dead.map((to) => path(to, { udp: "lost", tcp }))] });
+
+    expect(found).toHaveLength(1);
+    expect(found[0]?.fix).toContain(
+      `for name in ${dead.map(({ name }) => name).join(" ")}; do serf force-leave -- "$name"; done`,
+    );
+  });
+});
+
 describe("findings about joins", () => {
   const attempt = (kind: JoinAttempt["kind"]): JoinAttempt => ({
     text: "seed",

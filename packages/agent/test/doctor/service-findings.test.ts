@@ -1,7 +1,18 @@
 import { portTagCatalogue, serviceJson, type ShownDetails } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import type { Examination, Path } from "../../src/doctor/facts/examination.ts";
-import { b, brief, c, d, diagnosis, find, NOW_MS, onlyB, path } from "../support/examinations.ts";
+import {
+  b,
+  brief,
+  c,
+  d,
+  diagnosis,
+  find,
+  member,
+  NOW_MS,
+  onlyB,
+  path,
+} from "../support/examinations.ts";
 
 const HOUR_MS = 3_600_000;
 const SILENT = { udp: "lost", tcp: "unanswered" } as const;
@@ -98,6 +109,25 @@ describe("findings about services", () => {
       { fix: expect.stringMatching(/^serf agent \.\.\. +# on b: it still/) },
     ]);
     expect(unchecked).toEqual([expect.stringMatching(/^Further services of b: /)]);
+  });
+
+  it("offer force-leave for the dead around such a member", () => {
+    const way = { ...SILENT, tcp: "refused" } as const;
+    const { services = [], paths = [] } = cluster({ ...active, status: "failed", way });
+    const dead = [5, 6, 7].map((at) => path(member(`m${at}`, at, { status: "failed" }), way));
+
+    const found = brief({
+      paths: [...paths, ...dead],
+      services: services.map((each) => ({
+        ...each,
+        instances: each.instances.map((it) => ({ ...it, serving: true })),
+      })),
+    });
+
+    expect(found.map((line) => line.split(": ")[1])).toEqual([
+      "serf agent ...",
+      ...["m5", "m6", "m7"].map((name) => `serf force-leave ${name}`),
+    ]);
   });
 
   it("do not join services whose outputs did not come", () => {

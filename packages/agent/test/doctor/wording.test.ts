@@ -1,7 +1,7 @@
 import { execFileSync } from "node:child_process";
 import { describe, expect, it } from "vitest";
 import { shellWord, shown } from "../../src/doctor/facts/wording.ts";
-import { agentCommand } from "../../src/doctor/rules/remedies.ts";
+import { agentCommand, forceLeave } from "../../src/doctor/rules/remedies.ts";
 
 const NAMES = [
   "web-1",
@@ -23,6 +23,15 @@ describe("text from other members", () => {
       ...NAMES,
       "",
     ]);
+  });
+
+  it("reaches force-leave unchanged, name by name", () => {
+    const names = [...NAMES, "-prune"];
+    const line = `serf() { printf '%s\\0' "$*"; }; ${forceLeave(agentCommand(), names)}`;
+
+    expect(execFileSync("bash", ["-c", line], { encoding: "utf8" })).toBe(
+      names.map((name) => `force-leave -- ${name}\0`).join(""),
+    );
   });
 
   it("is never read as a flag", () => {

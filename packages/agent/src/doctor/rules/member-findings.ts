@@ -5,7 +5,14 @@ import { heldMembers } from "../facts/log-lines.ts";
 import { ownNetworkOf } from "../facts/own-networks.ts";
 import { at, someNames } from "../facts/wording.ts";
 import type { Finding } from "./finding.ts";
-import { type AgentCommand, giveKey, giveLabel, remedy, restartWith } from "./remedies.ts";
+import {
+  type AgentCommand,
+  forceLeave,
+  giveKey,
+  giveLabel,
+  remedy,
+  restartWith,
+} from "./remedies.ts";
 import type { Symptom } from "./symptom.ts";
 
 /** Some paths with the same symptom, which make one finding. */
@@ -22,14 +29,18 @@ export interface Group {
 const SEPARATE_LIMIT = 3;
 /** If this fraction of a cluster is gone, the cluster is probably split. */
 const SPLIT_SHARE = 0.25;
-/** A remedy names at most so many members. */
+/** A join needs only a few addresses, and a few members with a wrong address show the cause. */
 const COMMAND_LIMIT = 5;
 
 /** One group for all paths. */
 export function groupOf(paths: readonly Path[]): Group {
-  const names = paths.map(({ member }) => member.name);
+  const names = namesOf(paths);
   const places = someNames(paths.map(({ member }) => at(member)));
   return { paths, member: names.join(", "), names: someNames(names), places };
+}
+
+function namesOf(paths: readonly Path[]): readonly string[] {
+  return paths.map(({ member }) => member.name);
 }
 
 /** A group for each of a few paths, or one for many. */
@@ -46,7 +57,8 @@ export function memberFindings(
 ): readonly Finding[] {
   if (symptom === "apart") return apartFindings(examination, paths, serf);
   if (symptom === "gone") return goneFindings(examination, paths, serf);
-  return groupsOf(paths).flatMap((group): Finding[] => {
+  const groups = symptom === "stopped" ? downGroups(examination, paths) : groupsOf(paths);
+  return groups.flatMap((group): Finding[] => {
     const { member, names, places } = group;
     if (symptom === "other-key") {
       const problem = `The encryption key of ${names} is not that of this cluster.`;
@@ -124,14 +136,13 @@ function goneFindings(
   const replaced = groupsOf(paths.filter(heirOf)).map(
     ({ paths: own, member, names, places }): Finding => {
       const heirs = someNames([...new Set(own.flatMap((path) => heirOf(path)?.name ?? []))]);
-      const listed = own.slice(0, COMMAND_LIMIT);
       return {
         kind: "unreachable-address",
         member,
         problem: `${names} ${own.length === 1 ? "is" : "are"} gone, and another member has the address now.${lostText(examination, own)}`,
         evidence: `The agent of ${heirs} lives at ${places}.`,
         fix: remedy(
-          listed.map((path) => serf("force-leave", [], path.member.name)),
+          forceLeave(serf, namesOf(own)),
           "here, if it was replaced or renamed; otherwise start its agent at another address",
         ),
       };
@@ -151,7 +162,10 @@ function silentFindings(
   const others = examination.paths.filter(({ member }) => member.status !== "left");
   const found = misplaced.filter((finding) => finding !== undefined).slice(0, COMMAND_LIMIT);
   if (gone.length < 2 || gone.length < others.length * SPLIT_SHARE) {
-    return [...found, ...groupsOf(gone).map((group) => downFinding(examination, group, serf))];
+    return [
+      ...found,
+      ...downGroups(examination, gone).map((group) => downFinding(examination, group, serf)),
+    ];
   }
   const addresses = gone.slice(0, COMMAND_LIMIT).map(({ member }) => at(member));
   const problem =
@@ -161,7 +175,7 @@ function silentFindings(
   const evidence = `Nothing answers at ${gone.length} of the ${others.length} other members.`;
   const fix = remedy(
     serf("join", [], ...addresses),
-    "here, when the network works again; for machines that are gone for good, use 'serf force-leave'",
+    `here, when the network works again. If these machines are gone for good: ${forceLeave(serf, namesOf(gone))}`,
   );
   return [...found, { kind: "split", member: examination.self.name, problem, evidence, fix }];
 }
@@ -210,6 +224,18 @@ function lostText(examination: Examination, paths: readonly Path[]): string {
   return names.length === 0 ? "" : ` No instance of ${someNames(names)} is usable.`;
 }
 
+function getsTraffic(examination: Examination, paths: readonly Path[]): boolean {
+  return lostServices(examination, paths).some(({ instances }) =>
+    instances.some((each) => each.serving && isOn(paths, each)),
+  );
+}
+
+/** Members that still get traffic need another remedy than the dead around them. */
+function downGroups(examination: Examination, paths: readonly Path[]): readonly Group[] {
+  const serving = paths.filter((path) => getsTraffic(examination, [path]));
+  return [...groupsOf(serving), ...groupsOf(paths.filter((path) => !serving.includes(path)))];
+}
+
 function isOn(paths: readonly Path[], { name }: InstanceJson): boolean {
   return paths.some(({ member }) => member.name === name);
 }
@@ -230,19 +256,12 @@ function downFinding(examination: Examination, group: Group, serf: AgentCommand)
   const problem = `${names} ${paths.length === 1 ? "is" : "are"} ${isMissing ? "missing" : state}: ${cause}.${lostText(examination, paths)}`;
   const since = isMissing ? "It is in the snapshot, and was not seen since the start. " : "";
   const evidence = `${since}${isStopped ? "Connections are refused" : "Nothing answers"} at ${places}.`;
-  const listed = paths.slice(0, COMMAND_LIMIT);
-  const getsTraffic = lostServices(examination, paths).some(({ instances }) =>
-    instances.some((each) => each.serving && isOn(paths, each)),
-  );
   const unblock = isStopped ? "" : `; if its agent runs, open port ${port} for TCP and UDP`;
-  const fix = getsTraffic
+  const fix = getsTraffic(examination, paths)
     ? remedy(
         restartWith(),
         `on ${names}: it still gets traffic, which force-leave would end${unblock}`,
       )
-    : remedy(
-        listed.map((path) => serf("force-leave", [], path.member.name)),
-        `here, if it is gone for good; otherwise ${help}`,
-      );
+    : remedy(forceLeave(serf, namesOf(paths)), `here, if it is gone for good; otherwise ${help}`);
   return { kind: "unreachable-address", member, problem, evidence, fix };
 }

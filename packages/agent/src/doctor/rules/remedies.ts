@@ -44,6 +44,13 @@ export function agentCommand(rpcAddress: string = defaultRpcAddress): AgentComma
   };
 }
 
+/** Lets all these members leave, however many they are. HashiCorp's command takes one name too. */
+export function forceLeave(serf: AgentCommand, names: readonly string[]): string {
+  if (names.length === 1) return serf("force-leave", [], ...names);
+  const list = names.map(shellWord).join(" ");
+  return `for name in ${list}; do ${serf("force-leave", ["--"])} "$name"; done`;
+}
+
 /** @param chains - of that machine's firewall, if they are known. */
 export function openFirewall(
   openings: readonly Opening[],
