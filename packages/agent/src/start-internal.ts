@@ -3,4 +3,6 @@
  *
  * @packageDocumentation
  */
-export { standardErrorLog, startConfig } from "./start/agent-defaults.ts";
+export { logKind, programLog } from "./log/program-log.ts";
+export { startConfig } from "./start/agent-defaults.ts";
+export { checkPlaces } from "./start/misplaced-settings.ts";

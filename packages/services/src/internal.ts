@@ -33,6 +33,7 @@ export * from "./member/member-state.ts";
 export * from "./member/notes.ts";
 export * from "./member/now.ts";
 export * from "./member/other-tags.ts";
+export type { ProgramSource } from "./member/program-instances.ts";
 export * from "./member/recent-documents.ts";
 export * from "./member/saved-services.ts";
 export * from "./member/service-calls.ts";

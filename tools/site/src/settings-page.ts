@@ -2,12 +2,8 @@
  * `docs/configuration.md`: every configuration key with its flag and default, read from the tables
  * that the agent itself uses.
  */
-import { configKeys } from "../../../packages/agent/src/config/config-keys.ts";
-import {
-  flagName,
-  type Setting,
-  type SettingKind,
-} from "../../../packages/agent/src/config/settings/setting.ts";
+import { type ConfigKey, configKeys } from "../../../packages/agent/src/config/config-keys.ts";
+import { flagName, type SettingKind } from "../../../packages/agent/src/config/settings/setting.ts";
 import { shownDefault } from "../../../packages/agent/src/config/shown-config.ts";
 import { markdownTable } from "./markdown-table.ts";
 
@@ -41,21 +37,23 @@ export function settingsPage(): string {
     "- Durations are written as `500ms`, `30s`, `1m30s` or `24h`.",
     "- Unknown keys and wrong types stop the start, and every fault is named with its file.",
     "- A [reload](operating.md) (`serf reload` or `SIGHUP`) applies the keys that are marked so, and names every other key that has changed.",
+    "- [A program](library.md#a-full-node) gives a setting to `startNode({ config })` under its name in a program, and a duration as a number in the unit that ends this name.",
     "",
     ...markdownTable(
-      ["key", "flag", "value", "default", "reload", "what it does"],
+      ["key", "flag", "in a program", "value", "default", "reload", "what it does"],
       configKeys.map(row),
     ),
     "",
   ].join("\n");
 }
 
-function row(setting: Setting): readonly string[] {
-  const { key, kind, help, choices, isReloaded } = setting;
+function row(setting: ConfigKey): readonly string[] {
+  const { key, field = "", kind, help, choices, isReloaded } = setting;
   const flag = flagName(setting);
   return [
     code(key),
     flag === undefined ? "" : code(`-${flag}`),
+    code(field),
     kindNames[kind],
     code(shownDefault(setting)),
     isReloaded ? "yes" : "",

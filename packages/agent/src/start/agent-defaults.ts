@@ -1,19 +1,21 @@
 /** Makes the parts of an agent that its program has not given. */
 import { hostname } from "node:os";
-import { argumentKinds, checkOptions, shownValue } from "@x/swim/core/internal";
+import { argumentKinds, checkOptions } from "@x/swim/core/internal";
 import { resolveNetwork } from "../config/agent-network.ts";
 import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
 import { completeConfig } from "../config/complete-config.ts";
-import { AgentLog } from "../log/agent-log.ts";
-import { isLogLevel, logLevels } from "../log/log-level.ts";
+import type { AgentLog } from "../log/agent-log.ts";
+import { type Logger, logKind, programLog } from "../log/program-log.ts";
 import { Metrics } from "../telemetry/metrics.ts";
+import { checkPlaces } from "./misplaced-settings.ts";
 
 /**
  * What `Agent.start` takes. By default the network is the one that the configuration names, the log
  * goes to standard error, metrics stay in memory, and a client's request to stop closes the agent.
  */
-export interface AgentStartOptions extends Partial<Omit<AgentParts, "config">> {
+export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "log">> {
+  readonly log?: AgentLog | Logger;
   /** Fields that are missing get their defaults. */
   readonly config?: Partial<AgentConfig>;
   /** @internal The caller applies all other settings, so no warning is needed. */
@@ -24,7 +26,7 @@ const { callback, flag, record } = argumentKinds;
 const KINDS = {
   config: record,
   network: record,
-  log: record,
+  log: logKind,
   metrics: record,
   onShutdownRequest: callback,
   isFullNode: flag,
@@ -40,12 +42,13 @@ export async function completeParts(
   close: () => void,
 ): Promise<CompleteAgentParts> {
   checkOptions("Agent.start", given, KINDS);
+  checkPlaces("Agent.start", given);
   const config = startConfig(given.config ?? {});
   return {
     ...given,
     config,
     network: given.network ?? (await resolveNetwork(config)),
-    log: given.log ?? standardErrorLog(config),
+    log: programLog(config, given.log),
     metrics: given.metrics ?? new Metrics(() => Date.now(), ""),
     onShutdownRequest: given.onShutdownRequest ?? close,
   };
@@ -55,20 +58,4 @@ export async function completeParts(
 export function startConfig(given: Partial<AgentConfig>): CompleteAgentConfig {
   const complete = completeConfig(given as AgentConfig);
   return { ...complete, nodeName: complete.nodeName || hostname() };
-}
-
-/** @throws {TypeError} for a level that does not exist. */
-export function standardErrorLog({ logFormat, logLevel }: AgentConfig): AgentLog {
-  const level = logLevel.toUpperCase();
-  if (!isLogLevel(level)) {
-    throw new TypeError(`config.logLevel is ${shownValue(logLevel)}: give ${logLevels.join(", ")}`);
-  }
-  const log = new AgentLog({
-    level,
-    format: logFormat === "json" ? "json" : "text",
-    writeTerminal: (text) => void process.stderr.write(text),
-    now: () => new Date(),
-  });
-  log.openGate();
-  return log;
 }

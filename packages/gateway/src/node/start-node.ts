@@ -1,6 +1,6 @@
 /** Starts a full node with one call. */
-import type { AgentConfig, AgentLog } from "@x/agent";
-import { standardErrorLog, startConfig } from "@x/agent/start/internal";
+import type { AgentConfig, AgentLog, Logger } from "@x/agent";
+import { checkPlaces, logKind, programLog, startConfig } from "@x/agent/start/internal";
 import { argumentKinds, checkOptions } from "@x/swim/core/internal";
 import { FullNode } from "./full-node.ts";
 import type { RunningNode } from "./running-node.ts";
@@ -9,18 +9,18 @@ import type { RunningNode } from "./running-node.ts";
 export interface StartNodeOptions {
   /** The settings of an agent. Fields that are missing get their defaults. */
   readonly config?: Partial<AgentConfig>;
-  /** Default: a log to standard error. The caller closes its own. */
-  readonly log?: AgentLog;
+  /** A logger such as `console`, or an `AgentLog`, which the caller closes. Default: standard error. */
+  readonly log?: AgentLog | Logger;
 }
 
-const KINDS = { config: argumentKinds.record, log: argumentKinds.record };
+const KINDS = { config: argumentKinds.record, log: logKind };
 
 /**
  * Starts an agent with all servers that its configuration names, joins `startJoin`, and then looks for
  * `retryJoin` in the background. It handles no signals, and never ends the process.
  *
  * @throws {AgentError} with the text for the operator. Nothing stays open then.
- * @throws {TypeError} naming an option or a field of the wrong type.
+ * @throws {TypeError} naming an option or a field of the wrong type, or a key that stands beside `config`.
  *
  * @example
  * await using node = await startNode({ config: { httpAddress: "127.0.0.1:8373", retryJoin: ["10.0.0.1"] } });
@@ -28,8 +28,9 @@ const KINDS = { config: argumentKinds.record, log: argumentKinds.record };
  */
 export async function startNode(options: StartNodeOptions = {}): Promise<RunningNode> {
   checkOptions("startNode", options, KINDS);
+  checkPlaces("startNode", options);
   const config = startConfig(options.config ?? {});
-  const log = options.log ?? standardErrorLog(config);
+  const log = programLog(config, options.log);
   const closeLog = (): void => void (log === options.log || log.close());
   let node: FullNode | undefined;
   try {

@@ -118,3 +118,45 @@ describe("startNode", () => {
     expect(await node.closed).toBe("member-closed");
   });
 });
+
+describe("startNode ignores no option", () => {
+  const config = { nodeName: WEB, bind: "127.0.0.1:0", rpcAddress: "127.0.0.1:0", logLevel: "err" };
+
+  it.each([
+    [{ encryptKey }, "config.encryptKey"],
+    [{ encrypt_key: encryptKey }, "config.encryptKey"],
+    [{ keyringPath: "keys.json" }, "config.keyringFile"],
+  ])("a key that stands only beside config is an error: %j", async (beside, place) => {
+    const error = await startNode({ ...beside, config }).catch((cause: Error) => cause.message);
+
+    expect(error).toContain(`would run unencrypted: give ${place}`);
+    expect(error).not.toContain(encryptKey);
+  });
+
+  it.each([
+    [{ httpAddress: "127.0.0.1:0" }, {}, /httpAddress is no option .* config\.httpAddress\?/],
+    [{ encryptKey }, { encryptKey }, /encryptKey is no option .* config\.encryptKey\?/],
+    [{ secretKey: encryptKey }, {}, /secretKey .* runs unencrypted: did you mean encryptKey\?/],
+    [{}, { key: encryptKey }, /key .* runs unencrypted: did you mean encryptKey\?/],
+    [{}, { join: ["127.0.0.1:1"] }, /join is no option .* startJoin\?/],
+    [{}, { http_addr: "127.0.0.1:0" }, /http_addr is no option .* httpAddress\?/],
+  ])("a setting in another place gets one warning: %j %j", async (beside, inside, text) => {
+    const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+    onTestFinished(() => warn.mockRestore());
+
+    await (await startNode({ ...beside, config: { ...config, ...inside } })).close();
+
+    expect(warn.mock.calls.map(([said]) => said)).toEqual([expect.stringMatching(text)]);
+  });
+
+  it("writes to a logger such as console, by level", async () => {
+    const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
+
+    await using node = await startNode({ config: { ...config, logLevel: "info" }, log });
+    await node.agent.services.register([{ name: "web", port: 1, check: { ttl: "1h" } }]);
+
+    expect(log.info).toHaveBeenCalledWith("agent: Serf agent starting");
+    expect(log.debug).not.toHaveBeenCalled();
+    await expect(startNode({ config, log: {} as never })).rejects.toThrow(/such as console/);
+  });
+});

@@ -9,6 +9,7 @@
 export type { SnapshotRecoveryReport, StartSerfOptions } from "./start-options.ts";
 export { startSerf } from "./start-serf.ts";
 export type { AnnounceServiceOptions } from "./services/announce-options.ts";
+export type { HasMember } from "./member-argument.ts";
 export { announceService, setServiceState } from "./services/announce-service.ts";
 export type {
   Cancellable,

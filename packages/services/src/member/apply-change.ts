@@ -7,6 +7,7 @@
  * Read `member-state.ts` first, and `settle.ts` next.
  */
 import type { ServiceEntryError } from "../definitions/instance-definition.ts";
+import { DOCUMENT_TAG } from "../announcement/state-tags.ts";
 import { wordOf } from "../instance/instance-names.ts";
 import { removalMs } from "./check-status.ts";
 import { hidingWarnings, readConfigured, readRegistered } from "./declared.ts";
@@ -19,6 +20,7 @@ import type {
   MemberChange,
   MemberConfig,
   MemberFault,
+  ProgramInstance,
 } from "./member-change.ts";
 import type { MemberState } from "./member-state.ts";
 import {
@@ -30,6 +32,13 @@ import {
 } from "./notes.ts";
 import type { Now } from "./now.ts";
 import { discardWarnings, tagsAfterReload } from "./other-tags.ts";
+import {
+  displacedWarnings,
+  PROGRAM_SOURCES,
+  withAnnounced,
+  withoutAnnounced,
+  withProgramResult,
+} from "./program-instances.ts";
 import {
   returnWarnings,
   withoutCheck,
@@ -55,7 +64,7 @@ export function applyChange(before: MemberState, change: MemberChange, now: Now)
     const firstResults = "firstResults" in change ? change.firstResults : undefined;
     const step = stepOf(before, change, {
       now,
-      isRegistration: change.kind === "register",
+      isRegistration: change.kind === "register" || change.kind === "announce",
       firstResults,
       savedReport: () => undefined,
     });
@@ -105,6 +114,12 @@ function stepOf(before: MemberState, change: MemberChange, given: Circumstances)
     }
     case "deregister-check":
       return { state: checked(withoutCheck(before, change.id)) };
+    case "announce":
+      return announced(before, change, checked, given);
+    case "program-result":
+      return { state: settle(before, withProgramResult(before, change, now), given) };
+    case "withdraw":
+      return { state: checked(withoutAnnounced(before, change.id)) };
     case "drain":
       return { state: checked(withDrain(before, change, now)) };
     case "end-drain": {
@@ -118,6 +133,29 @@ function stepOf(before: MemberState, change: MemberChange, given: Circumstances)
     case "time":
       return aged(before, given);
   }
+}
+
+function announced(
+  before: MemberState,
+  { service, first }: ProgramInstance,
+  checked: (draft: MemberState) => MemberState,
+  given: Circumstances,
+): Step {
+  const { state: draft, added } = withAnnounced(before, service);
+  const id = added[0]?.fields.id ?? "";
+  let state = checked(draft);
+  for (const source of PROGRAM_SOURCES) {
+    const result = { id, source, state: first[source] ?? "passing", isFirst: true };
+    state = settle(state, withProgramResult(state, result, given.now), given);
+  }
+  if (DOCUMENT_TAG in before.otherTags && !(DOCUMENT_TAG in state.otherTags)) {
+    throw new RangeError(
+      `this member's services are announced by another program: give ${JSON.stringify(id)} only a name and a port, or register it there`,
+    );
+  }
+  const shown = before.instances.map(({ definition }) => definition);
+  const ofAgent = shown.filter((each) => !before.announced.includes(each));
+  return { state, added, warnings: displacedWarnings(ofAgent, added) };
 }
 
 function reloaded(
@@ -143,9 +181,15 @@ function reloaded(
     throw new RangeError(`${error.message}. ${note}`, { cause: error });
   }
   const warnings = discardWarnings(before, otherTags);
-  const notes = [...hidingWarnings(state.configured, state.registered), ...warnings].map(
-    (text): MemberNote => ({ topic: "setup", level: "WARN", text }),
-  );
+  const hidden = [
+    ...hidingWarnings(state.configured, state.registered),
+    ...displacedWarnings(state.configured, state.announced),
+  ];
+  const notes = [...hidden, ...warnings].map((text): MemberNote => ({
+    topic: "setup",
+    level: "WARN",
+    text,
+  }));
   return { state, warnings, notes };
 }
 

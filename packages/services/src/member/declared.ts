@@ -17,11 +17,13 @@ type Definitions = readonly InstanceDefinition[];
  * same document after a restart.
  */
 export function declaredInstances(
-  state: Pick<MemberState, "configured" | "registered" | "expired">,
+  state: Pick<MemberState, "configured" | "registered" | "announced" | "expired">,
 ): Definitions {
   const configured = state.configured.filter((each) => !state.expired.includes(each));
   const isLast = ({ fields }: InstanceDefinition): number => +!suitsEveryReader(fields);
-  return merged(configured, state.registered).toSorted((a, b) => isLast(a) - isLast(b));
+  return merged(merged(configured, state.registered), state.announced).toSorted(
+    (a, b) => isLast(a) - isLast(b),
+  );
 }
 
 /**
@@ -32,6 +34,7 @@ export function declaredChecks(
   state: MemberState,
   definition: InstanceDefinition | undefined,
 ): readonly CheckDefinition[] {
+  if (definition !== undefined && state.announced.includes(definition)) return definition.checks;
   const owner = definition?.fields.id;
   const isRegistered = definition !== undefined && state.registered.includes(definition);
   const configured = isRegistered
@@ -115,6 +118,20 @@ export function refuseScripts(id: string, checks: readonly CheckDefinition[]): v
   if (checks.every(({ kind }) => kind !== "script")) return;
   throw new RangeError(
     `${wordOf(id)} has a script check: scripts come only from the agent's own configuration`,
+  );
+}
+
+/** @throws {RangeError} if a client names an instance that only the program changes. */
+export function refuseAnnounced({ announced }: MemberState, id: string): void {
+  if (
+    findById(
+      announced.map(({ fields }) => fields),
+      id,
+    ) === undefined
+  )
+    return;
+  throw new RangeError(
+    `${wordOf(id)} belongs to the program in which this agent runs: from outside it can only be drained`,
   );
 }
 

@@ -1,10 +1,11 @@
 /** What can happen to a member's services, and what comes of it. */
 import type { InstanceDefinition } from "../definitions/instance-definition.ts";
-import type { Tags } from "../instance/service-tags.ts";
+import type { CheckState, Tags } from "../instance/service-tags.ts";
 import type { CheckResult } from "./check-status.ts";
 import type { Elsewhere } from "./drains.ts";
 import type { MemberState } from "./member-state.ts";
 import type { MemberNote } from "./notes.ts";
+import type { ProgramResult, ProgramSource } from "./program-instances.ts";
 import type { CheckRun } from "./reports.ts";
 import type { SavedServices } from "./saved-services.ts";
 import type {
@@ -39,6 +40,15 @@ export interface MemberStart extends MemberConfig {
   readonly keptTags?: Tags | undefined;
 }
 
+/** Adds an instance of the program in which the member runs. */
+export interface ProgramInstance extends Pick<NewChecks, "host"> {
+  readonly kind: "announce";
+  /** An entry without checks. */
+  readonly service: object;
+  /** Its first results. A source without one passes. */
+  readonly first: Readonly<Partial<Record<ProgramSource, CheckState | undefined>>>;
+}
+
 /** One change. The list may grow. */
 export type MemberChange =
   | MemberStart
@@ -48,6 +58,10 @@ export type MemberChange =
   | ({ readonly kind: "register"; readonly services: readonly unknown[] } & RegisterOptions &
       NewChecks)
   | ({ readonly kind: "deregister" | "deregister-check"; readonly id: string } & NewChecks)
+  | ProgramInstance
+  | ({ readonly kind: "program-result" } & ProgramResult)
+  /** Removes an instance of the program. */
+  | { readonly kind: "withdraw"; readonly id: string }
   | ({ readonly kind: "drain" } & DrainRequest & Elsewhere)
   | ({ readonly kind: "end-drain" } & DrainTarget & Elsewhere)
   | ({ readonly kind: "heartbeat" } & Heartbeat)

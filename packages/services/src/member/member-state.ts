@@ -42,6 +42,8 @@ export interface MemberState {
   readonly configured: readonly InstanceDefinition[];
   /** Each takes the place of a configured one with the same id. */
   readonly registered: readonly InstanceDefinition[];
+  /** Those of the program in which the member runs. Each takes the place of any other with its id. */
+  readonly announced: readonly InstanceDefinition[];
   /** The checks that stand by themselves in the configuration. */
   readonly configuredChecks: readonly LoneCheck[];
   /** Those that were registered by themselves, or kept from an earlier registration of their instance. */
@@ -75,6 +77,7 @@ export function emptyMember(settings: MemberSettings): MemberState {
     configuredTags: {},
     configured: [],
     registered: [],
+    announced: [],
     configuredChecks: [],
     registeredChecks: [],
     heirs: [],

@@ -13,6 +13,7 @@ import {
   declaredInstances,
   inheritedChecks,
   merged,
+  refuseAnnounced,
   replacement,
 } from "./declared.ts";
 import { drainOf, notFound, targetFlag } from "./drain-targets.ts";
@@ -35,6 +36,7 @@ export function withRegistered(
 ): MemberState {
   let state = before;
   for (const definition of instances) {
+    refuseAnnounced(before, definition.fields.id);
     const old = before.instances.find((each) => replacement(each.definition, [definition]));
     const keeps = definition.form === "consul" && !replacesChecks;
     if (old !== undefined) state = withoutAdditions(state, old.definition);
@@ -49,6 +51,7 @@ export function withRegistered(
     if (lone.owner === undefined) return lone;
     const owner = findById(known, lone.owner)?.id;
     if (owner === undefined) throw notFound("instance", lone.owner, known);
+    refuseAnnounced(state, owner);
     return ownedBy(owner, lone);
   });
   const isReplaced = ({ owner, check }: LoneCheck): boolean =>
@@ -62,6 +65,7 @@ export function withoutInstance(state: MemberState, id: string): MemberState {
   const found = findInstance(state, id)?.definition;
   if (found === undefined) throw notFound("instance", id, fieldsOf(state));
   if (state.registered.includes(found)) return withoutRegistered(state, found);
+  refuseAnnounced(state, found.fields.id);
   const advice = "remove it there and reload, or drain it";
   throw new RangeError(`${wordOf(id)} is in the agent's configuration: ${advice}`);
 }
@@ -96,6 +100,8 @@ export function withoutCheck(state: MemberState, id: string): MemberState {
     );
     return { ...state, registered, registeredChecks };
   }
+  const owner = state.announced.find(({ checks }) => checks.some((each) => each.id === id));
+  if (owner !== undefined) refuseAnnounced(state, owner.fields.id);
   const name = wordOf(id.slice(0, 200));
   if (checksOf(state).some(({ definition }) => definition.id === id)) {
     throw new RangeError(

@@ -2,6 +2,7 @@
 import { wordOf } from "../instance/instance-names.ts";
 import { isCheckState } from "../instance/service-tags.ts";
 import { type CheckResult, type CheckStatus, withReport, withResult } from "./check-status.ts";
+import { refuseAnnounced } from "./declared.ts";
 import { notFound } from "./drain-targets.ts";
 import { NO_HOLD } from "./flap-hold.ts";
 import { checksOf, fieldsOf, findInstance, type MemberState } from "./member-state.ts";
@@ -67,6 +68,8 @@ function findTtlCheck(state: MemberState, { id, check: checkId }: Heartbeat): Ch
   }
   const [found, ...others] = checks.filter(({ definition }) => definition.kind === "ttl");
   if (found === undefined) throw new ServiceError("refused", `${name} has no ttl to report to`);
+  const owner = state.instances.find((each) => each.checks.includes(found));
+  if (owner !== undefined) refuseAnnounced(state, owner.definition.fields.id);
   if (others.length === 0) return found;
   const ids = [found, ...others].map(({ definition }) => wordOf(definition.id)).join(", ");
   throw new ServiceError("refused", `${name} has several ttl checks: name one of ${ids}`);

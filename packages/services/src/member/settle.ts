@@ -25,6 +25,7 @@ const DECLARING = [
   "configuredChecks",
   "registered",
   "registeredChecks",
+  "announced",
   "heirs",
   "expired",
   "host",

@@ -110,8 +110,9 @@ export function checkNextStart(state: MemberState, given: Circumstances): void {
   const draft = { ...state, otherTags, expired };
   try {
     requireTagRoom(settle(state, draft, given));
-    if (others.length < state.registered.length)
-      requireTagRoom(settle(state, { ...draft, registered: others }, given));
+    // No restart brings back the instances of a program.
+    if (others.length < state.registered.length || state.announced.length > 0)
+      requireTagRoom(settle(state, { ...draft, registered: others, announced: [] }, given));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     const text = `A restart brings back the tags and services of the configuration, and would fail: ${error.message}`;

@@ -22,6 +22,9 @@ import type { Stored } from "./service-store.ts";
 const FORGOTTEN =
   "a restart of the agent will forget this. To keep it, the agent needs a -snapshot or " +
   "-tags-file in a folder that it can write.";
+const OF_PROGRAM =
+  "this instance belongs to the program in which the agent runs, so a restart ends its drain. " +
+  "A drain of its service or of the member lasts.";
 const UNDONE = "a restart of the agent will undo this";
 const ENDLESS = "after a restart of the agent the drain will not end by itself";
 
@@ -78,6 +81,8 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
         const drain = own.apply(change).state.drains.find((each) => !before.drains.includes(each));
         const [stored] = await Promise.all([own.save(), own.announce()]);
         if (!stored.hasFiles) return { warnings: restartWarnings("false") };
+        if (own.state.announced.some(({ fields }) => fields.id === drain?.id))
+          return { warnings: [OF_PROGRAM] };
         const fault = faultOf(drain, stored);
         const isEndless = fault === undefined && request.forMs !== undefined;
         return {

@@ -5,11 +5,12 @@
 import type { QueryEvent, Tags } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
 import { respondWithin } from "@x/serf/internal";
-import { TagAnnouncer } from "@x/serf/services/internal";
+import { agentLists, type ServiceList, STOP_REASON, TagAnnouncer } from "@x/serf/services/internal";
 import {
   type AcceptedChange,
   DOCUMENT_QUERY,
   DOCUMENT_TAG,
+  type Drain,
   drainOf,
   LIST_TAG,
   type MemberChange,
@@ -56,6 +57,8 @@ export class AgentServices {
   #running: { readonly serf: RunningSerf; readonly announcer: TagAnnouncer } | undefined;
   #lastTagChange: Promise<unknown> = Promise.resolve();
   #saveTimer: NodeJS.Timeout | undefined;
+  /** Whether the program has drained the member in order to stop. */
+  #isStopping = false;
   #isClosed = false;
 
   private constructor(config: StartConfig, found: SavedFiles, ports: ServicesPorts) {
@@ -71,7 +74,7 @@ export class AgentServices {
       environment: () => this.environment,
       onChange: (change, before) => this.#follow(change, before),
     });
-    this.#store = new ServiceStore(found, () => this.state, log);
+    this.#store = new ServiceStore(found, () => this.#lastingState(), log);
   }
 
   /**
@@ -128,6 +131,7 @@ export class AgentServices {
       },
     });
     this.#running = { serf, announcer };
+    agentLists.set(serf, this.#programList(announcer));
     announcer.announceSoon();
     void this.#store.save();
   }
@@ -228,6 +232,47 @@ export class AgentServices {
     clearTimeout(this.#saveTimer);
     this.#running?.announcer.close();
     if (this.#running !== undefined) await this.#store.close();
+  }
+
+  /** What `announceService` uses in the program around this agent. */
+  #programList({ documents }: TagAnnouncer): ServiceList {
+    const driver = this.#driver;
+    const apply = (change: MemberChange): AcceptedChange =>
+      this.apply(change.kind === "announce" ? { ...change, host: this.#host() } : change);
+    return {
+      get state() {
+        return driver.state;
+      },
+      documents,
+      apply: (change) => RefusedChange.asRangeError(() => apply(change)),
+      announce: () => this.announce({ isRepeated: true }),
+      // The tags themselves are adopted like all that the program sets on the member.
+      fit: (tags, withdrawn) =>
+        RefusedChange.asRangeError(() => {
+          const changes = withdrawn.map((id): MemberChange => ({ kind: "withdraw", id }));
+          const rest = changes.reduce((state, each) => tried(state, each).state, this.state);
+          const fitted = tried(rest, { kind: "tags", tags }).state.tags;
+          for (const change of changes) apply(change);
+          return fitted;
+        }),
+      drainForStop: async () => {
+        this.#adoptForeignTags();
+        if (this.#memberDrain() !== undefined) return;
+        this.#isStopping = true;
+        this.apply({ kind: "drain", reason: STOP_REASON });
+        await this.announce();
+      },
+    };
+  }
+
+  /** The drain of a program that stops must not keep its successor from getting traffic. */
+  #lastingState(): MemberState {
+    const isStop = this.#isStopping && this.#memberDrain()?.reason === STOP_REASON;
+    return isStop ? tried(this.state, { kind: "end-drain" }).state : this.state;
+  }
+
+  #memberDrain(): Drain | undefined {
+    return this.state.drains.find(({ id, service }) => (id ?? service) === undefined);
   }
 
   #host(): string | undefined {

@@ -17,6 +17,17 @@ export class RefusedChange extends AggregateError {
     this.#faults = faults;
   }
 
+  /** For the callers of a `ServiceList`. */
+  static asRangeError<Result>(call: () => Result): Result {
+    try {
+      return call();
+    } catch (error) {
+      throw error instanceof RefusedChange
+        ? new RangeError(error.message, { cause: error })
+        : error;
+    }
+  }
+
   /** For the callers of `ServiceCalls`. */
   get serviceError(): ServiceError {
     return new ServiceError(this.#faults[0]?.code ?? "refused", this.message, { cause: this });

@@ -3,8 +3,9 @@
  *
  * Read next: `own-services.ts`.
  */
-import { type CheckState, type InstanceEntry, startDrain } from "@x/services/internal";
+import type { CheckState, InstanceEntry } from "@x/services/internal";
 import { argumentKinds, checkArgument } from "../../core/arguments.ts";
+import { type HasMember, memberOf } from "../member-argument.ts";
 import type { StartedSerf } from "../running-serf.ts";
 import {
   type AnnounceServiceOptions,
@@ -13,7 +14,7 @@ import {
 } from "./announce-options.ts";
 import { FunctionCheck } from "./function-check.ts";
 import { delay, OwnServer } from "./own-server.ts";
-import { ignoreSlowGossip, OwnServices } from "./own-services.ts";
+import { OwnServices } from "./own-services.ts";
 
 const DEFAULT_CHECK_INTERVAL_MS = 1_000;
 const DEFAULT_CHECK_TIMEOUT_MS = 1_000;
@@ -32,6 +33,7 @@ const endings = new WeakMap<StartedSerf, Ending>();
 /**
  * Announces an instance of a service, after the first run of its `check`. A member may have several.
  *
+ * @param member - a member, or a node or agent. The instance then joins the agent's list.
  * @returns what stops the program's member: it drains, waits for `drainMs`, lets `server` finish its
  *   requests, leaves and closes. It may be called several times. If the stops of several instances run
  *   together, the member leaves when all their servers have finished.
@@ -43,9 +45,10 @@ const endings = new WeakMap<StartedSerf, Ending>();
  * process.once("SIGTERM", () => void stop());
  */
 export async function announceService(
-  serf: StartedSerf,
+  member: StartedSerf | HasMember<StartedSerf>,
   options: AnnounceServiceOptions,
 ): Promise<() => Promise<void>> {
+  const serf = memberOf("announceService", member);
   checkAnnounceOptions(options);
   const { name, id, address, tags, meta, weight, state } = options;
   const { drainMs = DEFAULT_DRAIN_MS, finishMs = DEFAULT_FINISH_MS } = options;
@@ -66,7 +69,7 @@ export async function announceService(
   const finish = async (): Promise<void> => {
     try {
       if (serf.state !== "alive") return;
-      await serf.updateTags(startDrain({ reason: "stopping" })).catch(ignoreSlowGossip);
+      await services.drainForStop();
       await delay(serf.clock, drainMs);
     } finally {
       await server?.finish(serf.clock, finishMs);
@@ -86,7 +89,12 @@ export async function announceService(
  * @example
  * database.on("error", () => setServiceState(serf, "web", "critical"));
  */
-export function setServiceState(serf: StartedSerf, id: string, state: CheckState): void {
+export function setServiceState(
+  member: StartedSerf | HasMember<StartedSerf>,
+  id: string,
+  state: CheckState,
+): void {
+  const serf = memberOf("setServiceState", member);
   checkArgument("id", id, argumentKinds.text);
   checkArgument("state", state, stateKind);
   OwnServices.of(serf).report(id, "state", state);

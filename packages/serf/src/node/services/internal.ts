@@ -13,3 +13,4 @@ export { DocumentFetcher } from "./document-fetcher.ts";
 export { checkFollowOptions } from "./follow-member.ts";
 export { followedServices } from "./followed-services.ts";
 export { MemberNewsFeed } from "./member-news.ts";
+export { agentLists, type ServiceList, STOP_REASON } from "./service-list.ts";

@@ -1,0 +1,56 @@
+/** Makes the log of an agent that runs in a program, for standard error or for the program's logger. */
+import { type ArgumentKind, shownValue } from "@x/swim/core/internal";
+import type { AgentConfig } from "../config/agent-config.ts";
+import { harmless } from "../formats/harmless.ts";
+import { AgentLog } from "./agent-log.ts";
+import { isLogLevel, type LogLevel, logLevels } from "./log-level.ts";
+
+/** A program's logger, such as `console`, pino or winston. It gets each line as one text, without its time. */
+export type Logger = Readonly<
+  Record<"debug" | "info" | "warn" | "error", (line: string) => unknown>
+>;
+
+const METHODS: Readonly<Record<LogLevel, keyof Logger>> = {
+  TRACE: "debug",
+  DEBUG: "debug",
+  INFO: "info",
+  WARN: "warn",
+  ERR: "error",
+};
+
+const has = (value: unknown, method: string): boolean =>
+  typeof Object(value)[method] === "function";
+
+function isLogger(value: unknown): value is Logger {
+  return Object.values(METHODS).every((method) => has(value, method));
+}
+
+/** The option `log`. */
+export const logKind: ArgumentKind = {
+  expected: "an AgentLog, or a logger with debug, info, warn and error, such as console",
+  accepts: (value) => isLogger(value) || (has(value, "log") && has(value, "addSink")),
+};
+
+/** @returns an `AgentLog` as it is. @throws {TypeError} for a level that does not exist. */
+export function programLog(config: AgentConfig, given: AgentLog | Logger | undefined): AgentLog {
+  if (given !== undefined && !isLogger(given)) return given;
+  const level = config.logLevel.toUpperCase();
+  if (!isLogLevel(level)) {
+    const shown = shownValue(config.logLevel);
+    throw new TypeError(`config.logLevel is ${shown}: give ${logLevels.join(", ")}`);
+  }
+  const log = new AgentLog({
+    level,
+    format: config.logFormat === "json" ? "json" : "text",
+    writeTerminal: (text) => void (given ?? process.stderr.write(text)),
+    now: () => new Date(),
+  });
+  log.openGate();
+  if (given === undefined) return log;
+  log.addSink({
+    write: (record) =>
+      void given[METHODS[record.level]](`${record.component}: ${harmless(record.text)}`),
+    close: () => undefined,
+  });
+  return log;
+}

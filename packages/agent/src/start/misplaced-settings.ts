@@ -1,0 +1,51 @@
+/** Finds settings that a program has given where they have no effect. */
+import { warnOfExposure, warnOfMisplacing } from "@x/swim/options/internal";
+import type { AgentConfig } from "../config/agent-config.ts";
+import { fieldKeys } from "../config/config-keys.ts";
+
+const FIELDS = new Set<string>(fieldKeys.map(({ field }) => field));
+
+/** The field of each setting, by the names that it has in files and in `startSerf`. */
+const OTHER_NAMES = new Map<string, keyof AgentConfig>([
+  ...fieldKeys.filter(({ key }) => !FIELDS.has(key)).map(({ key, field }) => [key, field] as const),
+  ["name", "nodeName"],
+  ["join", "startJoin"],
+  ["keyring", "keyringFile"],
+  ["keyringPath", "keyringFile"],
+]);
+
+/** Where each name belongs that a program may give beside `config`. */
+const PLACES = new Map(
+  [...[...FIELDS].map((field) => [field, field] as const), ...OTHER_NAMES].map(([name, field]) => [
+    name,
+    `config.${field}`,
+  ]),
+);
+
+const KEY_PLACES = ["config.encryptKey", "config.keyringFile"];
+
+/**
+ * Warns of each setting that stands beside `config`, or in there under another name.
+ *
+ * @throws {TypeError} if the only key stands beside `config`.
+ */
+export function checkPlaces(
+  call: string,
+  options: { readonly config?: Partial<AgentConfig> },
+): void {
+  const { config = {}, ...beside } = options;
+  const key = config.encryptKey || config.keyringFile || undefined;
+  for (const [name, value] of Object.entries(beside)) {
+    const place = PLACES.get(name) ?? "";
+    if (key !== undefined || !value || !KEY_PLACES.includes(place)) continue;
+    throw new TypeError(
+      `${name} is no option of ${call}, so this member would run unencrypted: give ${place}`,
+    );
+  }
+  warnOfMisplacing(call, beside, PLACES);
+  const protections = { encryptKey: key, bind: config.bind || config.interfaceName || undefined };
+  const unplaced = Object.entries(beside).filter(([name]) => !PLACES.has(name));
+  const all = { ...Object.fromEntries(unplaced), ...config, ...protections };
+  warnOfExposure(`the config of ${call}`, all, (name) => FIELDS.has(name));
+  warnOfMisplacing(`the config of ${call}`, config, OTHER_NAMES);
+}

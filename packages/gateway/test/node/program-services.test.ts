@@ -1,0 +1,167 @@
+/** A program announces its own instances on a full node, beside those of the node's agent. */
+import { mkdtemp, readdir, readFile, rm } from "node:fs/promises";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import type { AgentConfig } from "@x/agent";
+import { connectRpc } from "@x/agent/rpc-client";
+import { type RunningNode, startNode } from "@x/gateway/node";
+import { announceService, setServiceState } from "@x/serf/node";
+import { expect, it, onTestFinished, vi } from "vitest";
+
+const SHOP = "ip-10-0-1-185.eu-west-1.compute.internal";
+const encryptKey = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
+const DATABASE = { name: "db", id: "db-1", address: "127.0.0.9", port: 5432, tags: ["primary"] };
+const WEB = { name: "web", port: 8080, tags: ["v1"], drainMs: 0 };
+
+function start(nodeName: string, config: Partial<AgentConfig> = {}) {
+  const any = config.bind ?? "127.0.0.1:0";
+  const usual = { nodeName, encryptKey, bind: any, rpcAddress: any, httpAddress: any };
+  return startNode({ config: { ...usual, logLevel: "err", profile: "local", ...config } });
+}
+
+/** The instances that a node would give traffic, each with its tags. */
+function served({ httpUrl }: RunningNode) {
+  const read = async () => {
+    const services = await Promise.all(
+      ["cache", "db", "web"].map(async (name) => {
+        const answer = await fetch(`${httpUrl}v1/services/${name}?usable=true`);
+        return (await answer.json()) as { instances?: { id: string; service_tags: string[] }[] };
+      }),
+    );
+    const instances = services.flatMap((service) => service.instances ?? []);
+    return instances.map(({ id, service_tags }) => [id, ...service_tags].join(":")).join(" ");
+  };
+  return expect.poll(read, { timeout: 20_000 });
+}
+
+function warnings() {
+  const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
+  onTestFinished(() => warn.mockRestore());
+  return () => warn.mock.calls.map(([text]) => text);
+}
+
+async function folder() {
+  const path = await mkdtemp(join(tmpdir(), "program-services-"));
+  onTestFinished(() => rm(path, { recursive: true, force: true }));
+  return path;
+}
+
+it.each(["127.0.0.1", "[::1]"])(
+  "readers get the program's instances and the agent's, across a reload and new tags: %s",
+  { timeout: 60_000 },
+  async (host) => {
+    const bind = `${host}:0`;
+    await using node = await start(SHOP, {
+      bind,
+      services: [{ name: "cache", port: 6379, tags: ["a"] }],
+    });
+    const startJoin = [`${host}:${node.serf.localMember.endpoint.port}`];
+    await using reader = await start("balancer", { bind, startJoin });
+    let isHealthy = true;
+
+    await announceService(node, { ...WEB, check: () => isHealthy, checkIntervalMs: 20 });
+    await node.agent.services.register([DATABASE]);
+    await served(reader).toBe("cache:a db-1:primary web:v1");
+
+    await node.agent.reload({ ...node.agent.config, services: [] });
+    await node.serf.setTags({ role: "shop" });
+    await served(reader).toBe("db-1:primary web:v1");
+
+    isHealthy = false;
+    await served(reader).toBe("db-1:primary");
+    expect(node.serf.localMember.tags).toMatchObject({ role: "shop" });
+  },
+);
+
+it("a client lists and drains a program's instance, and changes nothing else of it", async () => {
+  await using node = await start(SHOP, { snapshotPath: join(await folder(), "snapshot") });
+  await announceService(node.serf, WEB);
+  await using client = await connectRpc({ address: node.rpcAddress ?? "" });
+  const { services } = node.agent;
+  const refusal = /web belongs to the program/i;
+
+  await expect(services.register([{ name: "WEB", port: 1 }])).rejects.toThrow(refusal);
+  await expect(
+    services.register([{ check: { name: "c", service_id: "web", ttl: "1s" } }]),
+  ).rejects.toThrow(refusal);
+  await expect(services.deregister("web")).rejects.toThrow(refusal);
+  await expect(services.heartbeat({ id: "web" })).rejects.toThrow(refusal);
+  const { warnings: said } = await client.services.drain({ id: "web" });
+
+  expect(said.join()).toMatch(/a restart ends its drain/);
+  await served(node).toBe("");
+  await client.services.endDrain({ id: "web" });
+  await served(node).toBe("web:v1");
+  setServiceState(node, "web", "warning");
+  expect((await client.services.list()).instances).toMatchObject([{ id: "web", state: "warning" }]);
+});
+
+it("no file keeps a program's instance, or the drain of its stop", async () => {
+  const path = await folder();
+  const config = { snapshotPath: join(path, "snapshot"), tagsFile: join(path, "tags.json") };
+  await using first = await start(SHOP, config);
+  const stop = await announceService(first, { ...WEB, check: () => true });
+  await first.agent.services.register([DATABASE]);
+
+  const stopped = stop();
+  await first.agent.services.register([{ name: "cache", port: 6379 }]);
+  expect(first.serf.localMember.tags).toMatchObject({ "serf.drain": "stopping" });
+  await stopped;
+  await first.closed;
+
+  const texts = await Promise.all(
+    (await readdir(path)).map((name) => readFile(join(path, name), "utf8")),
+  );
+  expect(texts.join()).not.toMatch(/stopping/);
+  await using second = await start(SHOP, config);
+  await served(second).toBe("cache db-1:primary");
+});
+
+it("the stop of a program leaves an operator's drain as it is", async () => {
+  const config = { snapshotPath: join(await folder(), "snapshot") };
+  await using first = await start(SHOP, config);
+  const stop = await announceService(first, WEB);
+  await first.agent.services.drain({ reason: "disk" });
+
+  await stop();
+  await first.closed;
+
+  await using second = await start(SHOP, config);
+  expect(second.serf.localMember.tags).toEqual({ "serf.drain": "disk" });
+});
+
+it("a program's instance takes the place of the agent's with its id, and says so", async () => {
+  const said = warnings();
+  await using node = await start(SHOP, { services: [{ name: "web", port: 80, tags: ["old"] }] });
+  await node.agent.services.register([DATABASE]);
+
+  await announceService(node, WEB);
+  await announceService(node, { name: "db", id: "db-1", port: 5433 });
+
+  await served(node).toBe("db-1 web:v1");
+  expect(said()).toEqual(Array(2).fill(expect.stringMatching(/takes the place of the agent's/)));
+  expect(() => setServiceState(node, "cache", "critical")).toThrow(/has announced no instance/);
+});
+
+it("a program may still take a simple instance over by deleting its tag", async () => {
+  await using node = await start(SHOP);
+  await announceService(node.serf, { name: "web", port: 8080 });
+  await node.agent.services.register([{ name: "cache", port: 6379 }]);
+
+  await node.serf.updateTags({ deleted: ["service.web"] });
+
+  expect(node.serf.localMember.tags).toEqual({ "service.cache": "6379:passing" });
+  expect((await node.agent.services.list()).instances).toMatchObject([{ id: "cache" }]);
+});
+
+it("announceService says what it wants in place of a member", async () => {
+  const starting = start(SHOP);
+
+  await expect(announceService(starting as never, WEB)).rejects.toThrow(
+    /a promise, which needs an await/,
+  );
+  await expect(announceService(WEB as never, WEB)).rejects.toThrow(
+    /give a member of startSerf, or a node/,
+  );
+  await (await starting).close();
+});
