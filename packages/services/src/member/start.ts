@@ -88,7 +88,8 @@ function longestForm(
 }
 
 /**
- * A restart brings back the configuration's tags, and instances that their checks have removed.
+ * A restart brings back the configuration's tags, and instances that their checks have removed or
+ * that those of a program hide.
  *
  * @throws {RangeError} if they would not fit beside what it keeps of this state.
  */
@@ -107,12 +108,12 @@ export function checkNextStart(state: MemberState, given: Circumstances): void {
   const overrulesNoTag = ({ fields }: InstanceDefinition): boolean =>
     !Object.keys(otherTags).some((tag) => isSameService(tag, serviceTagName(fields.service)));
   const others = state.registered.filter(overrulesNoTag);
-  const draft = { ...state, otherTags, expired };
+  const announced = state.announced.length === 0 ? state.announced : [];
+  const draft = { ...state, otherTags, expired, announced };
   try {
     requireTagRoom(settle(state, draft, given));
-    // No restart brings back the instances of a program.
-    if (others.length < state.registered.length || state.announced.length > 0)
-      requireTagRoom(settle(state, { ...draft, registered: others, announced: [] }, given));
+    if (others.length < state.registered.length)
+      requireTagRoom(settle(state, { ...draft, registered: others }, given));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
     const text = `A restart brings back the tags and services of the configuration, and would fail: ${error.message}`;

@@ -267,7 +267,12 @@ describe("a start", () => {
       }),
       fc.record({ kind: fc.constant("reload"), services, tags }),
       fc.record({ kind: fc.constant("tags"), tags }),
-      fc.record({ kind: fc.constantFrom("deregister", "heartbeat"), id }),
+      fc.record({ kind: fc.constantFrom("deregister", "heartbeat", "withdraw"), id }),
+      fc.record({
+        kind: fc.constant("announce"),
+        service: fc.record({ name: fc.constant("web"), id, port: fc.constant(81) }),
+        first: fc.constant({}),
+      }),
       fc.tuple(target, long(400)).map(([to, reason]) => ({ kind: "drain", ...to, reason })),
       target.map((to) => ({ kind: "end-drain", ...to })),
       fc.constant({ kind: "time" }),
@@ -294,12 +299,15 @@ describe("a start", () => {
           expect(member.log.filter((line) => line.startsWith("ERR"))).toEqual([]);
           expect(member.state.saved.registered).toEqual(before.saved.registered);
           expect(member.state.saved.checks).toEqual(before.saved.checks);
-          if (before.expired.length === 0) {
+          expect(member.state.announced).toEqual([]);
+          if (before.expired.length + before.announced.length === 0) {
             const keysOf = (state: MemberState) => checksOf(state).map(({ key }) => key);
             expect(member.state.document).toEqual(before.document);
             expect(keysOf(member.state)).toEqual(keysOf(before));
           }
-          expect(member.state.drains).toEqual(expect.arrayContaining([...before.drains]));
+          const ofProgram = before.announced.map(({ fields }) => fields.id);
+          const lasting = before.drains.filter((drain) => !ofProgram.includes(drain.id ?? ""));
+          expect(member.state.drains).toEqual(expect.arrayContaining(lasting));
         },
       ),
       { numRuns: 40 },
