@@ -22,7 +22,7 @@ export type { LoadedConfig, LoadOptions } from "./config/load-config.ts";
 export type { ConfigChanges, ReloadOutcome } from "./config/running-config.ts";
 export { AgentLog } from "./log/agent-log.ts";
 export type { AgentLogOptions, LogSink } from "./log/agent-log.ts";
-export type { Logger } from "./log/program-log.ts";
+export type { Logger } from "./start/program-log.ts";
 export type { LogLevel } from "./log/log-level.ts";
 export { openSyslog } from "./log/syslog.ts";
 export type { Readiness } from "./readiness.ts";

@@ -3,6 +3,6 @@
  *
  * @packageDocumentation
  */
-export { logKind, programLog } from "./log/program-log.ts";
+export { logKind, programLog } from "./start/program-log.ts";
 export { startConfig } from "./start/agent-defaults.ts";
 export { checkPlaces } from "./start/misplaced-settings.ts";

@@ -20,7 +20,7 @@ describe("pages made from the code", () => {
   it("say what the agent's tables say", async () => {
     const page = await formatted(settingsPage());
 
-    expect(page).toMatch(/`retry_join` +\| `-retry-join` +\| list of texts/);
+    expect(page).toMatch(/`retry_join` +\| `-retry-join` +\| `retryJoin` +\| list of texts/);
     await expect(page).toMatchFileSnapshot(`${docs}configuration.md`);
   });
 

@@ -6,7 +6,7 @@ import type { AgentParts, CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentConfig, CompleteAgentConfig } from "../config/agent-config.ts";
 import { completeConfig } from "../config/complete-config.ts";
 import type { AgentLog } from "../log/agent-log.ts";
-import { type Logger, logKind, programLog } from "../log/program-log.ts";
+import { type Logger, logKind, programLog } from "./program-log.ts";
 import { Metrics } from "../telemetry/metrics.ts";
 import { checkPlaces } from "./misplaced-settings.ts";
 

@@ -15,7 +15,7 @@ export function memberOf<Serf extends RunningSerf>(
   const isMember = (value: unknown): value is Serf => "localMember" in Object(value);
   if (isMember(given)) return given;
   if (isMember(given?.serf)) return given.serf;
-  const what = given instanceof Promise ? "a promise, which needs an await" : shownValue(given);
+  const what = "then" in Object(given) ? "a promise, which needs an await" : shownValue(given);
   throw new TypeError(
     `the first argument of ${call} is ${what}: give a member of startSerf, or a node of startNode`,
   );

@@ -2,8 +2,8 @@
 import { type ArgumentKind, shownValue } from "@x/swim/core/internal";
 import type { AgentConfig } from "../config/agent-config.ts";
 import { harmless } from "../formats/harmless.ts";
-import { AgentLog } from "./agent-log.ts";
-import { isLogLevel, type LogLevel, logLevels } from "./log-level.ts";
+import { AgentLog } from "../log/agent-log.ts";
+import { isLogLevel, type LogLevel, logLevels } from "../log/log-level.ts";
 
 /** A program's logger, such as `console`, pino or winston. It gets each line as one text, without its time. */
 export type Logger = Readonly<
