@@ -150,7 +150,13 @@ describe("startNode ignores no option", () => {
   });
 
   it("writes to a logger such as console, by level", async () => {
-    const log = { debug: vi.fn(), info: vi.fn(), warn: vi.fn(), error: vi.fn() };
+    type Write = (line: string) => void;
+    const log = {
+      debug: vi.fn<Write>(),
+      info: vi.fn<Write>(),
+      warn: vi.fn<Write>(),
+      error: vi.fn<Write>(),
+    };
 
     await using node = await startNode({ config: { ...config, logLevel: "info" }, log });
     await node.agent.services.register([{ name: "web", port: 1, check: { ttl: "1h" } }]);
