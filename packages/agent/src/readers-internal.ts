@@ -28,4 +28,4 @@ export {
   type InstanceDetails,
   SERVICE_QUERIES,
 } from "./services/instance-query.ts";
-export { AgentCatalogue } from "./services/reader/agent-catalogue.ts";
+export { completing, linkOf, starting } from "./services/reader/released-fields.ts";

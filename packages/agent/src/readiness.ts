@@ -1,10 +1,9 @@
 /**
- * Whether a list of members can be trusted, and why not.
+ * Whether an agent still waits for its cluster, and why.
  *
- * A member that has just started knows only itself, and `ClusterWait` of `@x/swim` says when that list
- * counts. An agent reports this as its `Readiness`, with the evidence (`readiness-watch.ts`). A reader
- * of its list has further reasons for distrust, and has the answer to all of them in an `AgentLink`
- * (`services/reader/agent-catalogue.ts`).
+ * A member that has just started knows only itself, and `ClusterWait` of `@x/swim` says when its wait is
+ * over. An agent reports this as its `Readiness`, with the evidence (`readiness-watch.ts`). What its list
+ * is worth then is another question, which `list-state.ts` of `@x/services` answers.
  */
 import type { MissingMember } from "@x/serf";
 import type { AddressOutcome } from "@x/swim/node";
@@ -38,9 +37,9 @@ export interface AgentKnowledge extends Pick<Readiness, "isReady" | "isInDoubt" 
   readonly hasExchanged?: boolean | undefined;
 }
 
-/** Whether a reader can trust an agent's list now, and why not. */
+/** Whether an agent answers its reader, and whether that still waits for a complete list. */
 export interface AgentLink {
-  /** Whether the agent answers, and its list of members can be trusted. */
+  /** Whether the agent answers, and the wait is over. That makes no list complete. */
   readonly isReady: boolean;
   /** Why the agent is not ready; empty if it is. */
   readonly fault: string;

@@ -18,5 +18,6 @@ export type { InstanceEntry } from "./definitions/service-entry.ts";
 // The reader's side.
 export { Catalogue } from "./reader/catalogue.ts";
 export type { CatalogueView } from "./reader/catalogue-view.ts";
+export type { ListState } from "./reader/list-state.ts";
 export type { CatalogueService } from "./reader/traffic-rule.ts";
 export { type Instance, instanceAddress } from "./instance/instance.ts";

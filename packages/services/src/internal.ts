@@ -42,6 +42,7 @@ export * from "./reader/catalogue-view.ts";
 export * from "./reader/connection-tries.ts";
 export * from "./reader/document-shelf.ts";
 export * from "./reader/heard-member.ts";
+export * from "./reader/list-state.ts";
 export * from "./reader/member-entries.ts";
 export * from "./reader/member-memory.ts";
 export * from "./reader/port-tag-catalogue.ts";

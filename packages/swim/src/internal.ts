@@ -18,3 +18,4 @@ export { type Timer, TimerTable } from "./core/timer-table.ts";
 export { TokenBucket } from "./core/token-bucket.ts";
 export { MemberRecordPool } from "./members/member-record.ts";
 export { NetworkList } from "./network-list.ts";
+export { FEW_MEMBERS, sharedWaitMs } from "./core/shared-wait.ts";

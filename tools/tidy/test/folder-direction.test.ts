@@ -59,6 +59,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "services",
       "node",
       "node/testing",
+      "node/compat",
       "node/services",
       "node/thread",
       "node/typed",
@@ -82,6 +83,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "state",
       "services",
       "services/reader",
+      "compat",
       "services/checks",
       "services/member",
       "doctor/facts",
@@ -99,6 +101,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
     folders: [
       "records",
       "agent",
+      "compat",
       "metrics",
       "dns",
       "templates",

@@ -3,8 +3,8 @@
  * wherever the operator is, and can send from the member's socket.
  */
 import type { RunningSerf } from "@x/serf/node";
-import { followedServices } from "@x/serf/services/internal";
 import { followServices } from "@x/serf/services/node";
+import { followedServices } from "@x/services/node/internal";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { Readiness } from "../readiness.ts";
 import type { OwnCatalogue } from "../services/reader/own-catalogue.ts";
@@ -64,12 +64,11 @@ function patientOf(agent: ExaminedAgent): Patient {
     members: () => Promise.resolve(serf.members.map((each) => ({ ...each, ...each.endpoint }))),
     stats: () => Promise.resolve(backend.stats()),
     async followServices({ waitMs }) {
-      const kept = backend.catalogue?.read();
-      if (kept === undefined) return followServices(serf, { waitMs, makesTries: true });
-      await kept.whenSettled(waitMs);
-      const { incomplete } = kept.link;
-      return followedServices(kept.catalogue, {
-        incomplete,
+      const reader = backend.catalogue?.read();
+      if (reader === undefined) return followServices(serf, { waitMs, makesTries: true });
+      await reader.whenFetched(waitMs);
+      return followedServices(reader.catalogue, {
+        list: reader,
         rtts: async () => [],
         close: async () => {},
       });

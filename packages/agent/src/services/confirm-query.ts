@@ -4,7 +4,13 @@
  * Question and answer are JSON. The question names its member, since a program beside HashiCorp's agent
  * does not learn who has sent a query.
  */
-import { type CatalogueView, covers, drainReason, type DrainTarget } from "@x/services/internal";
+import {
+  type CatalogueView,
+  covers,
+  drainReason,
+  type DrainTarget,
+  type ListState,
+} from "@x/services/internal";
 import { parsedObject } from "../formats/json.ts";
 
 /** The name of the query. */
@@ -30,7 +36,7 @@ export interface ConfirmAnswer {
 /** What answers the query: the list of an agent, or of a gateway beside it. */
 export interface ConfirmingReader {
   readonly catalogue: CatalogueView;
-  readonly isTrusted: boolean;
+  readonly state: ListState;
 }
 
 /** The payload of the query. */
@@ -50,10 +56,10 @@ export function confirmAnswer(
   const { member, service, id } = parsedObject(Buffer.from(query.payload).toString());
   if (typeof member !== "string" || !isTextOrAbsent(service) || !isTextOrAbsent(id))
     return undefined;
-  const { catalogue, isTrusted } = read();
+  const { catalogue, state } = read();
   const question = { member, service, id };
   const answer: ConfirmAnswer = {
-    hasList: isTrusted,
+    hasList: state !== "unknown",
     showsDrain: showsDrain(catalogue, question),
     emptyServices: emptyServices(catalogue, question).slice(0, NAME_LIMIT),
   };

@@ -20,7 +20,7 @@ export {
 } from "@x/serf/services";
 export type { FollowedServices, FollowServicesOptions } from "@x/serf/services/node";
 export { followServices } from "./reader/follow-services.ts";
-export { type AnnouncedState, ServiceError } from "@x/services/internal";
+export { type AnnouncedState, type ListState, ServiceError } from "@x/services/internal";
 export type {
   Drain,
   DrainRequest,
@@ -40,7 +40,7 @@ export {
   AgentCatalogue,
   /** @deprecated Use `followServices`. */
   type AgentView,
-} from "./reader/agent-catalogue.ts";
+} from "../compat/agent-catalogue.ts";
 export {
   /** @deprecated Import it from `@x/services`. */
   Catalogue,

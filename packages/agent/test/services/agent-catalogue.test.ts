@@ -1,12 +1,9 @@
 import type { TaggedMember } from "@x/serf/services";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import { beforeEach, describe, expect, it } from "vitest";
-import {
-  AgentCatalogue,
-  type AgentView,
-  REJOIN_MS,
-} from "../../src/services/reader/agent-catalogue.ts";
+import { AgentCatalogue, type AgentView } from "../../src/compat/agent-catalogue.ts";
 
+const REJOIN_MS = 60_000;
 const own = { name: "own", status: "alive", tags: {} };
 const web = { name: "web", status: "alive", tags: { "service.web": "80:passing" } };
 const other = { name: "other", status: "alive", tags: {} };

@@ -1,3 +1,4 @@
+import type { ListState } from "@x/services";
 import { Catalogue, type Tags } from "@x/services/internal";
 import { describe, expect, it } from "vitest";
 import {
@@ -15,7 +16,7 @@ const WEB = { "service.web": "80:passing" };
 function answerOf(
   tags: Tags | undefined,
   target: Omit<ConfirmQuestion, "member">,
-  { others = WEB as Tags, isTrusted = true } = {},
+  { others = WEB as Tags, state = "complete" as ListState } = {},
 ): ConfirmAnswer | undefined {
   const catalogue = new Catalogue();
   const members = Object.entries({ "web-1": tags, "web-2": others }).flatMap(([name, each]) =>
@@ -23,7 +24,7 @@ function answerOf(
   );
   catalogue.update({ members }, 0);
   const query = { name: CONFIRM_QUERY, payload: confirmQuestion({ member: "web-1", ...target }) };
-  const answer = confirmAnswer(query, () => ({ catalogue, isTrusted }));
+  const answer = confirmAnswer(query, () => ({ catalogue, state }));
   return answer && readConfirmAnswer(answer);
 }
 
@@ -49,7 +50,7 @@ describe("a reader that is asked about a drain", () => {
   });
 
   it("says when its list is unknown", () => {
-    expect(answerOf({ "serf.drain": "" }, {}, { isTrusted: false })?.hasList).toBe(false);
+    expect(answerOf({ "serf.drain": "" }, {}, { state: "unknown" })?.hasList).toBe(false);
   });
 
   it.each([

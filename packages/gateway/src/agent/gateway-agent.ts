@@ -23,7 +23,7 @@ export type ClusterMember = RpcMember;
 /** The services of the cluster, and who gets their traffic. */
 export type ClusterCatalogue = CatalogueView<ClusterMember>;
 
-/** An agent's catalogue. */
+/** An agent's catalogue, for programs. */
 export interface KeptCatalogue {
   /** Always the same object. A restart of the agent forgets nothing. */
   readonly catalogue: ClusterCatalogue;
@@ -63,7 +63,7 @@ export type KeyAction = "install" | "use" | "remove";
 /** Statistics of the agent, in groups. Every value is text. */
 export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** The members from which files are made. */
+/** A complete or remembered list of members, for programs. */
 export interface TrustedList {
   /** All members, sorted by name. */
   readonly members: readonly ClusterMember[];
@@ -86,7 +86,7 @@ export interface TrustedList {
  * members, statistics and coordinates have their last known values.
  */
 export interface GatewayAgent {
-  /** Whether its list can be trusted now. An agent that cannot be reached is not ready. */
+  /** Whether it answers and is ready. An agent that cannot be reached is not ready. */
   readonly link: AgentLink;
   /** For the agent's own instances. These calls may also reject with `ServiceError`. */
   readonly services?: ServiceCalls | undefined;
@@ -100,13 +100,12 @@ export interface GatewayAgent {
    */
   members(maxAgeMs?: number): Promise<readonly ClusterMember[]>;
   /**
-   * The current list, or the last one that could be trusted while the agent is not ready. It
-   * rejects if there was none. Call it through `trustedList`, which has a default.
+   * The list, if it is complete or remembered. It rejects while the list is unknown.
    *
    * @returns the same object as before if nothing has changed.
    */
   trusted?(maxAgeMs?: number): Promise<TrustedList>;
-  /** Call it through `readyCatalogue` or `currentCatalogue`, which have a default. */
+  /** Without it, the views know only the port tags of `members`. */
   catalogue?(maxAgeMs?: number): Promise<KeptCatalogue>;
   /** The members that the agent knew before its start, and has not heard of since. */
   missingMembers?(): Promise<readonly MissingMember[]>;

@@ -9,9 +9,10 @@ import type {
   RpcBackend,
 } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
-import { type AgentCatalogue, OwnCatalogue, toRpcMember } from "@x/agent/readers/internal";
+import { linkOf, OwnCatalogue, toRpcMember } from "@x/agent/readers/internal";
 import { RpcError, type RpcEvent, type RpcKeyOutcome } from "@x/agent/rpc-client";
 import type { RunningSerf } from "@x/serf/node";
+import type { CatalogueReader } from "@x/services/node/internal";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord, lossRecord } from "./event-record.ts";
 import {
@@ -28,7 +29,8 @@ import {
 import { LogFeeds, type LogSource } from "./log-feeds.ts";
 import { logRecord } from "./log-record.ts";
 import { askedMembers } from "./member-filter.ts";
-import { keptList, listedMembers } from "./trusted-list.ts";
+import { keptCatalogue, trustedList } from "./released-lists.ts";
+import { listedMembers } from "./service-list.ts";
 
 /** What a `LocalAgent` needs of its agent. */
 export interface LocalAgentParts {
@@ -48,7 +50,7 @@ export class LocalAgent implements GatewayAgent {
   readonly #logs: LogFeeds;
   readonly #unsubscribeLosses: (() => void) | undefined;
   readonly #unsubscribe: () => void;
-  readonly #kept: AgentCatalogue<ClusterMember>;
+  readonly #reader: CatalogueReader<ClusterMember>;
   /** Only for a backend that has no catalogue. */
   readonly #standIn: OwnCatalogue | undefined;
 
@@ -78,7 +80,7 @@ export class LocalAgent implements GatewayAgent {
     const own =
       backend.catalogue ??
       (this.#standIn = new OwnCatalogue({ serf, knowledge: () => backend.readiness(), warn }));
-    this.#kept = own.read();
+    this.#reader = own.read();
     this.events.onDrop = ({ isFirst }) => {
       parts.metrics.count?.(["serf", "lost_events"]);
       if (isFirst) parts.log.log?.("WARN", "agent", "Dropping events for a slow HTTP client");
@@ -102,20 +104,25 @@ export class LocalAgent implements GatewayAgent {
       return { isReady: false, isAnswering: true, fault: `this member is ${state}` };
     }
     this.#standIn?.noteKnowledge();
-    return this.#kept.link;
+    return linkOf(this.#reader);
   }
 
   members(): Promise<readonly ClusterMember[]> {
-    return Promise.resolve(listedMembers(this.#kept.catalogue));
+    return Promise.resolve(listedMembers(this.#reader.catalogue));
+  }
+
+  /** @internal */
+  async serviceList(): Promise<CatalogueReader<ClusterMember>> {
+    this.#standIn?.noteKnowledge();
+    return this.#reader;
   }
 
   async catalogue(_maxAgeMs?: number): Promise<KeptCatalogue> {
-    this.#standIn?.noteKnowledge();
-    return this.#kept;
+    return keptCatalogue(await this.serviceList());
   }
 
   trusted(maxAgeMs?: number): Promise<TrustedList> {
-    return keptList(this, maxAgeMs);
+    return trustedList(this, maxAgeMs);
   }
 
   missingMembers(): Promise<readonly MissingMember[]> {

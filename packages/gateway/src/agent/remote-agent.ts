@@ -11,6 +11,7 @@ import { missingMembersOf, RpcFollower, type WatchedConnection } from "@x/agent/
 import { type RpcClient, RpcError, type RpcEvent, type Subscription } from "@x/agent/rpc-client";
 import type { ServiceCalls } from "@x/agent/services";
 import { forwardedCalls } from "@x/services/internal";
+import type { CatalogueReader } from "@x/services/node/internal";
 import type { Coordinate } from "@x/vivaldi";
 import { RecordFeed } from "../records/record-feed.ts";
 import { confirmDrain } from "./confirm-drain.ts";
@@ -34,11 +35,12 @@ import { RemoteAnswers } from "./remote-answers.ts";
 import { RemoteEvents } from "./remote-events.ts";
 import { dialAgent, type RemoteAddress } from "./remote-address.ts";
 import { followRemoteLog } from "./remote-log.ts";
-import { fileBasis, keptList, listedMembers } from "./trusted-list.ts";
+import { keptCatalogue, toTrustedList, trustedList } from "./released-lists.ts";
+import { listedMembers, listForFiles } from "./service-list.ts";
 
 /** The address and the token of an agent, and who hears of the connection. */
 export interface RemoteAgentOptions extends RemoteAddress {
-  /** Called when the agent goes, comes back or cannot be trusted, with a text for the operator. */
+  /** Called when the agent goes, comes back or is not ready, with a text for the operator. */
   readonly onChange?: (text: string) => void;
 }
 
@@ -59,7 +61,7 @@ export class RemoteAgent implements GatewayAgent {
   readonly #follower: RpcFollower;
   readonly #stats: LastAnswers<AgentStats> = new LastAnswers(() => 1);
   readonly #coordinates: LastAnswers<Coordinate | undefined> = new LastAnswers(
-    () => this.#follower.kept.catalogue.members().length,
+    () => this.#follower.reader.catalogue.members().length,
   );
   readonly #logs: LogFeeds;
   /** The connections of commands and queries. */
@@ -132,21 +134,27 @@ export class RemoteAgent implements GatewayAgent {
       if (!(error instanceof RpcError) || error.code === "remote") throw error;
       if (!follower.hasList) throw this.#unreachable(error.message, error);
     });
-    return listedMembers(follower.kept.catalogue);
+    return listedMembers(follower.reader.catalogue);
   }
 
-  async catalogue(maxAgeMs: number = DEFAULT_AGE_MS): Promise<KeptCatalogue> {
+  /** @internal */
+  async serviceList(maxAgeMs: number = DEFAULT_AGE_MS): Promise<CatalogueReader<ClusterMember>> {
     await this.#follower.refresh(maxAgeMs);
-    return this.#follower.kept;
+    return this.#follower.reader;
+  }
+
+  async catalogue(maxAgeMs?: number): Promise<KeptCatalogue> {
+    return keptCatalogue(await this.serviceList(maxAgeMs));
   }
 
   trusted(maxAgeMs?: number): Promise<TrustedList> {
-    return keptList(this, maxAgeMs);
+    return trustedList(this, maxAgeMs);
   }
 
   /** What a file that does not exist yet would be made of. @internal */
   async listForFiles(): Promise<TrustedList | undefined> {
-    return (await fileBasis(this, 0))?.list;
+    const list = await listForFiles(this, 0);
+    return list && toTrustedList(list);
   }
 
   async missingMembers(): Promise<readonly MissingMember[]> {
@@ -154,8 +162,7 @@ export class RemoteAgent implements GatewayAgent {
       (await client.readiness())?.missingMembers ?? [];
     // The catalogue of an earlier release lacks those that only its snapshot has.
     const told = await this.#missing.orLast("missing", () => this.#read(ask));
-    await this.#follower.refresh(DEFAULT_AGE_MS);
-    const all = [...told, ...missingMembersOf(this.#follower.kept.catalogue)];
+    const all = [...told, ...missingMembersOf((await this.serviceList()).catalogue)];
     return [...new Map(all.map((member) => [member.name, member])).values()];
   }
 
@@ -227,7 +234,7 @@ export class RemoteAgent implements GatewayAgent {
     copyStream(events, this.events, (event) => {
       // Whoever hears of a change finds it in the list.
       if ("members" in event) this.#follower.expire();
-      void confirmDrain(event, connection, this.#follower.kept);
+      void confirmDrain(event, connection, this.#follower.reader);
       return eventRecord(event);
     }).catch((error: unknown) => {
       // A silent agent and a lost connection show in `link` by themselves.

@@ -1,4 +1,4 @@
-/** The reads about the answering agent. They need no list of members that can be trusted. */
+/** The reads about the answering agent. They answer in every state of its list. */
 import { joinHostPort } from "@x/agent/formats";
 import { isSameService, worstState } from "@x/services/internal";
 import { type Answer, textAnswer } from "../http/exchange.ts";

@@ -2,7 +2,7 @@
 import type { CatalogueChange } from "@x/serf/services";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import type { ClusterInstance } from "../agent/served-instances.ts";
-import { requireTrust } from "../agent/trusted-list.ts";
+import { requireKnown } from "../agent/service-list.ts";
 import {
   CatalogueReading,
   findMember,
@@ -97,7 +97,7 @@ function read(
       const kept = await call.catalogue();
       const { catalogue } = kept;
       // Tools take what such a list lacks for gone.
-      if (scopeOf === everything) requireTrust(kept, agent);
+      if (scopeOf === everything) requireKnown(kept, agent);
       const scope = scopeOf(catalogue, name);
       const near = selection.near === "_agent" ? catalogue.self : selection.near;
       const newFilter = (): ItemFilter => itemFilter(selection.filter, shape);
@@ -121,7 +121,7 @@ function read(
           const ownChecks = needsChecks ? await call.localState.checks() : undefined;
           const reading = new CatalogueReading({ catalogue, selection, ownChecks });
           const body = await text({ reading, newFilter, listText, name, datacenter });
-          if (body === "[]" || body === "null") requireTrust(kept, agent);
+          if (body === "[]" || body === "null") requireKnown(kept, agent);
           return body;
         },
       });

@@ -1,6 +1,6 @@
 /** What the answer to one of Consul's requests is made from. */
 import type { CatalogueChange } from "@x/serf/services";
-import type { GatewayAgent, KeptCatalogue } from "../agent/gateway-agent.ts";
+import type { ListingAgent, ServiceList } from "../agent/service-list.ts";
 import { type Answer, jsonHeaders, type Role } from "../http/exchange.ts";
 import type { ServerLog } from "../http/server-log.ts";
 import type { Question } from "./blocking-reads.ts";
@@ -9,7 +9,7 @@ import type { LocalState } from "./local-state.ts";
 /** A request that has passed the gate. */
 export interface ConsulCall {
   /** The agent, as far as this client may see it. */
-  readonly agent: GatewayAgent;
+  readonly agent: ListingAgent;
   /** `undefined` if the client has no token, which only an open route allows. */
   readonly role: Role | undefined;
   readonly localState: LocalState;
@@ -23,7 +23,7 @@ export interface ConsulCall {
   /** Reads the body as a JSON object. */
   readonly body: () => Promise<object>;
   /** The catalogue as far as it has got. Its changes reach the questions of `block`. */
-  readonly catalogue: () => Promise<KeptCatalogue>;
+  readonly catalogue: () => Promise<ServiceList>;
   /** Resolves when a long answer may go on without delaying other work. */
   readonly takeTurn: () => Promise<void>;
   /** Answers with an index, at once or after a wait, as `index` and `wait` ask. */

@@ -9,8 +9,7 @@
 import { RpcError } from "@x/agent/rpc-client";
 import { ServiceError } from "@x/agent/services";
 import type { CatalogueChange } from "@x/serf/services";
-import type { GatewayAgent, KeptCatalogue } from "../agent/gateway-agent.ts";
-import { readyCatalogue } from "../agent/trusted-list.ts";
+import { readyList, type ListingAgent, type ServiceList } from "../agent/service-list.ts";
 import {
   type Answer,
   headerText,
@@ -84,7 +83,7 @@ class ConsulApp implements ServedApp {
   constructor(options: HttpServerOptions, datacenter: string) {
     this.gate = new HttpGate({ ...options, limits: { ...LIMITS, ...options.limits } });
     this.#datacenter = datacenter;
-    this.#localState = new LocalState(options.agent);
+    this.#localState = new LocalState(this.gate.agent);
   }
 
   /** Consul's clients show the body of an error as it is, so it is plain text. */
@@ -171,12 +170,14 @@ class ConsulApp implements ServedApp {
     }
   }
 
-  async #catalogue(agent: GatewayAgent): Promise<KeptCatalogue> {
+  async #catalogue(agent: ListingAgent): Promise<ServiceList> {
     // This waits for the documents of a gateway that starts. After a 503, tools pause for seconds.
-    if (this.#unsubscribe === undefined) await (await agent.catalogue?.())?.starting;
-    const kept = await readyCatalogue(agent);
-    this.#unsubscribe ??= kept.catalogue.subscribe((change) => this.#reads.noteChange(change));
-    return kept;
+    const list = await readyList(
+      agent,
+      this.#unsubscribe === undefined ? { waitMs: Infinity } : {},
+    );
+    this.#unsubscribe ??= list.catalogue.subscribe((change) => this.#reads.noteChange(change));
+    return list;
   }
 
   async #block(

@@ -6,9 +6,9 @@ import { RpcError } from "@x/agent/rpc-client";
 import { type ServiceCalls, ServiceError } from "@x/agent/services";
 import { type CatalogueChange, instancesOf } from "@x/serf/services";
 import { deregisterCheck, drainTagName, isSameService } from "@x/services/internal";
-import type { ClusterMember, GatewayAgent } from "../agent/gateway-agent.ts";
+import type { ClusterMember } from "../agent/gateway-agent.ts";
 import { LastAnswers } from "../agent/last-answers.ts";
-import { currentCatalogue } from "../agent/trusted-list.ts";
+import { currentList, type ListingAgent } from "../agent/service-list.ts";
 import { HttpProblem } from "../http/problem.ts";
 import type { OwnChecks } from "./catalogue-reading.ts";
 import { MAINTENANCE_IDS, type OwnNode, type OwnService, summary } from "./health-checks.ts";
@@ -16,10 +16,10 @@ import { MAINTENANCE_IDS, type OwnNode, type OwnService, summary } from "./healt
 type Listing = Awaited<ReturnType<ServiceCalls["list"]>>;
 
 export class LocalState {
-  readonly #agent: GatewayAgent;
+  readonly #agent: ListingAgent;
   readonly #lastListing = new LastAnswers<Listing>(() => 1);
 
-  constructor(agent: GatewayAgent) {
+  constructor(agent: ListingAgent) {
     this.#agent = agent;
   }
 
@@ -47,7 +47,7 @@ export class LocalState {
     // Our agent does not list what was announced by hand, such as a tag `role`.
     const announced = listing
       ? instancesOf(member)
-      : (await currentCatalogue(this.#agent)).catalogue.instancesOn(member.name);
+      : (await currentList(this.#agent)).catalogue.instancesOn(member.name);
     const reasonOf = ({ id, service }: OwnService | (typeof checked)[number]): string | undefined =>
       listing?.drains.find((each) => each.id === id)?.reason ?? member.tags[drainTagName(service)];
     const instances = [

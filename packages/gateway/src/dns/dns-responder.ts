@@ -1,6 +1,7 @@
 /** Turns the bytes of a question into the bytes of its answer. It has no socket. */
 import { unmappedAddress } from "@x/swim/address/internal";
-import type { ClusterCatalogue, KeptCatalogue } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
+import type { ServiceList } from "../agent/service-list.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import {
   DnsFault,
@@ -63,14 +64,14 @@ export class DnsResponder {
   /**
    * No packet makes it throw.
    *
-   * @param kept - `undefined` while there is no list of members.
+   * @param list - `undefined` while there is no list of members.
    * @param address - that of the client.
    * @returns `undefined` if the packet gets no answer.
    */
   respond(
     packet: Buffer,
     way: AnswerWay,
-    kept: KeptCatalogue | undefined,
+    list: ServiceList | undefined,
     address = "",
   ): Buffer | LateAnswer | undefined {
     let question: DnsQuestion;
@@ -82,16 +83,16 @@ export class DnsResponder {
     }
     const answer: DnsAnswer =
       question.ednsVersion === 0
-        ? this.#zone.answer(question, kept)
+        ? this.#zone.answer(question, list)
         : { code: responseCode.badVersion };
     const limit = byteLimit(way, question);
     const setting = {
       ttlSeconds: this.#ttlSeconds,
       limit,
-      client: clientOf(address, kept?.catalogue),
+      client: clientOf(address, list?.catalogue),
     };
     const { records = [] } = answer;
-    if (kept === undefined || !records.some(isAlias)) return writeAnswer(question, answer, setting);
+    if (list === undefined || !records.some(isAlias)) return writeAnswer(question, answer, setting);
     // A name can have only one.
     const alias = { ...answer, records: [...shuffled(records.filter(isAlias))].slice(0, 1) };
     if (question.type === recordType.CNAME || way === "referral") {
@@ -99,16 +100,16 @@ export class DnsResponder {
     }
     const asked = { type: question.type, isLocal: isLocalClient(address) };
     const late = hostAddresses(records, asked, {
-      inside: (labels) => this.#zone.findHost(labels, kept.catalogue),
+      inside: (labels) => this.#zone.findHost(labels, list.catalogue),
       outside: this.#outside,
     }).then((addresses): DnsAnswer => {
       const wanted = addresses.filter(({ type }) => type === question.type);
       if (wanted.length > 0) return { ...answer, records: wanted };
       if (addresses.length > 0) {
-        return { code: answer.code, authority: this.#zone.authority(kept.catalogue) };
+        return { code: answer.code, authority: this.#zone.authority(list.catalogue) };
       }
       // The name may be that of a member of which this agent has not heard yet.
-      return kept.isTrusted ? alias : { code: responseCode.serverFailure };
+      return list.state === "unknown" ? { code: responseCode.serverFailure } : alias;
     });
     return { late: late.then((found) => writeAnswer(question, found, setting)) };
   }

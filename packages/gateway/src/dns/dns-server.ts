@@ -6,8 +6,9 @@ import { TokenBucket } from "@x/swim/core/internal";
 import { addressBytes } from "@x/swim/wire/internal";
 import { isLoopback } from "@x/swim/address/internal";
 import { AttachedNetworks } from "@x/swim/internal";
-import type { GatewayAgent, KeptCatalogue } from "../agent/gateway-agent.ts";
-import { readyCatalogue } from "../agent/trusted-list.ts";
+import type { GatewayAgent } from "../agent/gateway-agent.ts";
+import { type ListingAgent, readyList, type ServiceList } from "../agent/service-list.ts";
+import { listingAgent } from "../compat/listing-agent.ts";
 import type { ListenAddress } from "../listen-address.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import { type AnswerWay, DnsResponder, type LateAnswer } from "./dns-responder.ts";
@@ -101,7 +102,7 @@ async function listen(
 /** Gives the responder the agent's list, and decides how much each client gets. */
 class Answers {
   readonly networks = new AttachedNetworks();
-  readonly #agent: GatewayAgent;
+  readonly #agent: ListingAgent;
   readonly #responder: DnsResponder;
   readonly #rate = new FarRate();
   readonly #fault: (text: string) => void;
@@ -111,7 +112,7 @@ class Answers {
     // A name, or one of the addresses 0.0.0.0 and ::, which stand for all addresses.
     const isUnknown = isIP(host) === 0 || /^[0.:]+$|%/.test(host);
     const serverAddress = isUnknown ? new Uint8Array() : addressBytes(host);
-    this.#agent = agent;
+    this.#agent = listingAgent(agent);
     this.#responder = new DnsResponder({ ...zone, serverAddress, lookUp });
     this.#fault = seldom(onFault);
     this.#warn = seldom((text) => onWarning?.(text));
@@ -144,15 +145,15 @@ class Answers {
     way: AnswerWay,
     client: string,
   ): Promise<Buffer | LateAnswer | undefined> {
-    let kept: KeptCatalogue | undefined;
+    let list: ServiceList | undefined;
     try {
-      kept = await readyCatalogue(this.#agent, MEMBER_AGE_MS);
+      list = await readyList(this.#agent, { maxAgeMs: MEMBER_AGE_MS });
     } catch (error) {
       // Without a list the answer is SERVFAIL. The agent's link has told the operator why.
       if (!(error instanceof RpcError)) this.onError(error);
     }
     try {
-      return this.#responder.respond(packet, way, kept, client);
+      return this.#responder.respond(packet, way, list, client);
     } catch (error) {
       this.onError(error);
       return undefined;

@@ -1,5 +1,6 @@
 /** Decides what the answer to a question is: records, none, an unknown name, or a refusal. */
-import type { ClusterCatalogue, KeptCatalogue } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
+import type { ServiceList } from "../agent/service-list.ts";
 import { type DnsQuestion, recordType, responseCode } from "./dns-message.ts";
 import {
   addressRecords,
@@ -65,22 +66,23 @@ export class Zone {
     return `${this.#domain.join(".")}.`;
   }
 
-  /** @param kept - `undefined` while there is no list of members. */
-  answer(question: DnsQuestion, kept: KeptCatalogue | undefined): DnsAnswer {
+  /** @param list - `undefined` while there is no list of members. */
+  answer(question: DnsQuestion, list: ServiceList | undefined): DnsAnswer {
     const { labels, type, isInternet } = question;
     const isOwn = endsWith(labels, this.#domain);
     const isKnown = isOwn || REVERSE_DOMAINS.some((domain) => endsWith(labels, domain));
     const isTransfer = type === recordType.AXFR || type === recordType.IXFR;
     if (!isKnown || !isInternet || isTransfer) return REFUSAL;
-    if (kept === undefined) return { code: responseCode.serverFailure };
-    const { catalogue, isTrusted } = kept;
+    if (list === undefined) return { code: responseCode.serverFailure };
+    const { catalogue, state } = list;
     const branches = this.#branchesOf(catalogue);
     const found = isOwn
       ? this.#find(labels.slice(0, -this.#domain.length), branches)
       : branches.members.findReverse(joined(labels.slice(0, -1)));
     // Other servers know the addresses that belong to no member.
     if (found === undefined && !isOwn) return REFUSAL;
-    if (!isTrusted && (found ?? []).length === 0) return { code: responseCode.serverFailure };
+    if (state === "unknown" && (found ?? []).length === 0)
+      return { code: responseCode.serverFailure };
     const records = recordsOfType(found ?? [], type);
     if (records.length > 0) {
       return { code: responseCode.ok, records, isShuffled: type !== recordType.TXT };

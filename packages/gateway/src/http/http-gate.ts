@@ -4,6 +4,8 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { GatewayAgent } from "../agent/gateway-agent.ts";
+import type { ListingAgent } from "../agent/service-list.ts";
+import { listingAgent } from "../compat/listing-agent.ts";
 import { type HttpClient, isLimited, type Role } from "./exchange.ts";
 import { type HttpLimits, httpLimits, readersShare } from "./http-limits.ts";
 import { agentProblem, HttpProblem } from "./problem.ts";
@@ -30,14 +32,15 @@ export interface Admission {
   readonly role: Role;
   readonly rights: Rights;
   /** The agent, as far as this client may see it. */
-  readonly agent: GatewayAgent;
+  readonly agent: ListingAgent;
 }
 
 export class HttpGate {
   readonly log: ServerLog;
   readonly limits: HttpLimits;
-  readonly #agent: GatewayAgent;
-  readonly #readerView: GatewayAgent;
+  /** As the full token sees it. */
+  readonly agent: ListingAgent;
+  readonly #readerView: ListingAgent;
   readonly #turns = new Turns();
   readonly #streams: StreamSlots;
   #sites: SiteRules;
@@ -46,8 +49,8 @@ export class HttpGate {
   constructor(options: HttpGateOptions) {
     this.log = new ServerLog(options);
     this.limits = { ...httpLimits, ...options.limits };
-    this.#agent = options.agent;
-    this.#readerView = readerView(options.agent);
+    this.agent = listingAgent(options.agent);
+    this.#readerView = readerView(this.agent);
     this.#streams = new StreamSlots(this.limits.streams);
     this.#sites = new SiteRules(options.names);
     this.#tokens = new TokenRules(options);
@@ -91,7 +94,7 @@ export class HttpGate {
 
   /** What a role gets, without any check. */
   admission(role: Role): Admission {
-    const agent = isLimited(role) ? this.#readerView : this.#agent;
+    const agent = isLimited(role) ? this.#readerView : this.agent;
     return { role, rights: rightsOf[role], agent };
   }
 

@@ -7,23 +7,21 @@
 import type { MetricsSnapshot } from "@x/agent";
 import type { Finding } from "@x/agent/doctor";
 import { hasJoinCommand, withoutHandlers, withoutJoinCommand } from "@x/agent/formats/internal";
-import { RpcError } from "@x/agent/rpc-client";
-import type { AgentLink, GatewayAgent } from "../agent/gateway-agent.ts";
+import type { AgentLink } from "../agent/gateway-agent.ts";
+import type { ListingAgent } from "../agent/service-list.ts";
 
 /** The metric of a handler's runs is named after its command. */
 const HANDLER_METRIC = /(?<=^[^.]*\.agent\.invoke\.).*/s;
 
 /** The agent without its commands and its log. All else is the agent's own. */
-export function readerView(agent: GatewayAgent): GatewayAgent {
-  const trusted = agent.trusted?.bind(agent);
-  const hiding: Partial<GatewayAgent> = {
+export function readerView(agent: ListingAgent): ListingAgent {
+  const hiding: Partial<ListingAgent> = {
     get link() {
       const { fault, doubt, incomplete, ...state } = agent.link;
       const hiddenDoubt = doubt !== undefined && { doubt: withoutJoinCommand(doubt) };
       const hiddenLack = incomplete !== undefined && { incomplete: withoutJoinCommand(incomplete) };
       return { ...state, fault: withoutJoinCommand(fault), ...hiddenDoubt, ...hiddenLack };
     },
-    ...(trusted && { trusted: (maxAgeMs) => trusted(maxAgeMs).catch(refuseWithoutCommand) }),
     stats: async () => withoutHandlers(await agent.stats()),
     metrics() {
       const snapshot = agent.metrics();
@@ -52,12 +50,6 @@ export function readerView(agent: GatewayAgent): GatewayAgent {
  */
 export function publicFault({ fault, isAnswering = false }: AgentLink): string {
   return isAnswering ? fault.replace(/ \(.*/s, "") : "the agent does not answer";
-}
-
-function refuseWithoutCommand(error: unknown): never {
-  throw error instanceof RpcError
-    ? new RpcError(error.code, withoutJoinCommand(error.message))
-    : error;
 }
 
 function withoutHandlerNames(snapshot: MetricsSnapshot): MetricsSnapshot {

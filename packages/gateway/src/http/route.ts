@@ -3,7 +3,7 @@
  * document.
  */
 import type * as z from "zod";
-import type { GatewayAgent } from "../agent/gateway-agent.ts";
+import type { ListingAgent } from "../agent/service-list.ts";
 import type { RecordSource } from "../records/record-feed.ts";
 import type { Answer } from "./exchange.ts";
 import type { HeldSource } from "./stream-slots.ts";
@@ -12,7 +12,7 @@ import type { Rights } from "./token-rules.ts";
 /** The validated input of a handler. */
 export interface Call<Query, Body> {
   /** The agent, as far as this client may see it. */
-  readonly agent: GatewayAgent;
+  readonly agent: ListingAgent;
   /** When the server's certificate expires, in milliseconds since 1970; `undefined` without HTTPS. */
   readonly certificateEndMs: number | undefined;
   /** The parts of the path that are in braces. */

@@ -8,7 +8,7 @@ import type { MetricsSnapshot } from "@x/agent";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { type CatalogueService, INSTANCE_STATES, LAST_RESORTS, shownState } from "@x/serf/services";
 import type { AgentLink, ClusterCatalogue } from "../agent/gateway-agent.ts";
-import { listedMembers } from "../agent/trusted-list.ts";
+import { listedMembers } from "../agent/service-list.ts";
 import { metricHelp } from "./metric-help.ts";
 
 export const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
@@ -59,14 +59,13 @@ export function metricsText(parts: MetricsParts): string {
   const { link, catalogue, stats, snapshot } = parts;
   const upHelp = "Whether the agent answers; 0 = everything here is what was known last";
   page.add("serf_agent_up", "gauge", upHelp, [["", Number(link.isAnswering)]]);
-  const readyHelp = "Whether the list of members can be trusted, as in /readyz";
+  const readyHelp = "Whether the wait for a complete list is over, as in /readyz";
   page.add("serf_agent_ready", "gauge", readyHelp, [["", Number(link.isReady)]]);
   const doubtHelp =
     "1 = the agent has met nobody, and is ready only because it has waited long enough";
   page.add("serf_agent_in_doubt", "gauge", doubtHelp, [["", Number(link.doubt !== "")]]);
   if (catalogue !== undefined) {
-    const completeHelp =
-      "0 = the agent has not heard from its cluster since its start, or lacks documents";
+    const completeHelp = "0 = the list of services is remembered or unknown";
     page.add("serf_catalogue_complete", "gauge", completeHelp, [
       ["", Number(link.incomplete === "")],
     ]);

@@ -4,8 +4,8 @@ import { goQuote, harmless } from "@x/agent/formats/internal";
 import { shellWord } from "@x/agent/shell/internal";
 import { replaceFile } from "@x/serf/node/internal";
 import { isDrained } from "@x/serf/services";
-import type { ClusterCatalogue, ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
-import { catalogueOf } from "../agent/trusted-list.ts";
+import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
+import { catalogueOf, type TemplateInput } from "../compat/member-lists.ts";
 import type { TextOrigin, TextOwner } from "./member-text.ts";
 import { type CommandOutcome, runCommand } from "./shell-command.ts";
 import { dueMarkOf, readSource, statsOf, withCandidate } from "./template-files.ts";
@@ -94,7 +94,7 @@ export class TemplateJob {
   }
 
   /** Renders the template. Each reason for which a member is left out is reported once. */
-  render(members: readonly ClusterMember[] | TrustedList): string {
+  render(members: TemplateInput): string {
     const catalogue = catalogueOf(members);
     const { text, refused, failures } = this.#template.render(catalogue);
     const warnings = new Set([...refused.map(refusalText), ...failures.map(failureText)]);
@@ -111,16 +111,13 @@ export class TemplateJob {
    * If the text has changed and passes the check, replaces the file and runs the command. A command
    * that failed the last time runs in any case.
    */
-  async update(members: readonly ClusterMember[] | TrustedList): Promise<JobOutcome> {
+  async update(members: TemplateInput): Promise<JobOutcome> {
     const outcome = await this.write(members, {});
     return (await TemplateJob.runDueCommands([this], undefined)) ? outcome : "failed";
   }
 
   /** Like `update`, but it leaves the command to `runDueCommands`. @internal */
-  async write(
-    list: readonly ClusterMember[] | TrustedList,
-    { doubt, signal }: WriteOptions,
-  ): Promise<JobOutcome> {
+  async write(list: TemplateInput, { doubt, signal }: WriteOptions): Promise<JobOutcome> {
     const { target, command } = this.spec;
     this.#writeFault = "";
     try {

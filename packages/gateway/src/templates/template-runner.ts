@@ -4,11 +4,16 @@
  * It reads the list again and again, and does not wait for events: an agent holds those back for up
  * to three seconds, and has none for becoming ready.
  */
-import { once } from "node:events";
 import { setTimeout as delay } from "node:timers/promises";
-import type { GatewayAgent } from "../agent/gateway-agent.ts";
+import type { ClusterMember, GatewayAgent } from "../agent/gateway-agent.ts";
+import {
+  isPending,
+  listForFiles,
+  type ListingAgent,
+  type ServiceList,
+} from "../agent/service-list.ts";
 import { silentMembers } from "../agent/silent-members.ts";
-import { type FileBasis, fileBasis } from "../agent/trusted-list.ts";
+import { listingAgentForFiles } from "../compat/listing-agent.ts";
 import { TemplateHeartbeat } from "./template-heartbeat.ts";
 import { TemplateJob } from "./template-job.ts";
 
@@ -33,8 +38,6 @@ const FIRST_RETRY_MS = 1_000;
 const RECHECK_MS = 60_000;
 /** How long to wait, after a failure, for silent members to fail too, in milliseconds. */
 const SILENCE_MS = 60_000;
-/** How long an agent that has restarted gets to find the others, before files follow its memory. */
-const MEMORY_MS = 12_000;
 
 /** The options of a `TemplateRunner`. */
 export interface TemplateRunnerOptions {
@@ -47,19 +50,20 @@ export interface TemplateRunnerOptions {
   readonly heartbeatId?: string | undefined;
 }
 
-/** Everything that decides what is in the files. */
-interface Basis extends FileBasis {
-  /** That of the list's catalogue: documents and tries change it while the members stay. */
-  readonly revision: number | undefined;
+/** A list at one moment. */
+interface Look extends ServiceList {
+  readonly members: readonly ClusterMember[];
+  readonly revision: number;
 }
 
 /** Updates the files until it is closed. */
 export class TemplateRunner {
   readonly #options: TemplateRunnerOptions;
+  readonly #agent: ListingAgent;
   readonly #closing = new AbortController();
   readonly #heartbeat: TemplateHeartbeat | undefined;
   /** That of the last update; `undefined` if there was no list. */
-  #basis: Basis | undefined;
+  #last: Look | undefined;
   /** How many updates in a row have failed. */
   #failureCount = 0;
   #updatedMs = Number.NEGATIVE_INFINITY;
@@ -68,12 +72,13 @@ export class TemplateRunner {
   constructor(options: TemplateRunnerOptions) {
     const { agent, heartbeatId = "", report = () => {} } = options;
     this.#options = options;
+    this.#agent = listingAgentForFiles(agent);
     if (heartbeatId !== "") this.#heartbeat = new TemplateHeartbeat(agent, heartbeatId, report);
   }
 
   /** Whether the last update had a list. @internal */
   get hasList(): boolean {
-    return this.#basis !== undefined;
+    return this.#last !== undefined;
   }
 
   /**
@@ -84,24 +89,24 @@ export class TemplateRunner {
   async updateAll(): Promise<boolean> {
     const { jobs } = this.#options;
     const { signal } = this.#closing;
-    let basis = await this.#lookPatiently();
-    let isWell = await this.#write(basis);
-    const isHeldUp = basis === undefined || (!isWell && basis.doubt !== undefined);
-    const completing = isHeldUp ? (await this.#options.agent.catalogue?.())?.completing : undefined;
-    if (completing !== undefined && this.#updatedMs === -Infinity) {
+    let look = await this.#look(0);
+    let isWell = await this.#write(look);
+    const isHeldUp = look === undefined || (!isWell && look.state === "unknown");
+    // The first update may be the only one. Later ones come by themselves when the list changes.
+    if (isHeldUp && this.#updatedMs === -Infinity && (await isPending(this.#agent))) {
       await TemplateJob.runDueCommands(jobs, signal);
-      await Promise.race([completing, signal.aborted || once(signal, "abort")]);
-      basis = await this.#look(0);
-      isWell = await this.#write(basis);
+      while ((await this.#pause(LOOK_MS)) && (await isPending(this.#agent)));
+      look = await this.#look(0);
+      isWell = await this.#write(look);
     }
     isWell = (await TemplateJob.runDueCommands(jobs, signal)) && isWell;
-    this.#basis = basis;
+    this.#last = look;
     this.#failureCount = isWell ? 0 : this.#failureCount + 1;
     this.#updatedMs = performance.now();
     if (signal.aborted) return false;
     const faults = jobs.map(({ fault }) => fault).filter((fault) => fault !== "");
     const isReported = (await this.#heartbeat?.send(faults.join("; "))) ?? true;
-    return isWell && isReported && basis !== undefined;
+    return isWell && isReported && look !== undefined;
   }
 
   /**
@@ -138,9 +143,9 @@ export class TemplateRunner {
       this.#options.report?.(`Trying again in ${pauseMs / 1_000} s`);
     }
     while (await this.#pause(LOOK_MS)) {
-      const basis = await this.#look(AGE_PER_MEMBER_MS * (this.#basis?.list.members.length ?? 0));
-      if (basis !== undefined && !isSame(basis, this.#basis)) {
-        await this.#waitForCalm(basis);
+      const look = await this.#look(AGE_PER_MEMBER_MS * (this.#last?.members.length ?? 0));
+      if (look !== undefined && !isSame(look, this.#last)) {
+        await this.#waitForCalm(look);
         break;
       }
       if (this.#isReloadWanted || performance.now() - this.#updatedMs >= pauseMs) break;
@@ -149,7 +154,7 @@ export class TemplateRunner {
   }
 
   /** Waits until no more changes follow. */
-  async #waitForCalm(first: Basis): Promise<void> {
+  async #waitForCalm(first: Look): Promise<void> {
     const { agent, wait } = this.#options;
     const startMs = performance.now();
     let last = first;
@@ -164,39 +169,29 @@ export class TemplateRunner {
       last = now;
       if (nowMs - changedMs < wait.minMs && nowMs - startMs < wait.maxMs) continue;
       // Members that do not answer now will fail next. Wait for them, so that one reload is enough.
-      const mayFollow = nowMs - startMs < SILENCE_MS && hasNewFailure(now, this.#basis);
+      const mayFollow = nowMs - startMs < SILENCE_MS && hasNewFailure(now, this.#last);
       if (!mayFollow || (await silentMembers(agent)).length === 0) return;
     }
   }
 
   /** @returns whether no file has failed. */
-  async #write(basis: Basis | undefined): Promise<boolean> {
+  async #write(look: Look | undefined): Promise<boolean> {
     const { signal } = this.#closing;
+    const { incomplete, doubt = "the list is unknown" } = this.#agent.link;
+    const obstacle = look?.state === "unknown" ? (incomplete ?? doubt) : undefined;
     let isWell = true;
     for (const job of this.#options.jobs) {
-      if (basis === undefined || signal.aborted) break;
-      isWell = (await job.write(basis.list, { doubt: basis.doubt, signal })) !== "failed" && isWell;
+      if (look === undefined || signal.aborted) break;
+      isWell = (await job.write(look, { doubt: obstacle, signal })) !== "failed" && isWell;
     }
     return isWell;
   }
 
-  /** An ordinary restart of the agent must cost no reload, so its memory does not count at once. */
-  async #lookPatiently(): Promise<Basis | undefined> {
-    const endMs = performance.now() + (this.#basis?.isRemembered === true ? 0 : MEMORY_MS);
-    for (;;) {
-      const basis = await this.#look(0);
-      if (
-        basis?.isRemembered !== true ||
-        performance.now() >= endMs ||
-        !(await this.#pause(LOOK_MS))
-      )
-        return basis;
-    }
-  }
-
-  async #look(maxAgeMs: number): Promise<Basis | undefined> {
-    const basis = await fileBasis(this.#options.agent, maxAgeMs);
-    return basis && { ...basis, revision: basis.list.catalogue?.revision };
+  async #look(maxAgeMs: number): Promise<Look | undefined> {
+    const list = await listForFiles(this.#agent, maxAgeMs);
+    if (list === undefined) return undefined;
+    const { catalogue, state } = list;
+    return { catalogue, state, members: catalogue.members(), revision: catalogue.revision };
   }
 
   /** @returns `false` if the runner was closed. */
@@ -205,19 +200,17 @@ export class TemplateRunner {
   }
 }
 
-function isSame(now: Basis, before: Basis | undefined): boolean {
+function isSame(now: Look, before: Look | undefined): boolean {
   return (
-    now.list.members === before?.list.members &&
+    now.members === before?.members &&
     now.revision === before.revision &&
-    now.list.lastResort.length === before.list.lastResort.length &&
-    now.isRemembered === before.isRemembered &&
-    (now.doubt === undefined) === (before.doubt === undefined)
+    now.state === before.state
   );
 }
 
-function hasNewFailure(now: Basis, before: Basis | undefined): boolean {
+function hasNewFailure(now: Look, before: Look | undefined): boolean {
   const alive = new Set(
-    before?.list.members.filter(({ status }) => status === "alive").map(({ name }) => name),
+    before?.members.filter(({ status }) => status === "alive").map(({ name }) => name),
   );
-  return now.list.members.some(({ name, status }) => status === "failed" && alive.has(name));
+  return now.members.some(({ name, status }) => status === "failed" && alive.has(name));
 }

@@ -27,7 +27,7 @@ function respond(
   packet: Buffer,
   way: AnswerWay = "tcp",
 ): Buffer {
-  const answer = responder.respond(packet, way, list && { catalogue: list, isTrusted: true });
+  const answer = responder.respond(packet, way, list && { catalogue: list, state: "complete" });
   return answer instanceof Buffer ? answer : Buffer.alloc(0);
 }
 
@@ -258,7 +258,7 @@ describe("instances", () => {
       zones.update({ self: "own", members }, 0);
       const reply = preferring.respond(question("web.service.serf", "A"), "tcp", {
         catalogue: zones,
-        isTrusted: true,
+        state: "complete",
       });
       return dataOf(decode(reply as Buffer).answers).toSorted();
     };

@@ -1,3 +1,4 @@
+import type { ListState } from "@x/services";
 import { once } from "node:events";
 import { connect } from "node:net";
 import { Catalogue } from "@x/serf/services";
@@ -65,10 +66,10 @@ const lines = ({ answers = [] }: Pick<DecodedPacket, "answers">): readonly strin
 async function answerTo(
   service: string,
   type?: string,
-  { isTrusted = true, client = "10.9.9.9" } = {},
+  { state = "complete" as ListState, client = "10.9.9.9" } = {},
 ): Promise<DecodedPacket> {
   const packet = encode(question(`${service}.service.serf`, type));
-  const answer = responder.respond(packet, "near", { catalogue, isTrusted }, client) ?? Buffer.of();
+  const answer = responder.respond(packet, "near", { catalogue, state }, client) ?? Buffer.of();
   return decode("late" in answer ? await answer.late : answer);
 }
 
@@ -127,10 +128,10 @@ describe("an instance whose address is a host name", () => {
   });
 
   it("is not said to have no address while the list is not complete", async () => {
-    expect(await answerTo("unknown", "A", { isTrusted: false })).toMatchObject({
+    expect(await answerTo("unknown", "A", { state: "unknown" })).toMatchObject({
       rcode: "SERVFAIL",
     });
-    expect(await ask("inside", "A", { isTrusted: false })).toEqual(["10.0.0.1"]);
+    expect(await ask("inside", "A", { state: "unknown" })).toEqual(["10.0.0.1"]);
   });
 
   it("delays no other question on its connection, and is answered though its name server is silent", async () => {
@@ -138,7 +139,7 @@ describe("an instance whose address is a host name", () => {
       host: "127.0.0.1",
       port: 0,
       answer: (packet) =>
-        Promise.resolve(responder.respond(packet, "tcp", { catalogue, isTrusted: true })),
+        Promise.resolve(responder.respond(packet, "tcp", { catalogue, state: "complete" })),
       onError: (error) => expect.fail(error.message),
     });
     onTestFinished(() => listener.close());

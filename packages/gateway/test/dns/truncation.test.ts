@@ -25,7 +25,7 @@ function ask(
 ): readonly string[] {
   const packet = encode({ questions: [{ name: "web.service.serf", type }] });
   const { answers = [], flag_tc } = decode(
-    responder.respond(packet, way, { catalogue: list, isTrusted: true }, client) as Buffer,
+    responder.respond(packet, way, { catalogue: list, state: "complete" }, client) as Buffer,
   );
   expect(flag_tc).toBe(true);
   return answers.map((record) => JSON.stringify("data" in record && record.data)).toSorted();

@@ -17,7 +17,7 @@ import { randomId } from "../core/random-id.ts";
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { sharedWaitMs } from "../shared-wait.ts";
+import { sharedWaitMs } from "@x/swim/core/internal";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 import { NUMBER_SPAN, type Serial } from "../wire/run-codec.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";

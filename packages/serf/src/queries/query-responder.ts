@@ -28,7 +28,7 @@ import { Reply, type SendReply } from "./reply.ts";
 import { fitsDatagram } from "./send-to-member.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { FEW_MEMBERS, sharedWaitMs } from "../shared-wait.ts";
+import { FEW_MEMBERS, sharedWaitMs } from "@x/swim/core/internal";
 import { decodeTags } from "../wire/tag-codec.ts";
 import { QueryFlag, type QueryMessage } from "../wire/message.ts";
 

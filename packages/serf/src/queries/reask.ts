@@ -7,7 +7,7 @@
  */
 import type { RegistryEntry } from "../members/member-registry.ts";
 import type { SerfContext } from "../serf-context.ts";
-import { FEW_MEMBERS } from "../shared-wait.ts";
+import { FEW_MEMBERS } from "@x/swim/core/internal";
 import { QueryFlag } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 import { INTERNAL_QUERY_PREFIX } from "./query-parameters.ts";

@@ -1,5 +1,5 @@
 /**
- * The one part of `@x/services` that needs Node.js: the hash of a document.
+ * The public part of `@x/services` that needs Node.js: the hash of a document.
  *
  * @packageDocumentation
  */

@@ -16,7 +16,7 @@ const CATALOGUE = portTagCatalogue(
     ),
   ),
 );
-const LIST = { catalogue: CATALOGUE, isTrusted: true };
+const LIST = { catalogue: CATALOGUE, state: "complete" } as const;
 const BYTE_LIMITS = {
   tcp: 65_535,
   near: dnsLimits.nearAnswerBytes,

@@ -5,7 +5,7 @@
  */
 import { setImmediate as promisesSettled } from "node:timers/promises";
 import type { QueryAnswer } from "@x/serf/node";
-import { DocumentFetcher } from "@x/serf/services/internal";
+import { DocumentFetcher } from "@x/services/node/internal";
 import { announcement, Catalogue, documentAnswer, instanceFields } from "@x/services/internal";
 import { hashedDocument } from "@x/services/node";
 import type { Clock } from "@x/swim/node";

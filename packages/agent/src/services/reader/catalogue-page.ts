@@ -2,8 +2,8 @@
 import type { Memories } from "@x/services/internal";
 import type { AgentKnowledge } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
-import type { ListVerdict } from "./agent-catalogue.ts";
 import type { LoggedChanges } from "./change-log.ts";
+import type { ListVerdict } from "./released-fields.ts";
 
 /** What has changed since a cursor. */
 export interface CataloguePage extends Omit<LoggedChanges, "names"> {
@@ -11,6 +11,7 @@ export interface CataloguePage extends Omit<LoggedChanges, "names"> {
   readonly memories: Memories<RpcMember>;
   readonly removed: readonly string[];
   readonly suspects: readonly string[];
+  /** The agent's `reconnect_timeout`. */
   readonly absentMs: number;
   readonly knowledge: AgentKnowledge;
   readonly verdict: ListVerdict;

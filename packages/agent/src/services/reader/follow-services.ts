@@ -1,12 +1,13 @@
 /** Follows the services of a cluster through any agent's RPC port, or through a member in this process. */
 import type { Member } from "@x/serf";
 import type { RunningSerf } from "@x/serf/node";
-import { checkFollowOptions, followedServices, START_WAIT_MS } from "@x/serf/services/internal";
+import { checkFollowOptions } from "@x/serf/services/internal";
 import {
   type FollowedServices,
   followServices as followMember,
   type FollowServicesOptions,
 } from "@x/serf/services/node";
+import { followedServices, START_WAIT_MS } from "@x/services/node/internal";
 import { areCompatible, estimatedRttSeconds } from "@x/vivaldi";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";
@@ -56,11 +57,9 @@ export async function followServices(
     await follower.close();
     throw error;
   }
-  await follower.kept.whenSettled(waitMs);
-  return followedServices(follower.kept.catalogue, {
-    get incomplete() {
-      return follower.link.incomplete;
-    },
+  await follower.reader.whenFetched(waitMs);
+  return followedServices(follower.reader.catalogue, {
+    list: follower.reader,
     rtts: (members) => rttsThrough(follower, members),
     close: () => follower.close(),
   });
@@ -68,10 +67,10 @@ export async function followServices(
 
 /** No time is known while the agent is away. */
 async function rttsThrough(
-  { connection, kept }: RpcFollower,
+  { connection, reader }: RpcFollower,
   members: readonly string[],
 ): Promise<readonly (number | undefined)[]> {
-  const { self } = kept.catalogue;
+  const { self } = reader.catalogue;
   try {
     const [own, ...others] =
       (await connection?.call((client) =>

@@ -8,17 +8,25 @@
  */
 import type { Member, MissingMember, QueryEvent } from "@x/serf";
 import type { LocalSerf, RunningSerf } from "@x/serf/node";
-import { type CatalogueDriverOptions, MemberNewsFeed, tryTcp } from "@x/serf/services/internal";
-import type { MemberNews, Memories } from "@x/services/internal";
+import { respondWithin } from "@x/serf/internal";
+import { documentsThrough, MemberNewsFeed } from "@x/serf/services/internal";
+import {
+  DOCUMENT_QUERY,
+  type MemberNews,
+  type Memories,
+  type TaggedMember,
+} from "@x/services/internal";
+import { CatalogueReader, type ReaderOptions, tryTcp } from "@x/services/node/internal";
 import { systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
+import { harmless } from "../../formats/harmless.ts";
 import type { AgentKnowledge } from "../../readiness.ts";
 import { addressText, type RpcMember } from "../../rpc/client/client-records.ts";
-import { AgentCatalogue, REJOIN_MS } from "./agent-catalogue.ts";
 import type { SavedCatalogue } from "./catalogue-file.ts";
 import type { CataloguePage } from "./catalogue-page.ts";
 import { ChangeLog } from "./change-log.ts";
 import { missingMembersOf, snapshotMemories } from "./missing-members.ts";
+import { agentFacts, toVerdict } from "./released-fields.ts";
 
 /** A page ends after so many members, or bytes of their documents, so that it takes a moment. */
 const PAGE_MEMBERS = 500;
@@ -28,9 +36,7 @@ const LONGEST_WAIT_MS = 30_000;
 const DAY_MS = 86_400_000;
 
 /** What the catalogue needs from its agent. */
-export interface OwnCataloguePorts extends Partial<
-  Pick<CatalogueDriverOptions, "clock" | "tryConnection">
-> {
+export interface OwnCataloguePorts extends Partial<Pick<ReaderOptions, "clock" | "tryConnection">> {
   readonly serf: RunningSerf & Pick<LocalSerf, "giveUpMissing">;
   /** `undefined` if the agent's settings are unknown. */
   readonly knowledge: () => AgentKnowledge | undefined;
@@ -43,8 +49,8 @@ export interface OwnCataloguePorts extends Partial<
 export class OwnCatalogue {
   readonly #ports: OwnCataloguePorts;
   readonly #clock: Clock;
-  readonly #log = new ChangeLog((name) => this.#kept?.catalogue.member(name) !== undefined);
-  #kept: AgentCatalogue<RpcMember> | undefined;
+  readonly #log = new ChangeLog((name) => this.#reader?.catalogue.member(name) !== undefined);
+  #reader: CatalogueReader<RpcMember> | undefined;
   #feed: MemberNewsFeed | undefined;
   #onChange: () => void = () => {};
   /** Shared by all readers that wait. */
@@ -56,16 +62,17 @@ export class OwnCatalogue {
     this.#clock = ports.clock ?? systemClock;
   }
 
-  /** Whether a restart may trust what `parts` gives now. */
+  /** Whether what `parts` gives now would be a remembered list after a restart. */
   get isWhole(): boolean {
+    if (this.#reader === undefined || this.#reader.state === "unknown") return false;
     // Without a reader nobody fetches the documents that it lacks.
-    return this.#kept?.isTrusted === true && (this.#isRead || !this.#kept.core.isWaiting);
+    return this.#isRead || !this.#reader.core.isWaiting;
   }
 
   /** The members that the agent knew before its start, and has not heard of since. */
   get missingMembers(): readonly MissingMember[] {
     this.#feed?.flush();
-    return this.#kept === undefined ? [] : missingMembersOf(this.#kept.catalogue);
+    return this.#reader === undefined ? [] : missingMembersOf(this.#reader.catalogue);
   }
 
   /** Follows the members from now on, for a file. Call it before the first reader comes. */
@@ -75,16 +82,17 @@ export class OwnCatalogue {
   }
 
   /** For a reader. From the first call on, the agent fetches documents. */
-  read(): AgentCatalogue<RpcMember> {
-    const kept = this.#kept ?? this.#start(undefined);
-    if (!this.#isRead) kept.setDuties({ fetches: true, isRead: true });
+  read(): CatalogueReader<RpcMember> {
+    const reader = this.#reader ?? this.#start(undefined);
+    if (!this.#isRead) reader.setDuties({ fetches: true, isRead: true });
     this.#isRead = true;
-    return kept;
+    return reader;
   }
 
   /** What a reader over RPC has not got yet. */
   page(cursor: string): CataloguePage {
-    const { catalogue, verdict } = this.read();
+    const reader = this.read();
+    const { catalogue } = reader;
     const { names, ...place } = this.#log.after(cursor, this.#pageRoom());
     return {
       ...place,
@@ -94,14 +102,14 @@ export class OwnCatalogue {
       suspects: [...catalogue.suspects],
       absentMs: this.#ports.reconnectTimeoutMs ?? DAY_MS,
       knowledge: this.#knowledge,
-      verdict,
+      verdict: toVerdict(reader),
     };
   }
 
   /** All members but the own one, in pages. */
   *parts(): Generator<Memories<RpcMember>> {
     // It ends even if changes come faster than they are written.
-    const left = new Set(this.#kept?.catalogue.members().map(({ name }) => name));
+    const left = new Set(this.#reader?.catalogue.members().map(({ name }) => name));
     left.delete(this.#ports.serf.localMember.name);
     while (left.size > 0) {
       const [takes, names] = [this.#pageRoom(), [] as string[]];
@@ -142,19 +150,19 @@ export class OwnCatalogue {
 
   /** A member that the agent does not list has left. A reader may still remember it. */
   noteLeft(name: string): void {
-    const { missing, inherited } = this.#kept?.catalogue ?? {};
-    if (missing?.has(name) || inherited?.has(name)) this.#kept?.update({ removed: [name] });
+    const { missing, inherited } = this.#reader?.catalogue ?? {};
+    if (missing?.has(name) || inherited?.has(name)) this.#reader?.update({ removed: [name] });
     else this.#note([name]);
   }
 
   /** Readers of earlier releases ask their agent for the documents of failed members. */
   answer(query: QueryEvent): void {
-    this.#kept?.answer(query);
+    if (this.#reader !== undefined) answerOwnMember(this.#reader, query);
   }
 
   close(): void {
     this.#feed?.close();
-    this.#kept?.close();
+    this.#reader?.close();
     this.#nextChange?.end();
   }
 
@@ -162,45 +170,45 @@ export class OwnCatalogue {
     return this.#ports.knowledge() ?? { isReady: true, isInDoubt: false, reason: "" };
   }
 
-  #start(saved: SavedCatalogue | undefined): AgentCatalogue<RpcMember> {
-    const { serf, warn, readyTimeoutMs = REJOIN_MS, reconnectTimeoutMs: absentMs } = this.#ports;
-    const kept = new AgentCatalogue<RpcMember>(
+  #start(saved: SavedCatalogue | undefined): CatalogueReader<RpcMember> {
+    const { serf, warn, readyTimeoutMs, reconnectTimeoutMs } = this.#ports;
+    const reader = new CatalogueReader<RpcMember>(
       {
+        ...documentsThrough(serf),
         clock: this.#clock,
-        ask: async ({ name, payload, ...query }) => serf.query(name, payload, query),
-        isDirect: () => true,
         tryConnection: this.#ports.tryConnection ?? tryTcp,
-        warn,
+        warn: (text) => warn(harmless(text)),
+        waitMs: readyTimeoutMs,
       },
-      readyTimeoutMs,
+      { fetches: false, isRead: false },
     );
-    this.#kept = kept;
-    kept.setDuties({ fetches: false, isRead: false });
-    kept.catalogue.subscribe(({ members }) => {
-      for (const name of members) if (!kept.catalogue.member(name)) serf.giveUpMissing?.(name);
+    this.#reader = reader;
+    reader.catalogue.subscribe(({ members }) => {
+      for (const name of members) if (!reader.catalogue.member(name)) serf.giveUpMissing?.(name);
       this.#note(members);
     });
-    kept.subscribeVerdict(() => this.#note([]));
-    kept.remember({ absentMs }, { isWhole: saved?.isWhole === true });
-    for (const memories of saved?.parts ?? []) kept.update({ memories });
-    const further = (serf.missingMembers ?? []).filter(({ name }) => !kept.catalogue.member(name));
-    kept.update({
+    let { state, expectsDocument } = reader;
+    reader.watch(() => {
+      if (state === reader.state && expectsDocument === reader.expectsDocument) return;
+      ({ state, expectsDocument } = reader);
+      this.#note([]);
+    });
+    reader.update({ absentMs: reconnectTimeoutMs });
+    if (saved?.isWhole === true) reader.noteMemory();
+    for (const memories of saved?.parts ?? []) reader.update({ memories });
+    const further = (serf.missingMembers ?? []).filter(
+      ({ name }) => !reader.catalogue.member(name),
+    );
+    reader.update({
       memories: snapshotMemories(further, { areInherited: saved?.formerName !== undefined }),
     });
     this.#feed = new MemberNewsFeed(serf, this.#clock, (news) => this.#observe(news));
-    return kept;
+    return reader;
   }
 
   #observe(news: MemberNews<Member>): void {
-    if (this.#kept === undefined) return;
-    const suspects = [...(news.suspects ?? this.#kept.catalogue.suspects)];
     const members = Array.from(news.members ?? [], toRpcMember);
-    this.#kept.observe({
-      ...news,
-      memories: undefined,
-      members,
-      knowledge: { ...this.#knowledge, suspects },
-    });
+    this.#reader?.observe({ ...news, memories: undefined, members }, agentFacts(this.#knowledge));
   }
 
   #note(names: Iterable<string>): void {
@@ -216,7 +224,7 @@ export class OwnCatalogue {
     let [memberCount, byteCount] = [0, 0];
     return (name) => {
       if (memberCount === PAGE_MEMBERS || byteCount >= PAGE_BYTES) return false;
-      const bytes = this.#kept?.core.shownDocument(name);
+      const bytes = this.#reader?.core.shownDocument(name);
       memberCount += 1;
       if (!documents.has(bytes)) byteCount += bytes?.length ?? 0;
       documents.add(bytes);
@@ -226,9 +234,19 @@ export class OwnCatalogue {
 
   #memoriesOf(names: readonly string[]): Memories<RpcMember> {
     return (
-      this.#kept?.core.memoriesOf(names, this.#clock.nowMs()) ?? { members: [], documents: [] }
+      this.#reader?.core.memoriesOf(names, this.#clock.nowMs()) ?? { members: [], documents: [] }
     );
   }
+}
+
+/** Answers a query of the own member for a document of another one. */
+export function answerOwnMember<Member extends TaggedMember>(
+  reader: CatalogueReader<Member>,
+  query: QueryEvent,
+): void {
+  const { name, sourceNode, isDirect, payload } = query;
+  if (name !== DOCUMENT_QUERY || sourceNode !== reader.catalogue.self || isDirect !== true) return;
+  respondWithin(query, sourceNode, (byteLimit) => reader.answer(payload, byteLimit));
 }
 
 /** A member in the form that the RPC port carries. */

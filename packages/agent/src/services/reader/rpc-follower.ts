@@ -1,5 +1,5 @@
 /**
- * Keeps a catalogue current through an agent's RPC port, for the gateway, the commands and programs.
+ * An agent's RPC port as the source of a `CatalogueReader`, for the gateway, the commands and programs.
  *
  * Our agent has a catalogue of its own. The follower copies it once, and then gets only what has
  * changed. A second connection waits for those changes, since a connection has one call at a time.
@@ -7,15 +7,16 @@
  * Of any other agent it reads the whole list again and again, and fetches the documents itself. Events
  * would not do: such an agent holds them back for up to three seconds.
  */
-import { tryTcp } from "@x/serf/services/internal";
+import { CatalogueReader, tryTcp } from "@x/services/node/internal";
 import { longDelay, systemClock } from "@x/swim/internal";
+import { harmless } from "../../formats/harmless.ts";
 import type { AgentLink } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
-import { AgentCatalogue } from "./agent-catalogue.ts";
 import { type CataloguePage, withAddressBytes } from "./catalogue-page.ts";
 import { isSameLife } from "./change-log.ts";
+import { agentFacts, linkOf, toOriginal } from "./released-fields.ts";
 import { type Dialer, RemoteLink } from "./remote-link.ts";
 import { WatchedConnection } from "./watched-connection.ts";
 
@@ -44,7 +45,7 @@ export interface RpcFollowerOptions extends Dialer {
 
 /** Follows one agent until `close`. While none answers it keeps its catalogue, and `link` has the reason. */
 export class RpcFollower {
-  readonly kept: AgentCatalogue<RpcMember>;
+  readonly reader: CatalogueReader<RpcMember>;
   readonly remote: RemoteLink;
   readonly #options: RpcFollowerOptions;
   readonly #closing = new AbortController();
@@ -59,14 +60,14 @@ export class RpcFollower {
   #members: readonly RpcMember[] | undefined;
   #isNewConnection = true;
   #askedMs = -Infinity;
-  #heardMs = -Infinity;
+  #hasList = false;
   #running: Promise<unknown> | undefined;
   #next: Promise<void> | undefined;
 
   constructor(options: RpcFollowerOptions) {
     const { makesTries = true, warn } = options;
     this.#options = options;
-    this.kept = new AgentCatalogue({
+    this.reader = new CatalogueReader({
       clock: systemClock,
       // An agent answers a query's request at once, and sends the members' answers between others.
       // RPC cannot keep a query with relays direct, so that one is gossiped.
@@ -74,7 +75,7 @@ export class RpcFollower {
         this.remote.client?.query({ name, payload, filterNodes, timeoutMs, relayFactor }),
       isDirect: () => this.#isDirect(),
       tryConnection: makesTries ? tryTcp : undefined,
-      warn,
+      warn: (text) => warn(harmless(text)),
     });
     this.remote = new RemoteLink(options, {
       onOpen: (client) => this.#meet(client),
@@ -93,15 +94,14 @@ export class RpcFollower {
 
   /** Whether an agent has ever sent its list. */
   get hasList(): boolean {
-    return this.#heardMs > -Infinity;
+    return this.#hasList;
   }
 
   get link(): AgentLink {
     const silence = this.#connection?.silence.reason as RpcError | undefined;
     const fault = this.remote.fault || silence?.message;
-    return fault === undefined
-      ? this.kept.link
-      : { ...this.kept.link, isReady: false, isAnswering: false, fault };
+    const link = linkOf(this.reader);
+    return fault === undefined ? link : { ...link, isReady: false, isAnswering: false, fault };
   }
 
   /** Never rejects. Resolves when the catalogue is at most this old, or when the agent is slow to answer. */
@@ -126,7 +126,7 @@ export class RpcFollower {
 
   async close(): Promise<void> {
     this.#closing.abort();
-    this.kept.close();
+    this.reader.close();
     await this.remote.close();
   }
 
@@ -219,7 +219,7 @@ export class RpcFollower {
       hasMore = page?.hasMore === true;
       this.#isNewConnection = false;
     }
-    [this.#askedMs, this.#heardMs] = [askedMs, askedMs];
+    [this.#askedMs, this.#hasList] = [askedMs, true];
     this.#options.onLink(this.link, { isLost: false });
   }
 
@@ -228,21 +228,19 @@ export class RpcFollower {
       page;
     if (!isSameLife(cursor, this.#cursor)) this.#noteRestart();
     [this.#cursor, this.#members] = [cursor, undefined];
-    this.kept.setDuties({ fetches: false, isRead: true });
+    this.reader.setDuties({ fetches: false, isRead: true });
     if (isFirst) this.#listed = new Set();
     const memories = withAddressBytes(page.memories);
     for (const { member } of memories.members) this.#listed?.add(member.name);
     const news = { self, memories, removed, absentMs };
-    if (hasMore) return this.kept.update(news);
+    if (hasMore) return this.reader.update(news);
     const listed = this.#listed;
     this.#listed = undefined;
-    this.kept.observe({
-      ...news,
-      listed,
-      isComplete: listed !== undefined,
-      knowledge: { ...knowledge, suspects },
-      verdict,
-    });
+    this.reader.observe(
+      { ...news, listed, isComplete: listed !== undefined, suspects },
+      agentFacts(knowledge),
+      toOriginal(verdict),
+    );
   }
 
   async #readWholeList(connection: WatchedConnection): Promise<void> {
@@ -252,13 +250,16 @@ export class RpcFollower {
     );
     if (this.#isNewConnection) this.#noteRestart();
     this.#cursor = "";
-    this.kept.setDuties({ fetches: true, isRead: true });
+    this.reader.setDuties({ fetches: true, isRead: true });
     this.#members = members;
-    this.kept.observe({ self: this.#self, members, isComplete: true, knowledge });
+    this.reader.observe(
+      { self: this.#self, members, isComplete: true, suspects: knowledge?.suspects ?? [] },
+      agentFacts(knowledge, members.length),
+    );
   }
 
   #noteRestart(): void {
-    if (this.hasList) this.kept.noteLoss(this.#heardMs);
+    if (this.hasList) this.reader.noteRestart();
   }
 }
 

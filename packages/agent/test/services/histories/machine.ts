@@ -12,9 +12,9 @@ import {
 } from "@x/services";
 import { afterRestart, DOCUMENT_QUERY, keptTags } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
+import type { CatalogueReader } from "@x/services/node/internal";
 import { ReadinessWatch } from "../../../src/joining/readiness-watch.ts";
 import type { RpcMember } from "../../../src/rpc/client/client-records.ts";
-import type { AgentCatalogue } from "../../../src/services/reader/agent-catalogue.ts";
 import { membersJson, withAddressBytes } from "../../../src/services/reader/catalogue-page.ts";
 import { OwnCatalogue } from "../../../src/services/reader/own-catalogue.ts";
 
@@ -27,7 +27,7 @@ export class Machine {
   config: readonly object[];
   state: MemberState = emptyMember({ hash: documentHash, keeps: "drains" });
   /** While its agent runs. */
-  reader: AgentCatalogue<RpcMember> | undefined;
+  reader: CatalogueReader<RpcMember> | undefined;
   /** Every instance that it has ever had, as `service port`. */
   readonly everHad = new Set<string>();
   readonly #network: SerfTestNetwork;

@@ -1,7 +1,7 @@
 /** A share of the histories of `service-history.sim.nightly.test.ts`, and the proof that their judge can fail. */
+import { CatalogueReader } from "@x/services/node/internal";
 import { Campaign } from "@x/simulator";
 import { afterEach, expect, it, vi } from "vitest";
-import { AgentCatalogue } from "../../../src/services/reader/agent-catalogue.ts";
 import { OwnCatalogue } from "../../../src/services/reader/own-catalogue.ts";
 import { tellHistory } from "./service-history.ts";
 
@@ -42,7 +42,7 @@ it("they are broken if a restart forgets", { timeout: 300_000 }, async () => {
 });
 
 it("they are broken if a list counts before it is complete", { timeout: 300_000 }, async () => {
-  vi.spyOn(AgentCatalogue.prototype, "isTrusted", "get").mockReturnValue(true);
+  vi.spyOn(CatalogueReader.prototype, "state", "get").mockReturnValue("complete");
 
   await expect(tellAll()).rejects.toThrow(/has an empty list/);
 });

@@ -209,7 +209,7 @@ class History {
 
   #judge(machine: Machine): void {
     if (machine.reader === undefined) return;
-    const { catalogue, isTrusted } = machine.reader;
+    const { catalogue, state } = machine.reader;
     for (const { member, service, port } of catalogue
       .services()
       .flatMap(({ instances }) => instances)) {
@@ -219,7 +219,7 @@ class History {
       if (!hasExisted)
         this.#fail(`${machine.name} shows ${service} ${port} on ${member.name}, which never was`);
     }
-    if (!isTrusted) return;
+    if (state === "unknown") return;
     const has = (name: string): boolean => (catalogue.service(name)?.serving.length ?? 0) > 0;
     const isDue = this.#nowMs >= (this.#dueMs.get(machine) ?? 0);
     if (isDue && !has("web")) this.#fail(`${machine.name} has an empty list of web`);
@@ -238,7 +238,7 @@ class History {
     const shown = instances.map(({ member, id, port }) => `${member.name} ${id} ${port}`);
     if (shown.sort().join() !== truth.sort().join())
       this.#fail(`${name} ends with ${shown.join()}, not ${truth.join()}`);
-    if (!reader?.verdict.isComplete || reader.catalogue.missing?.size)
+    if (reader?.state !== "complete" || reader.catalogue.missing?.size)
       this.#fail(`${name} ends incomplete`);
     const own = (member: string) =>
       this.#machines.find((each) => each.name === member)?.reader?.catalogue.instancesOn(member);

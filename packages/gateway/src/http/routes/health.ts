@@ -1,11 +1,11 @@
-/** Routes that say whether the gateway works, and whether its list of members can be trusted. */
+/** Routes that say whether the gateway works, and what its list is worth. */
 import * as z from "zod";
 import { LocalAgent } from "../../agent/local-agent.ts";
 import { jsonAnswer, textAnswer } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";
 import { publicFault } from "../reader-view.ts";
 import { type Route, route } from "../route.ts";
-import { agentState } from "./agent-state.ts";
+import { agentState, unlessAway } from "./agent-state.ts";
 
 const statusSchema = z.object({
   name: z.string().describe("The agent's own member; empty if the agent was never reached"),
@@ -14,9 +14,13 @@ const statusSchema = z.object({
     fault: z.string().describe("Why it does not answer; empty if it does"),
     isInside: z.boolean().describe("Whether the gateway runs in the agent's process"),
   }),
-  ready: z.boolean().describe("Whether the list of members can be trusted, as in /readyz"),
-  reason: z.string().describe("Why it cannot; empty if it can"),
+  ready: z.boolean().describe("Whether the wait for a complete list is over, as in /readyz"),
+  reason: z.string().describe("Why it is not; empty if it is"),
   doubt: z.string().describe("Set if the agent is ready only because it has waited long enough"),
+  list: z.object({
+    state: z.enum(["complete", "remembered", "unknown"]),
+    reason: z.string().describe("Why the list of services is not complete, and how to end that"),
+  }),
   missing: z
     .array(z.object({ name: z.string(), addr: z.string() }))
     .describe("Members that the agent knew before its start, and has not heard of since"),
@@ -28,9 +32,11 @@ const statusSchema = z.object({
 const statusRoute = route({
   method: "get",
   path: "/v1/status",
-  summary: "Whether the agent answers and is ready, who is missing, and what this client may do",
+  summary:
+    "Whether the agent answers and is ready, the state of its list, who is missing, and what this client may do",
   replies: { 200: { description: "Also while the agent is away", schema: statusSchema } },
   async answer({ agent, rights }) {
+    const list = await unlessAway(agent.serviceList(), undefined);
     const { link, stats, missing } = await agentState(agent);
     return jsonAnswer({
       name: stats["agent"]?.["name"] ?? "",
@@ -42,6 +48,7 @@ const statusRoute = route({
       ready: link.isReady,
       reason: link.fault,
       doubt: link.doubt,
+      list: { state: list?.state ?? "unknown", reason: link.incomplete },
       missing: missing.map(({ name, address }) => ({ name, addr: address })),
       may: { change: rights.change, keys: rights.keys, logs: rights.logs },
     });
@@ -60,11 +67,14 @@ const healthRoute = route({
 const readyRoute = route({
   method: "get",
   path: "/readyz",
-  summary: "Check whether the list of members can be trusted",
+  summary: "Check whether the wait for a complete list is over",
   isOpen: true,
   replies: {
-    200: { description: "The agent is ready", type: "text/plain" },
-    503: { description: "The agent does not answer, or has not found its cluster yet" },
+    200: {
+      description: "The gateway is ready. /v1/status has the state of its list",
+      type: "text/plain",
+    },
+    503: { description: "The agent does not answer, or still waits for its cluster" },
   },
   async answer({ agent: { link } }) {
     if (!link.isReady) throw new HttpProblem(503, `Not ready: ${publicFault(link)}`);

@@ -1,7 +1,7 @@
 /** Routes for Prometheus. */
 import { readPort } from "@x/services/internal";
 import * as z from "zod";
-import { currentCatalogue, readyCatalogue, requireTrust } from "../../agent/trusted-list.ts";
+import { currentList, readyList, requireKnown } from "../../agent/service-list.ts";
 import { metricsText, METRICS_TYPE } from "../../metrics/metrics-text.ts";
 import { NODE_EXPORTER_PORT, prometheusTargets } from "../../metrics/prometheus-targets.ts";
 import { jsonAnswer, textAnswer } from "../exchange.ts";
@@ -35,14 +35,14 @@ const targetsRoute = route({
       description: "One group for each member or instance",
       schema: z.array(z.object({ targets: z.array(z.string()), labels: texts })),
     },
-    503: { description: "The answer would be empty, and the list is not complete" },
+    503: { description: "The answer would be empty, and the list is unknown" },
   },
   async answer({ agent, takeTurn, query: { service, port, tag, "port-tag": portTag } }) {
     const choice = { service, port, portTag, tags: Object.fromEntries(tag) };
-    const kept = await readyCatalogue(agent);
+    const list = await readyList(agent);
     await takeTurn();
-    const targets = prometheusTargets(kept.catalogue, choice);
-    if (targets.length === 0) requireTrust(kept, agent);
+    const targets = prometheusTargets(list.catalogue, choice);
+    if (targets.length === 0) requireKnown(list, agent);
     return jsonAnswer(targets);
   },
 });
@@ -53,7 +53,7 @@ const metricsRoute = route({
   summary: "Metrics of the agent and its cluster, for Prometheus",
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
   async answer({ agent, takeTurn, certificateEndMs }) {
-    const catalogue = (await unlessAway(currentCatalogue(agent), undefined))?.catalogue;
+    const catalogue = (await unlessAway(currentList(agent), undefined))?.catalogue;
     const { link, stats, missing } = await agentState(agent);
     await takeTurn();
     const snapshot = agent.metrics();

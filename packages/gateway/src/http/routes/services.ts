@@ -9,7 +9,7 @@ import {
 import * as z from "zod";
 import { instanceDetails } from "../../agent/instance-details.ts";
 import { asServed } from "../../agent/served-instances.ts";
-import { currentCatalogue, readyCatalogue, requireTrust } from "../../agent/trusted-list.ts";
+import { currentList, readyList, requireKnown } from "../../agent/service-list.ts";
 import { jsonAnswer, jsonHeaders } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";
 import { type Route, route } from "../route.ts";
@@ -56,12 +56,12 @@ const servicesRoute = route({
       description: "As serf services -format=json",
       schema: z.object({ services: z.array(serviceSchema) }),
     },
-    503: { description: "The list would be empty, and is not complete" },
+    503: { description: "The list would be empty, and is unknown" },
   },
   async answer({ agent }) {
-    const kept = await currentCatalogue(agent);
-    if (kept.catalogue.services().length === 0) requireTrust(kept, agent);
-    const body = await servicesText(kept.catalogue.services());
+    const list = await currentList(agent);
+    if (list.catalogue.services().length === 0) requireKnown(list, agent);
+    const body = await servicesText(list.catalogue.services());
     return { status: 200, headers: jsonHeaders, body };
   },
 });
@@ -79,14 +79,14 @@ const serviceRoute = route({
   replies: {
     200: { description: "As serf services -format=json NAME", schema: serviceSchema },
     404: { description: "No member offers the service" },
-    503: { description: "The answer would be empty, and the list is not complete" },
+    503: { description: "The answer would be empty, and the list is unknown" },
   },
   async answer({ agent, takeTurn, params: { name: asked = "" }, query }) {
-    const kept = await (query.usable ? readyCatalogue(agent) : currentCatalogue(agent));
-    const { catalogue } = kept;
+    const list = await (query.usable ? readyList(agent) : currentList(agent));
+    const { catalogue } = list;
     const service = catalogue.service(asked);
     if (service === undefined || (query.usable && service.usableCount === 0))
-      requireTrust(kept, agent);
+      requireKnown(list, agent);
     if (service === undefined) {
       const text = `There is no service ${JSON.stringify(asked)}: GET /v1/services lists them`;
       throw new HttpProblem(404, text);
@@ -94,10 +94,10 @@ const serviceRoute = route({
     const details = query.usable ? undefined : await instanceDetails(agent, service.instances);
     await takeTurn();
     if (!query.usable) return jsonAnswer(serviceJson(service, details));
-    // To an agent that is cut off, the instances that were usable are its last trusted list.
+    // To an agent that is cut off, the instances that were usable still count as usable.
     const { lastResort, serving, instances: all } = service;
-    const isTrusted = !lastResort || (lastResort === "failed-member" && catalogue.isAlone);
-    const instances = isTrusted ? serving.map(asServed) : [];
+    const areUsable = !lastResort || (lastResort === "failed-member" && catalogue.isAlone);
+    const instances = areUsable ? serving.map(asServed) : [];
     const usable = { ...service, instances, serving: instances, usableCount: instances.length };
     return jsonAnswer({ ...serviceJson(usable), total: all.length });
   },

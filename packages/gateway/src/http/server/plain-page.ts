@@ -44,7 +44,7 @@ function row({ name, address, port, status, tags }: ClusterMember): string {
   return `<tr>${[name, joinHostPort(address, port), status, list.join(", ")].map(cell).join("")}</tr>`;
 }
 
-/** @param fault - why the list cannot be trusted; empty if it can. */
+/** @param fault - why the agent is not ready; empty if it is. */
 export function plainPage(
   members: readonly ClusterMember[],
   fault: string,

@@ -1,17 +1,19 @@
 /** Follows the services of a cluster through a member in this process. */
+import type { MemberNews } from "@x/services/internal";
+import {
+  CatalogueReader,
+  type FollowedServices,
+  followedServices,
+  type FollowServicesOptions,
+  START_WAIT_MS,
+  tryTcp,
+} from "@x/services/node/internal";
 import { systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 import { argumentKinds, checkOptions } from "../../core/arguments.ts";
 import type { Member } from "../../member.ts";
-import type { RunningSerf } from "../running-serf.ts";
-import { CatalogueDriver, START_WAIT_MS } from "./catalogue-driver.ts";
-import { tryTcp } from "./connection-trier.ts";
-import {
-  type FollowedServices,
-  followedServices,
-  type FollowServicesOptions,
-} from "./followed-services.ts";
-import { MemberNewsFeed } from "./member-news.ts";
+import type { LocalSerf, RunningSerf } from "../running-serf.ts";
+import { documentsThrough, MemberNewsFeed } from "./member-news.ts";
 
 /**
  * The catalogue of a member's cluster, kept current until it or the member is closed. It resolves when
@@ -20,35 +22,40 @@ import { MemberNewsFeed } from "./member-news.ts";
  * `@x/agent/services` has a function of this name that takes an RPC client too.
  */
 export async function followServices(
-  serf: RunningSerf & { readonly clock?: Clock },
+  serf: RunningSerf & Partial<Pick<LocalSerf, "ready" | "isReady">> & { readonly clock?: Clock },
   options: FollowServicesOptions = {},
 ): Promise<FollowedServices<Member>> {
   checkFollowOptions(options);
   const { clock = systemClock } = serf;
   // The addresses of a test network are not to be reached with real sockets.
   const { waitMs = START_WAIT_MS, makesTries = clock === systemClock, onWarning } = options;
-  const driver = new CatalogueDriver<Member>({
+  const reader = new CatalogueReader<Member>({
+    ...documentsThrough(serf),
     clock,
-    ask: async ({ name, payload, ...query }) => serf.query(name, payload, query),
-    isDirect: () => true,
     tryConnection: makesTries ? tryTcp : undefined,
     warn: (text) => onWarning?.(text),
   });
-  const feed = new MemberNewsFeed(serf, clock, (news) => driver.update(news));
-  let hasBeenComplete = driver.isComplete;
-  driver.watch(() => (hasBeenComplete ||= driver.isComplete));
-  const followed = followedServices(driver.catalogue, {
+  const observe = (news: MemberNews<Member>): void => {
+    const exchange = serf.isReady === false ? "only-itself" : "done";
+    reader.observe(news, { exchange, isReady: true, isInDoubt: false, reason: "" });
+  };
+  const feed = new MemberNewsFeed(serf, clock, observe);
+  const noteReady = (): void => {
+    feed.flush();
+    observe({});
+  };
+  // It rejects when the member is closed.
+  serf.ready?.then(noteReady, () => undefined);
+  const followed = followedServices(reader.catalogue, {
+    list: reader,
     rtts: async (names) => names.map((name) => serf.rtt(name)),
-    get incomplete() {
-      return hasBeenComplete ? "" : "the documents of some members have not arrived yet";
-    },
     async close() {
       feed.close();
-      driver.close();
+      reader.close();
     },
   });
   void serf.closed.then(() => followed.close());
-  await driver.whenComplete(waitMs);
+  await reader.whenAllFetched(waitMs);
   return followed;
 }
 

@@ -4,17 +4,23 @@
  * @packageDocumentation
  */
 export { followServices } from "./follow-member.ts";
-export type { FollowedServices, FollowServicesOptions } from "./followed-services.ts";
+export type { FollowedServices, FollowServicesOptions } from "@x/services/node/internal";
 
 // These were released here, so they stay. Our own packages use the internal entries.
 export {
   /** @deprecated Use `followServices`. */
   CatalogueDriver,
+} from "../compat/catalogue-driver.ts";
+export {
   /** @deprecated Use `followServices`. */
   START_WAIT_MS,
   /** @deprecated Use `followServices`. */
-  type CatalogueDriverOptions,
-} from "./catalogue-driver.ts";
+  type ReaderOptions as CatalogueDriverOptions,
+  /** @deprecated Use `followServices`. */
+  followedServices,
+  /** @deprecated Use `followServices`. */
+  tryTcp,
+} from "@x/services/node/internal";
 export {
   /** @deprecated Use `followServices`. */
   MemberNewsFeed,
@@ -29,11 +35,3 @@ export {
   /** @deprecated Import it from `@x/services/node`. */
   hashedDocument,
 } from "@x/services/node";
-export {
-  /** @deprecated Use `followServices`. */
-  followedServices,
-} from "./followed-services.ts";
-export {
-  /** @deprecated Use `followServices`. */
-  tryTcp,
-} from "./connection-trier.ts";

@@ -21,7 +21,7 @@ import { SerfError } from "../../errors.ts";
 import type { Tags } from "../../member.ts";
 import { respondWithin } from "../../services/answer-room.ts";
 import type { StartedSerf } from "../running-serf.ts";
-import { Alarm } from "./alarm.ts";
+import { Alarm } from "@x/services/node/internal";
 import { otherTagsOf, type ServiceList, STOP_REASON } from "./service-list.ts";
 import { TagAnnouncer } from "./tag-announcer.ts";
 

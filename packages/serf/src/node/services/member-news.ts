@@ -1,5 +1,5 @@
 /**
- * Brings the changes of a running member's list to a catalogue.
+ * The own member as the source of a `CatalogueReader`: it brings the changes of its list, and asks for documents.
  *
  * Events would not do: they may wait seconds for others to be coalesced with, and there is none for a
  * member that begins to leave.
@@ -9,13 +9,21 @@ import type { Member } from "../../member.ts";
 import type { Serf } from "../../serf.ts";
 import type { MemberNews } from "@x/services/internal";
 import type { RunningSerf } from "../running-serf.ts";
-import { Alarm } from "./alarm.ts";
+import { Alarm, type DocumentSource } from "@x/services/node/internal";
 
 /** How often the list of a member in another thread is looked at, in milliseconds. */
 const LOOK_MS = 100;
 
 type WatchedSerf = Pick<RunningSerf, "localMember" | "members" | "memberRevision"> &
   Partial<Pick<Serf, "watchMembers">>;
+
+/** Asks for documents with the queries of a running member. @internal */
+export function documentsThrough(serf: Pick<RunningSerf, "query">): DocumentSource {
+  return {
+    ask: async ({ name, payload, ...query }) => serf.query(name, payload, query),
+    isDirect: () => true,
+  };
+}
 
 /** Watches a running member's list, and hands on the members that have changed. @internal */
 export class MemberNewsFeed {

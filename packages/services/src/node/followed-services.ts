@@ -1,5 +1,11 @@
 /** A catalogue that is kept current, as programs get it from `followServices`. */
-import type { CatalogueChange, CatalogueView, Instance, TaggedMember } from "@x/services/internal";
+import type {
+  CatalogueChange,
+  CatalogueView,
+  Instance,
+  ListState,
+  TaggedMember,
+} from "../internal.ts";
 
 /** How `followServices` starts, and whom it tells of trouble. */
 export interface FollowServicesOptions {
@@ -24,10 +30,9 @@ export interface FollowedServices<Member extends TaggedMember = TaggedMember>
   changes(): AsyncIterable<CatalogueChange>;
   /** The instances of a service that get traffic, by estimated round-trip time; unknown times last. */
   nearest(service: string): Promise<readonly Instance<Member>[]>;
-  /**
-   * Why instances may be missing that the reader has not heard of, and how to end that; empty if its
-   * list is complete. It then still has what it remembers.
-   */
+  /** Whether the list is complete, remembered or unknown. An unknown one may lack anything. */
+  readonly state?: ListState | undefined;
+  /** Why the list is not complete, and how to end that; empty if it is. */
   readonly incomplete: string;
   /** Leaves the member or client open. */
   close(): Promise<void>;
@@ -38,6 +43,9 @@ export interface FollowedSource {
   /** The round-trip times from the own member to these, in milliseconds. */
   rtts(members: readonly string[]): Promise<readonly (number | undefined)[]>;
   close(): Promise<void>;
+  /** The reader of the catalogue. */
+  readonly list?: { readonly state: ListState; readonly explanation: string };
+  /** Stands in for its `explanation`. */
   readonly incomplete?: string | undefined;
 }
 
@@ -74,8 +82,11 @@ export function followedServices<Member extends TaggedMember>(
     get inherited() {
       return catalogue.inherited;
     },
+    get state() {
+      return source.list?.state;
+    },
     get incomplete() {
-      return source.incomplete ?? "";
+      return source.list?.explanation ?? source.incomplete ?? "";
     },
     service: (name) => catalogue.service(name),
     services: () => catalogue.services(),

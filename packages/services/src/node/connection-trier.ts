@@ -1,14 +1,9 @@
 /** Makes the TCP connections that show whether the instances of failed members still work. */
 import { connect } from "node:net";
 import { withoutZone } from "@x/swim/address/internal";
+import { sharedWaitMs } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
-import {
-  type Catalogue,
-  type Instance,
-  isReadersOwn,
-  type TaggedMember,
-} from "@x/services/internal";
-import { sharedWaitMs } from "../../shared-wait.ts";
+import { type Catalogue, type Instance, isReadersOwn, type TaggedMember } from "../internal.ts";
 import { Alarm } from "./alarm.ts";
 
 /** Long enough for the system to repeat one lost packet, which it does after a second. */

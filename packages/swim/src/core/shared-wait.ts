@@ -2,8 +2,8 @@
  * How long a member waits before it does what all others do too.
  *
  * The ring tells everybody within milliseconds. If all then answered the same member at once, its socket would keep
- * about 500 datagrams and drop the rest. So each waits a random time, in a span that grows with their number. Acks
- * and answers do that (`waiting-replies.ts`), and so do questions for documents and tries of failed instances.
+ * about 500 datagrams and drop the rest. So each waits a random time, in a span that grows with their number. The
+ * layers above do that with acks, answers and questions.
  *
  * Benefit: docs/evidence.md has the figures.
  *

@@ -5,10 +5,9 @@ import {
   type DocumentPage,
   documentQuestion,
   readDocumentAnswer,
-} from "@x/services/internal";
+} from "../internal.ts";
 import type { Clock } from "@x/swim/node";
-import type { QueryAnswer } from "../running-serf.ts";
-import { documentHash } from "@x/services/node";
+import { documentHash } from "./hashed-document.ts";
 
 /** How many pages are asked for at a time. */
 const WINDOW = 10;
@@ -32,8 +31,13 @@ export interface MemberQuery {
   readonly staysDirect?: boolean;
 }
 
+/** An ack or a response. */
+export type MemberAnswer =
+  | { readonly kind: "ack"; readonly from: string }
+  | { readonly kind: "response"; readonly from: string; readonly payload: Uint8Array };
+
 /** Answers until the query's deadline, or until `close`. */
-export interface MemberAnswers extends AsyncIterable<QueryAnswer> {
+export interface MemberAnswers extends AsyncIterable<MemberAnswer> {
   close(): unknown;
 }
 

@@ -2,16 +2,14 @@
  * Fetches the documents that a catalogue misses, each from one of the living members that announce it.
  *
  * A member is asked for one document at a time, so a slow one delays nobody else. All readers hear of a new document
- * together, so each waits a little before it asks (`shared-wait.ts`). The fetcher never gives up on a document that
+ * together, so each waits a little before it asks. The fetcher never gives up on a document that
  * nobody sends, but asks less and less often. If all its members have failed, it asks the own agent once, whose
  * gateway may have kept the document.
  */
-import { TokenBucket } from "@x/swim/core/internal";
+import { sharedWaitMs, TokenBucket } from "@x/swim/core/internal";
 import type { Clock } from "@x/swim/node";
 import { encodeName } from "@x/swim/wire/internal";
-import type { Catalogue, MissingDocument, TaggedMember } from "@x/services/internal";
-import { ANSWER_RELAY_COUNT } from "../../queries/direct-query.ts";
-import { sharedWaitMs } from "../../shared-wait.ts";
+import type { Catalogue, MissingDocument, TaggedMember } from "../internal.ts";
 import { Alarm } from "./alarm.ts";
 import { type AskMember, type DocumentFetch, fetchDocument } from "./fetch-document.ts";
 
@@ -33,7 +31,7 @@ const REFUSED_PAUSE_MS = 60_000;
 const SILENCE_LIMIT = 2;
 
 /** After a silence, every other attempt asks for short pages through relays: a long answer needs a direct path. */
-const THROUGH_RELAYS = { relayFactor: ANSWER_RELAY_COUNT, staysDirect: true };
+const THROUGH_RELAYS = { relayFactor: 2, staysDirect: true };
 
 /** How documents are asked for. */
 export interface DocumentSource {

@@ -1,0 +1,101 @@
+/** The released `AgentCatalogue`, made of a `CatalogueReader`. */
+import type { QueryEvent } from "@x/serf";
+import {
+  type Catalogue,
+  type CatalogueView,
+  type MemberNews,
+  READY_MS,
+  type TaggedMember,
+} from "@x/services/internal";
+import { CatalogueReader, type ReaderDuties, type ReaderOptions } from "@x/services/node/internal";
+import { harmless } from "../formats/harmless.ts";
+import type { AgentKnowledge, AgentLink, Readiness } from "../readiness.ts";
+import { answerOwnMember } from "../services/reader/own-catalogue.ts";
+import {
+  agentFacts,
+  completing,
+  linkOf,
+  type ListVerdict,
+  starting,
+  toOriginal,
+  toVerdict,
+} from "../services/reader/released-fields.ts";
+
+/** What an agent says at one moment. @internal */
+export interface AgentView<Member extends TaggedMember> extends MemberNews<Member> {
+  readonly members?: readonly Member[];
+  /** `undefined` for an agent whose settings are unknown. Its `members` must be complete. */
+  readonly knowledge: (AgentKnowledge & Pick<Readiness, "suspects">) | undefined;
+  readonly verdict?: ListVerdict | undefined;
+}
+
+/** The catalogue of an agent's cluster. @internal */
+export class AgentCatalogue<Member extends TaggedMember> {
+  readonly #reader: CatalogueReader<Member>;
+  readonly #waitMs: number;
+
+  constructor(options: ReaderOptions, waitMs: number = READY_MS) {
+    this.#waitMs = waitMs;
+    const warn = (text: string): void => options.warn(harmless(text));
+    this.#reader = new CatalogueReader({ ...options, warn, waitMs });
+  }
+
+  get catalogue(): CatalogueView<Member> {
+    return this.#reader.catalogue;
+  }
+  get core(): Pick<Catalogue<Member>, "memoriesOf" | "shownDocument" | "isWaiting"> {
+    return this.#reader.core;
+  }
+  get isTrusted(): boolean {
+    return this.verdict.isTrusted;
+  }
+  get verdict(): ListVerdict {
+    return toVerdict(this.#reader);
+  }
+  get starting(): Promise<void> | undefined {
+    return starting(this.#reader);
+  }
+  get completing(): Promise<void> | undefined {
+    return completing(this.#reader);
+  }
+  get link(): AgentLink {
+    return linkOf(this.#reader);
+  }
+
+  subscribeVerdict(listener: () => void): () => void {
+    return this.#reader.watch(listener);
+  }
+  setDuties(duties: ReaderDuties): void {
+    this.#reader.setDuties(duties);
+  }
+  remember(news: MemberNews<Member>, { isWhole }: { readonly isWhole: boolean }): void {
+    this.#reader.update(news);
+    if (isWhole) this.#reader.noteMemory();
+  }
+  noteLoss(_lastHeardMs?: number): void {
+    this.#reader.noteRestart();
+  }
+  update(news: MemberNews<Member>): void {
+    this.#reader.update(news);
+  }
+  observe({ knowledge, verdict, ...news }: AgentView<Member>): AgentLink {
+    this.#reader.observe(
+      { ...news, suspects: knowledge?.suspects ?? [] },
+      agentFacts(knowledge, news.members?.length),
+      verdict && toOriginal(verdict),
+    );
+    return this.link;
+  }
+  whenComplete(): Promise<void> {
+    return this.#reader.whenFetched(this.#waitMs);
+  }
+  whenSettled(limitMs: number): Promise<void> {
+    return this.#reader.whenFetched(limitMs);
+  }
+  answer(query: QueryEvent): void {
+    answerOwnMember(this.#reader, query);
+  }
+  close(): void {
+    this.#reader.close();
+  }
+}

@@ -1,0 +1,109 @@
+/** What the views do in each state of a list. `docs/details/gateway.md` has it as a table. */
+import { RpcError } from "@x/agent/rpc-client";
+import type { ListState } from "@x/services";
+import type { ClusterCatalogue, ClusterMember, GatewayAgent } from "./gateway-agent.ts";
+
+/** How long a request waits for the documents of an unknown list, in milliseconds. */
+const DOCUMENTS_MS = 500;
+
+/** What every view gets. Both fields change by themselves. */
+export interface ServiceList {
+  /** Always the same object for one agent. */
+  readonly catalogue: ClusterCatalogue;
+  readonly state: ListState;
+}
+
+/** A list, and how to wait for a better one. */
+export interface ListReader extends ServiceList {
+  /** A better list is likely within a minute. */
+  readonly isPending: boolean;
+  /** Resolves when only late documents are on their way, or after `limitMs`. */
+  whenFetched(limitMs: number): Promise<void>;
+}
+
+/** An agent as the views need it. */
+export interface ListingAgent extends GatewayAgent {
+  /** Call it through the functions of this file. */
+  serviceList(maxAgeMs?: number): Promise<ListReader>;
+}
+
+/** How new a list must be. */
+export interface ListWish {
+  /** How old it may be. Default: a few milliseconds. */
+  readonly maxAgeMs?: number;
+  /** How long to wait for the documents of an unknown one. Default: half a second. */
+  readonly waitMs?: number;
+}
+
+/**
+ * The list in any state. Call `requireKnown` before saying that something does not exist.
+ *
+ * @throws {RpcError} if the agent has never answered.
+ */
+export async function currentList(agent: ListingAgent): Promise<ServiceList> {
+  const list = await listOf(agent, {});
+  // This call has the error of an agent that cannot be reached.
+  if (list.state === "unknown" && list.catalogue.members().length === 0) await agent.members();
+  return list;
+}
+
+/**
+ * The same for answers that traffic follows. Until the reader is ready, its clients are better off with
+ * their old list than with a part of a new one.
+ *
+ * @throws {RpcError} with the reason.
+ */
+export async function readyList(agent: ListingAgent, wish: ListWish = {}): Promise<ServiceList> {
+  const list = await listOf(agent, wish);
+  if (list.state === "unknown" && !agent.link.isReady) requireKnown(list, agent);
+  return list;
+}
+
+/** @throws {RpcError} with the reason, if the list is unknown. */
+export function requireKnown({ state }: ServiceList, { link }: GatewayAgent): void {
+  if (state !== "unknown") return;
+  const reason = link.isAnswering === false ? link.fault : (link.incomplete ?? link.fault);
+  throw new RpcError("dial-failed", `The list of services is unknown: ${reason}`);
+}
+
+/**
+ * The list from which files may be made now. An unknown one is good only for files that do not exist.
+ *
+ * @returns `undefined` while no file may be written.
+ */
+export async function listForFiles(
+  agent: ListingAgent,
+  maxAgeMs: number,
+): Promise<ServiceList | undefined> {
+  const list = await listOf(agent, { maxAgeMs, waitMs: Infinity }).catch((error: unknown) => {
+    if (!(error instanceof RpcError)) throw error;
+  });
+  if (list === undefined) return undefined;
+  const { isReady, isAnswering = isReady } = agent.link;
+  return (list.state === "remembered" ? isAnswering && !list.isPending : isReady)
+    ? list
+    : undefined;
+}
+
+/** Whether it is worth waiting for a better list. */
+export async function isPending(agent: ListingAgent): Promise<boolean> {
+  const { isReady, isAnswering = isReady, incomplete } = agent.link;
+  return isAnswering && incomplete !== undefined && (await agent.serviceList(0)).isPending;
+}
+
+/** The members that the agent itself lists: without the missing ones. */
+export function listedMembers(catalogue: ClusterCatalogue): readonly ClusterMember[] {
+  const { missing, inherited } = catalogue;
+  const members = catalogue.members();
+  if (!missing?.size && !inherited?.size) return members;
+  return members.filter(({ name }) => !missing?.has(name) && !inherited?.has(name));
+}
+
+async function listOf(
+  agent: ListingAgent,
+  { maxAgeMs, waitMs = DOCUMENTS_MS }: ListWish,
+): Promise<ListReader> {
+  const list = await agent.serviceList(maxAgeMs);
+  if (list.state === "unknown") await list.whenFetched(waitMs);
+  return list;
+}

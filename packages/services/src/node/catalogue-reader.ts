@@ -1,0 +1,331 @@
+/**
+ * Keeps a catalogue current, and knows the state of its list. It does what needs a network or a clock:
+ * it fetches documents, makes tries, follows the time, and tells the operator.
+ *
+ * Its **source** brings the news of members, and carries its questions. There are two: the own member
+ * (`member-news.ts` of `@x/serf`), and an agent's RPC port (`rpc-follower.ts` of `@x/agent`).
+ *
+ * Read `../reader/list-state.ts` first.
+ */
+import { TokenBucket } from "@x/swim/core/internal";
+import type { Clock } from "@x/swim/node";
+import {
+  type AgentFacts,
+  askedHash,
+  Catalogue,
+  type CatalogueView,
+  documentAnswer,
+  explanationOf,
+  type ListFacts,
+  type ListState,
+  type ListStatus,
+  listStatus,
+  type MemberNews,
+  readDocumentTag,
+  READY_MS,
+  type TaggedMember,
+} from "../internal.ts";
+import { Alarm } from "./alarm.ts";
+import { catalogueWarnings } from "./catalogue-warnings.ts";
+import { ConnectionTrier, type TryConnection } from "./connection-trier.ts";
+import { DocumentFetcher, type DocumentSource } from "./document-fetcher.ts";
+
+/** How long a program waits at its start, in milliseconds: with the start itself, less than 10 s. */
+export const START_WAIT_MS = 9_000;
+/** So many instances take some tens of milliseconds. In between, the process answers. */
+const SLICE_SIZE = 4_096;
+/** Other members decide how many reasons for a warning there are. */
+const WARNINGS_PER_SECOND = 20;
+/** The facts at each start of the agent. */
+const AT_START = { agent: undefined, hasDocuments: false, startMs: Infinity };
+
+/** What a reader needs. @internal */
+export interface ReaderOptions extends DocumentSource {
+  readonly clock: Clock;
+  /** `undefined` = failed members get traffic only while the reader sees nobody else. */
+  readonly tryConnection: TryConnection | undefined;
+  /** Called with texts for the operator. They may have any character. */
+  readonly warn: (text: string) => void;
+  /** How long it is not ready while its list is not complete. Default: a minute. */
+  readonly waitMs?: number | undefined;
+}
+
+/** Which work a reader does for its catalogue. @internal */
+export interface ReaderDuties {
+  /** Otherwise the documents wait, or come with the news. */
+  readonly fetches: boolean;
+  /** Whether somebody reads the catalogue. Otherwise there are no tries and no warnings. */
+  readonly isRead: boolean;
+}
+
+/** How far the reader has got whose catalogue this one copies. @internal */
+export interface Original {
+  readonly state: ListState;
+  /** Whether a document is on its way that is not late. */
+  readonly expectsDocument: boolean;
+}
+
+/** The catalogue of one source, and the state of its list. @internal */
+export class CatalogueReader<Member extends TaggedMember> {
+  /** For its owner. Change it through `update`, which also sets the timer. */
+  readonly core: Catalogue<Member>;
+  readonly #options: ReaderOptions;
+  readonly #fetcher: DocumentFetcher<Member>;
+  readonly #trier: ConnectionTrier<Member> | undefined;
+  readonly #expiry: Alarm;
+  readonly #waitEnd: Alarm;
+  readonly #tell: (services: Iterable<string>) => void;
+  readonly #watchers = new Set<() => void>();
+  readonly #unsubscribe: () => void;
+  #duties: ReaderDuties;
+  #facts: ListFacts;
+  #original: Original | undefined;
+  /** From the exchange on: the members whose documents the list still needs. */
+  #needed: Set<string> | undefined;
+  #isClosed = false;
+
+  constructor(options: ReaderOptions, duties: ReaderDuties = { fetches: true, isRead: true }) {
+    const { clock, tryConnection, warn, waitMs = READY_MS } = options;
+    const makesTries = tryConnection !== undefined;
+    const core = new Catalogue<Member>({
+      fetchesDocuments: true,
+      makesTries,
+      sliceSize: SLICE_SIZE,
+    });
+    const onProgress = (): void => this.lookAgain();
+    const readers = { memberCount: () => core.members().length, random: Math.random };
+    const warnings = new TokenBucket(WARNINGS_PER_SECOND);
+    const warnRarely = (text: string): void => {
+      if (warnings.take(clock.nowMs())) warn(text);
+    };
+    core.keepsMissing = true;
+    this.core = core;
+    this.#options = options;
+    this.#duties = duties;
+    this.#facts = { ...AT_START, hasMemory: false, waitMs };
+    this.#tell = catalogueWarnings(core, { warn, warnRarely });
+    this.#fetcher = new DocumentFetcher(core, {
+      ...options,
+      ...readers,
+      warn: warnRarely,
+      onProgress,
+    });
+    this.#trier =
+      tryConnection &&
+      new ConnectionTrier(core, { ...readers, clock, tryConnection, onFirstSuccess: onProgress });
+    this.#expiry = new Alarm(clock, () => {
+      core.handleTimeout(clock.nowMs());
+      this.lookAgain();
+    });
+    this.#waitEnd = new Alarm(clock, () => this.#endWait());
+    this.#unsubscribe = core.subscribe(({ services }) => this.#follow(services));
+  }
+
+  /** Always the same object. */
+  get catalogue(): CatalogueView<Member> {
+    return this.core;
+  }
+
+  get status(): ListStatus {
+    return listStatus(this.#facts, this.#options.clock.nowMs());
+  }
+
+  get state(): ListState {
+    return this.status.state;
+  }
+
+  /** As in `status`. */
+  get isPending(): boolean {
+    return this.status.isPending;
+  }
+
+  /** What the agent has said last. */
+  get agent(): AgentFacts | undefined {
+    return this.#facts.agent;
+  }
+
+  /** Why the list is not complete, and how to end that; empty if it is. */
+  get explanation(): string {
+    const { reason } = this.status;
+    return reason === undefined ? "" : explanationOf(reason, this.agent);
+  }
+
+  /** Whether a document is on its way that is not late. */
+  get expectsDocument(): boolean {
+    return this.#original?.expectsDocument ?? this.core.expectsDocument;
+  }
+
+  /** Whether work is under way that ends within seconds, whatever other members do. */
+  get isBusy(): boolean {
+    return (
+      this.core.isBehind ||
+      this.#trier?.isWaiting === true ||
+      (this.#duties.fetches && this.#fetcher.isAskingOwnAgent)
+    );
+  }
+
+  /** A catalogue that nobody reads fetches nothing, so its first reader may find the list unknown. */
+  setDuties(duties: ReaderDuties): void {
+    const { fetches, isRead } = this.#duties;
+    if (duties.isRead && !isRead && this.core.awaited.size > 0) {
+      this.#learn({ hasDocuments: false, hasMemory: false });
+      this.#needed = undefined;
+    }
+    this.#duties = duties;
+    if (duties.fetches !== fetches || duties.isRead !== isRead)
+      this.#follow(this.core.serviceNames());
+  }
+
+  /** Takes in news that says nothing about the agent, such as a part of its first list. */
+  update(news: MemberNews<Member>): void {
+    this.core.update(news, this.#options.clock.nowMs());
+    this.lookAgain();
+  }
+
+  /** Takes in news, and what the agent says about itself at the same moment. */
+  observe(news: MemberNews<Member>, agent: AgentFacts, original?: Original): void {
+    this.core.update(news, this.#options.clock.nowMs());
+    this.#learn({
+      agent: this.agent?.exchange === "done" ? { ...agent, exchange: "done" } : agent,
+    });
+    this.#original = original;
+    this.lookAgain();
+  }
+
+  /** The catalogue has been given a complete list from before the agent's start. */
+  noteMemory(): void {
+    this.#learn({ hasMemory: true });
+  }
+
+  /** The next news may come from a new process of the agent. What it lacks is missing. */
+  noteRestart(): void {
+    const nowMs = this.#options.clock.nowMs();
+    this.core.noteRestart(nowMs, nowMs);
+    this.core.keepsMissing = true;
+    this.#learn({ ...AT_START, hasMemory: this.state !== "unknown" });
+    [this.#original, this.#needed] = [undefined, undefined];
+    this.#waitEnd.cancel();
+  }
+
+  /**
+   * Answers a reader on the own member, which has started too late to ask a member that has failed.
+   * For the own member's document it is silent: that answer shows that its checks still run.
+   */
+  answer(question: Uint8Array, byteLimit: number): Uint8Array | undefined {
+    const hash = askedHash(question);
+    const own = this.core.member(this.core.self);
+    if (hash === readDocumentTag(own?.tags ?? {})?.hash) return undefined;
+    const bytes = this.core.documentBytes(hash);
+    return documentAnswer(question, { hash, bytes }, byteLimit);
+  }
+
+  /** Resolves when only late documents are on their way and the first tries are over, or after `limitMs`. */
+  async whenFetched(limitMs: number): Promise<void> {
+    await this.until(() => !this.expectsDocument && !this.isBusy, limitMs);
+  }
+
+  /** The same, but it waits for late documents too. After `limitMs`, port tags stand in for them. */
+  async whenAllFetched(limitMs: number): Promise<void> {
+    if (await this.until(() => !this.core.isWaiting && !this.isBusy, limitMs)) return;
+    for (const { hash, refusal } of this.core.missingDocuments()) {
+      this.core.giveUpOn(hash, refusal, this.#options.clock.nowMs());
+    }
+  }
+
+  /** Calls the listener whenever `state`, `expectsDocument` or `isBusy` may have changed. @returns what ends this. */
+  watch(listener: () => void): () => void {
+    this.#watchers.add(listener);
+    return () => void this.#watchers.delete(listener);
+  }
+
+  /** @returns `true` when the condition holds or the reader is closed, and `false` after `limitMs`. */
+  until(holds: () => boolean, limitMs: number): Promise<boolean> {
+    if (this.#isClosed || holds()) return Promise.resolve(true);
+    return new Promise((resolve) => {
+      const end = (isInTime: boolean): void => {
+        timer?.cancel();
+        unwatch();
+        resolve(isInTime);
+      };
+      const timer =
+        limitMs < Infinity ? this.#options.clock.startTimer(() => end(false), limitMs) : undefined;
+      const unwatch = this.watch(() => {
+        if (this.#isClosed || holds()) end(true);
+      });
+    });
+  }
+
+  /** Brings the facts and the timers up to date, and calls those who watch. */
+  lookAgain(): void {
+    if (this.#isClosed) return;
+    if (this.agent !== undefined) this.#gatherFacts();
+    this.#expiry.set(this.core.nextDeadlineMs());
+    for (const watcher of this.#watchers) watcher();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#unsubscribe();
+    this.#fetcher.close();
+    this.#trier?.close();
+    this.#expiry.cancel();
+    this.#waitEnd.cancel();
+    for (const watcher of this.#watchers) watcher();
+  }
+
+  #learn(facts: Partial<ListFacts>): void {
+    this.#facts = { ...this.#facts, ...facts };
+  }
+
+  #gatherFacts(): void {
+    const { isRead } = this.#duties;
+    if (this.status.reason === "no-documents" && this.#hasDocuments() && !this.isBusy)
+      this.#learn({ hasDocuments: true });
+    const { state, reason } = this.status;
+    if (state === "unknown" && (this.#original?.state ?? state) !== "unknown" && !this.isBusy)
+      this.noteMemory();
+    if (state === "complete") this.#waitEnd.cancel();
+    else if (isRead && this.#facts.startMs === Infinity) {
+      this.#learn({ startMs: this.#options.clock.nowMs() });
+      this.#waitEnd.set(this.#facts.startMs + this.#facts.waitMs);
+    }
+    // A missing member's successor may be in a document that is on its way. Unread, none ever comes.
+    this.core.keepsMissing = state !== "complete" && (isRead || reason !== "no-documents");
+  }
+
+  #hasDocuments(): boolean {
+    if (this.#original !== undefined) return this.#original.state === "complete";
+    const { awaited } = this.core;
+    this.#needed ??= new Set(awaited);
+    for (const name of this.#needed) {
+      if (awaited.has(name)) return false;
+      this.#needed.delete(name);
+    }
+    return true;
+  }
+
+  #endWait(): void {
+    const { clock, warn } = this.#options;
+    const endMs = this.#facts.startMs + this.#facts.waitMs;
+    // A timer may ring a moment before its time.
+    if (clock.nowMs() < endMs) return this.#waitEnd.set(endMs);
+    this.lookAgain();
+    const { state, explanation } = this;
+    if (state === "complete") return;
+    const result =
+      state === "remembered"
+        ? "The remembered list answers"
+        : "It is unknown: empty answers are errors, and files stay as they are";
+    warn(`The list of services is not complete. ${result}, since ${explanation}`);
+  }
+
+  #follow(services: Iterable<string>): void {
+    if (this.#isClosed) return;
+    if (this.#duties.fetches) this.#fetcher.look();
+    if (this.#duties.isRead) {
+      this.#trier?.look();
+      this.#tell(services);
+    }
+    this.lookAgain();
+  }
+}
