@@ -115,7 +115,7 @@ tests:
         exp_alerts:
           - exp_labels: { job: serf, instance: a, severity: warning }
             exp_annotations:
-              summary: The list of members on a cannot be trusted
+              summary: The list of a is not complete
               description: /v1/status or serf services there says why.
 
   - name: a member stays dead after a power cut

@@ -94,13 +94,13 @@ groups:
           summary: "{{ $labels.instance }} has lost user events"
           description: "Its log says how many, and why. Send again what this member must have."
 
-      # After `ready_timeout` an agent that has met nobody is ready, but in doubt.
+      # After `ready_timeout` an agent that has met nobody is ready, but its list is not complete.
       - alert: SerfAgentNotReady
         expr: serf_agent_ready == 0 or serf_agent_in_doubt == 1 or serf_catalogue_complete == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "The list of members on {{ $labels.instance }} cannot be trusted"
+          summary: "The list of {{ $labels.instance }} is not complete"
           description: "/v1/status or serf services there says why."
 
       # After a restart of the whole site, a machine that stays dead is in no list of members.

@@ -226,7 +226,7 @@ export class Agent {
     return this.#serf;
   }
 
-  /** Whether the list of members can be trusted, and why not. */
+  /** Whether it still waits for its cluster, and why. */
   get readiness(): Readiness {
     return { ...this.#readiness.readiness, missingMembers: this.#memory.catalogue.missingMembers };
   }

@@ -1,5 +1,5 @@
 /**
- * Finds out whether an agent's list of members can be trusted, and why not.
+ * Finds out whether an agent still waits for its cluster, and why.
  *
  * A load balancer that used the list of an agent that has just started would lose all its servers.
  * The member has the rule (`serf.ready`); this file adds what the agent knows about its joins.

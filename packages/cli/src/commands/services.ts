@@ -16,7 +16,7 @@ import { usage } from "../usage.ts";
 
 /** How long members have to send their documents, in milliseconds. */
 const DOCUMENTS_MS = 5_000;
-/** How many absent members a warning names. */
+/** How many missing members a warning names. */
 const NAMED_LIMIT = 10;
 
 /** `serf services`. */

@@ -170,7 +170,7 @@ export function overviewLines(
 /** Why the screen may not show the cluster as it is. */
 function troubleOf(readiness: Readiness | undefined, healthScore: number): string | undefined {
   if (readiness?.isReady === false) return `not ready: ${readiness.reason}`;
-  if (readiness?.isInDoubt === true) return `in doubt: ${readiness.reason}`;
+  if (readiness?.isInDoubt === true) return `not complete: ${readiness.reason}`;
   return healthScore === 0 ? undefined : `in trouble (${healthScore})`;
 }
 

@@ -64,7 +64,7 @@ export function prometheusTargets(
       const lastResort = serving.has(instance) ? service?.lastResort : undefined;
       const labels = {
         __meta_serf_service: service?.name ?? name,
-        // To an agent that is cut off, the last trusted list has the true states.
+        // To an agent that is cut off, the last announcements have the true states.
         ...instanceLabels(catalogue.isAlone ? asServed(instance) : instance),
         ...(lastResort !== undefined && { __meta_serf_service_last_resort: lastResort }),
       };

@@ -17,7 +17,7 @@ export interface RunningNode extends AsyncDisposable {
   readonly agent: Agent;
   /** Its member, as `startSerf` gives it. */
   readonly serf: LocalSerf;
-  /** Resolves when the list of members can be trusted, and rejects if the node is closed before. */
+  /** Resolves when the wait for the cluster is over, and rejects if the node is closed before. */
   readonly ready: Promise<void>;
   /** With the real port, as are the three below. `undefined` if this server is off. */
   readonly rpcAddress: string | undefined;

@@ -111,7 +111,7 @@ describe("the reads of Consul's API", () => {
     expect(await json("health/service/web")).toHaveLength(1_000);
   });
 
-  it("are 503 without a list that can be trusted", async () => {
+  it("are 503 while the list is unknown", async () => {
     const { agent, kept, ask } = await serve();
     kept.isTrusted = false;
     agent.link = { isReady: false, fault: "it has met no other member" };

@@ -180,7 +180,7 @@ describe("services", () => {
     ]);
   });
 
-  it("fail, with the question, while no list can be trusted", () => {
+  it("fail, with the question, while there is no list", () => {
     expect(decode(respond(undefined, question("web.service.serf", "A")))).toMatchObject({
       rcode: "SERVFAIL",
       questions: [{ name: "web.service.serf" }],

@@ -142,7 +142,7 @@ describe("a drain through an agent that knows only tags", () => {
   });
 });
 
-describe("while the list cannot be trusted", () => {
+describe("while the list is not complete", () => {
   const becomeUnready = (): void => {
     agent.link = { isReady: false, isAnswering: true, fault: "it has met no other member" };
     agent.list = [member("balancer")];

@@ -8,7 +8,7 @@
  */
 import type { SerfContext } from "../serf-context.ts";
 
-/** A member of the snapshot that has not come back. */
+/** A member that was known before the start, and has not been heard of since. */
 export interface MissingMember {
   readonly name: string;
   /** `ip:port`, as in the snapshot. */

@@ -215,7 +215,7 @@ export interface StartedSerf extends RunningSerf {
 /** The member that runs in this program: what `startSerf` and `startSerfThread` return. */
 export interface LocalSerf extends StartedSerf {
   /**
-   * Resolves when the list of members can be trusted. If `retryJoin` or the snapshot names other members,
+   * Resolves when the wait for the cluster is over. If `retryJoin` or the snapshot names other members,
    * that is when this member has met another one, or after `readyTimeoutMs`; otherwise at once.
    * It rejects with `not-alive` if the member is closed before.
    */

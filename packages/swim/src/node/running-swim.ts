@@ -94,7 +94,7 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the list of members can be trusted: at once if `retryJoin` names nobody else, and otherwise
+   * Resolves when the wait for the cluster is over: at once if `retryJoin` names nobody else, and otherwise
    * when this member has met another one, or after `readyTimeoutMs`. Rejects if it is closed before.
    */
   get ready(): Promise<void> {

@@ -226,7 +226,7 @@ export class RpcClient implements AsyncDisposable {
   }
 
   /**
-   * Whether the agent's list of members can be trusted, and why not. Ask before `members`: an
+   * Whether the agent still waits for its cluster, and why. Ask before `members`: an
    * agent may become ready between the two calls.
    *
    * @returns `undefined` if the agent cannot say: HashiCorp's, or an older one of this project.

@@ -1,5 +1,5 @@
 /**
- * Decides when a member's list of members can be trusted: for programs, and for the agent.
+ * Decides when a member's wait for its cluster is over: for programs, and for the agent.
  *
  * A member that has just started knows only itself. If it was told where to join, that list is probably
  * wrong. So it is *ready* only when it has met another member, or has found that it is its only seed, or

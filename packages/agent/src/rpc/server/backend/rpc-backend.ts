@@ -80,7 +80,7 @@ export interface RpcBackend {
   /** Removes `deleted` from the current tags, then adds `set`. A tag that is in both is set. */
   updateTags(change: { readonly set: Tags; readonly deleted: readonly string[] }): Promise<void>;
   stats(): BackendStats;
-  /** Whether the list of members can be trusted. Absent or `undefined`: not known. */
+  /** Whether the agent still waits for its cluster. Absent or `undefined`: not known. */
   readiness?(): Readiness | undefined;
   /** For readers in other processes. @internal */
   readonly catalogue?: OwnCatalogue | undefined;
