@@ -153,6 +153,7 @@ export default {
       {
         text: "Run a site",
         items: [
+          { text: "A production site", link: "/docs/production" },
           { text: "Services, checks and drain", link: "/docs/services" },
           { text: "DNS and templates", link: "/docs/gateway" },
           { text: "Joining and restarts", link: "/docs/joining" },

@@ -203,9 +203,8 @@ export class Agent {
     deliver = (event) => {
       if (event.kind !== "query") return events.handle(event);
       agent.#memory.catalogue.answer(event);
-      respondWithin(event, serf.localMember.name, () =>
-        confirmAnswer(event, () => agent.#memory.catalogue.read()),
-      );
+      const confirmation = confirmAnswer(event, () => agent.#memory.catalogue.read());
+      if (respondWithin(event, serf.localMember.name, () => confirmation)) return;
       if (!answersVersionQuery(event, answering) && !own.answers(event)) events.handle(event);
     };
     for (const event of early.splice(0)) deliver(event);
