@@ -179,11 +179,9 @@ export function titleOf(model: ClusterModel): string {
   return counts.alive > 0 ? `${counts.alive} alive – Serf` : "Serf";
 }
 
-/** An agent that has not found its cluster, and remembers none, knows only its own instances. */
-function knownServices({ ownName, services, status }: ClusterModel): readonly ServiceView[] {
-  const knowsOthers = (): boolean =>
-    services.all.some(({ instances }) => instances.some(({ name }) => name !== ownName));
-  return status.doubt === "" || knowsOthers() ? services.all : [];
+/** An unknown list may lack all instances but the agent's own, so it shows no outage. */
+function knownServices({ services, status }: ClusterModel): readonly ServiceView[] {
+  return status.isListUnknown === true ? [] : services.all;
 }
 
 /** One sentence for each thing that happens to the requests of services without a usable instance. */

@@ -80,6 +80,8 @@ export type AgentFigures = Readonly<Record<string, Readonly<Record<string, strin
 export interface AgentStatus {
   /** Why the list may be incomplete; empty if it can be trusted. */
   readonly doubt: string;
+  /** Whether its list of services is neither complete nor remembered. */
+  readonly isListUnknown?: boolean;
   /** Members that the agent knew before its restart, and has not heard of since. */
   readonly missing: readonly { readonly name: string; readonly address: string }[];
   readonly may: { readonly change: boolean; readonly keys: boolean; readonly logs: boolean };

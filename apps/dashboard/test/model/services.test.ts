@@ -154,9 +154,12 @@ describe("the top of the page", () => {
   describe("of an agent that has restarted and met nobody", () => {
     function alone(own: Partial<SourceMember>, remembered: readonly SourceMember[]): ClusterModel {
       const model = modelOf(own);
-      model.figuresRead({ agent: { name: "m0" } }, 1_000);
       const missing = [{ name: "billing-1", address: "[fd00::3]:7946" }];
-      model.statusRead({ ...model.status, doubt: "it has met nobody", missing }, 2_000);
+      const isListUnknown = remembered.length === 0;
+      model.statusRead(
+        { ...model.status, doubt: "it has met nobody", isListUnknown, missing },
+        2_000,
+      );
       model.servicesListed(servicesJson([record("m0", own), ...remembered]), 2_000);
       return model;
     }

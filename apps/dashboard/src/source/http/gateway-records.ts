@@ -59,6 +59,7 @@ export function readStatus(answer: unknown): GatewayStatus {
     isInsideAgent: agent["isInside"] !== false,
     // The first is set while the agent is not ready, the second once it has stopped waiting.
     doubt: textOf(fields["reason"]) || textOf(fields["doubt"]),
+    isListUnknown: fieldsOf(fields["list"])["state"] === "unknown",
     missing: listOf(fields["missing"]).map(readMember),
     may: {
       change: may["change"] !== false,
