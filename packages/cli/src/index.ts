@@ -14,16 +14,4 @@ export { commandTable } from "./command-table.ts";
 export { programVersion } from "./commands/version.ts";
 export type { Terminal } from "./terminal.ts";
 
-// These were released here, so they stay. Our own packages use the internal entries.
-export {
-  /** @deprecated Use the numbers 1 and 127. */
-  exitFailure,
-  /** @deprecated Use the numbers 1 and 127. */
-  exitNoCommand,
-} from "./command.ts";
-export {
-  /** @deprecated Use `runCli` with the argument `-help`. */
-  overview,
-  /** @deprecated Use `runCli` with the argument `-help`. */
-  usage,
-} from "./usage.ts";
+export * from "./compat/names.ts";

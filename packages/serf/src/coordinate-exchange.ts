@@ -92,7 +92,7 @@ export class CoordinateExchange {
     if (this.#context.registry.find(name) !== undefined) this.#byName.set(name, coordinate);
     if (nowMs - this.#recordedAtMs < RECORD_INTERVAL_MS) return;
     this.#recordedAtMs = nowMs;
-    this.#context.environment.snapshot?.recordCoordinate(this.#client.coordinate);
+    this.#context.snapshot?.recordCoordinate(this.#client.coordinate);
   }
 
   /** A member was erased. */

@@ -69,6 +69,9 @@ export interface SnapshotPort {
   recordLeave(settled: () => void): void;
 }
 
+/** A port with every method, as all parts of the core use it. */
+export type SnapshotRecorder = Required<SnapshotPort>;
+
 /** What the snapshot of an earlier run contains. */
 export interface RecoveredState {
   /** Name (may be empty) → `ip:port` of alive members, in the order first written. */
@@ -147,7 +150,8 @@ export class Outbox {
 /** Shared by all parts of one member. */
 export class SerfContext {
   readonly options: ResolvedSerfOptions;
-  readonly environment: SerfEnvironment;
+  readonly environment: Omit<SerfEnvironment, "snapshot">;
+  readonly snapshot: SnapshotRecorder | undefined;
   readonly swim: Swim;
   readonly registry: MemberRegistry = new MemberRegistry();
   readonly timers: TimerTable = new TimerTable();
@@ -169,10 +173,16 @@ export class SerfContext {
   /** Time of the last call to the core. */
   nowMs: number = 0;
 
-  constructor(options: ResolvedSerfOptions, environment: SerfEnvironment, swim: Swim) {
+  constructor(
+    options: ResolvedSerfOptions,
+    environment: SerfContext["environment"],
+    swim: Swim,
+    snapshot: SnapshotRecorder | undefined,
+  ) {
     this.options = options;
     this.environment = environment;
     this.swim = swim;
+    this.snapshot = snapshot;
     const { registry } = this;
     this.queues = new BroadcastQueues({
       retransmitMultiplier: options.swim.retransmitMultiplier,

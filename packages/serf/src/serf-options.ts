@@ -207,7 +207,7 @@ const NUMBERS = {
   minQueueDepth: [0, 0, 1 << 24],
 } satisfies Partial<Record<keyof Settings, [number, number, number]>>;
 
-const DEFAULTS: Settings = {
+export const DEFAULTS: Settings = {
   protocolVersion: 4,
   userEventSizeLimit: 512,
   reaskAt: [0.4, 0.6, 0.8],
@@ -281,12 +281,6 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
     swim: swimOptions,
   };
   return Object.freeze(resolved);
-}
-
-/** Gives their defaults to the fields that a program with its own list of options has left out. */
-export function withNewerDefaults(options: SerfOptions): ResolvedSerfOptions {
-  const swim = Object.freeze({ repeatedPingCount: 0, ...options.swim });
-  return Object.freeze({ ...DEFAULTS, ...options, swim });
 }
 
 /** Encodes tags. @throws {SerfError} `tags-too-large`, with the reference's text. */

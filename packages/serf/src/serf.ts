@@ -31,6 +31,7 @@ import { InternalQueries } from "./internal-query.ts";
 import { keepSearching } from "./joining/address-search.ts";
 import { failedMembers } from "./joining/failed-members.ts";
 import { Joins } from "./joining/joins.ts";
+import { completeOptions, completeSnapshot } from "./compat/core-arguments.ts";
 import { SnapshotMembers } from "./joining/snapshot-members.ts";
 import { KeyManager } from "./keys/key-manager.ts";
 import { KeyResponder } from "./keys/key-responder.ts";
@@ -52,12 +53,7 @@ import {
   type SerfEnvironment,
 } from "./serf-context.ts";
 import type { SerfEvent } from "./serf-event.ts";
-import {
-  checkedTags,
-  withNewerDefaults,
-  type ResolvedSerfOptions,
-  type SerfOptions,
-} from "./serf-options.ts";
+import { checkedTags, type ResolvedSerfOptions, type SerfOptions } from "./serf-options.ts";
 import type { QueueName, SerfReport } from "./serf-report.ts";
 import { serfStatistics } from "./statistics.ts";
 import { swimHooks, type HookParts } from "./inbound/swim-hooks.ts";
@@ -82,10 +78,11 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
 
   /** @param given - from `resolveSerfOptions`. */
   constructor(given: SerfOptions, environment: SerfEnvironment) {
-    const options = withNewerDefaults(given);
+    const options = completeOptions(given);
     const hooks = swimHooks(options, () => parts);
     this.#swim = new Swim(options.swim, environment, hooks);
-    const context = (this.#context = new SerfContext(options, environment, this.#swim));
+    const snapshot = environment.snapshot && completeSnapshot(environment.snapshot);
+    const context = (this.#context = new SerfContext(options, environment, this.#swim, snapshot));
     this.#coordinates = options.disableCoordinates ? undefined : new CoordinateExchange(context);
     const chain = (this.#chain = new EventChain(context));
     const intents = new IntentBuffer(options.intentNameLimit);

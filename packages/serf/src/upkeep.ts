@@ -28,8 +28,7 @@ export class Upkeep {
 
   /** Sets a timer only if the clock has moved, so that an idle member does not wake up for it. */
   recordClockSoon(): void {
-    const { clocks, environment, nowMs, timers } = this.#context;
-    const { snapshot } = environment;
+    const { clocks, nowMs, snapshot, timers } = this.#context;
     if (snapshot === undefined) return;
     if (this.#recordedTime === undefined || this.#recordedTime === clocks.member.time) return;
     this.#recordedTime = undefined;

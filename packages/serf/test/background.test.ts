@@ -6,7 +6,7 @@ import { failedMembers } from "../src/joining/failed-members.ts";
 import { Joins } from "../src/joining/joins.ts";
 import { SnapshotMembers } from "../src/joining/snapshot-members.ts";
 import { Reaper } from "../src/members/reaper.ts";
-import type { RecoveredState, SnapshotPort } from "../src/serf-context.ts";
+import type { RecoveredState } from "../src/serf-context.ts";
 import { SerfParts } from "./support/serf-parts.ts";
 import { swimMember } from "./support/scripted-swim.ts";
 
@@ -362,15 +362,12 @@ describe("Joins (Serf specification §6.2)", () => {
 });
 
 /** A disk that takes as long to write the leave as a test wants. */
-class LeaveDisk implements SnapshotPort {
+class LeaveDisk {
   settled: () => void = () => undefined;
 
-  recordLeave(settled: () => void): void {
+  readonly recordLeave = (settled: () => void): void => {
     this.settled = settled;
-  }
-  record(): void {}
-  recordClock(): void {}
-  recordCoordinate(): void {}
+  };
 }
 
 describe("Departure (Serf specification §5.4, §6.3)", () => {

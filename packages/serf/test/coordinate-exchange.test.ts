@@ -78,9 +78,6 @@ describe("CoordinateExchange (Serf specification §16 rules 4 to 6)", () => {
   it("saves its coordinate once a minute, and restores it", () => {
     const written: unknown[] = [];
     const snapshot = {
-      record: () => undefined,
-      recordClock: () => undefined,
-      recordLeave: () => undefined,
       recordCoordinate: (coordinate: unknown) => written.push(coordinate),
     };
     const { coordinates } = exchange({ environment: { snapshot } });

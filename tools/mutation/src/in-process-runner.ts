@@ -178,7 +178,7 @@ export class InProcessRunner implements TestRunner {
 
 /** Stories of whole clusters, real sockets and files, and tests of bytes. They take long. */
 const LEFT_OUT =
-  /\.(sim|long|nightly|types)\.test|\/node\/|\/wire\/|\/(hostile-input|cluster|public-api|default-queue-limit)\./;
+  /\.(sim|long|nightly|types)\.test|\/node\/|\/wire\/|\/(hostile-input|cluster|default-queue-limit)\./;
 
 /** Paths from the current folder, which is Stryker's copy of the checkout. */
 function testFiles(): string[] {

@@ -13,7 +13,7 @@ export function isOpenUnion(name: string): boolean {
  * Only the RPC client gets an `RpcSession`, whose type grows with every command.
  */
 export function isOnlyWritten(name: string): boolean {
-  return /(Options|Input|Parameters|Filter|Config|^RpcQuery|^RpcSession|^LocalAgentParts)$/.test(
+  return /(Options|Input|Parameters|Filter|Config|^RpcQuery|^RpcSession|^LocalAgentParts|^MemberChange)$/.test(
     name,
   );
 }
@@ -22,6 +22,7 @@ export function isOnlyWritten(name: string): boolean {
 const ONLY_READ: Readonly<Record<string, readonly string[]>> = {
   "@x/agent/services": ["FollowedServices", "InstanceJson", "ServiceJson"],
   "@x/serf/services/node": ["FollowedServices"],
+  "@x/services": ["MemberState"],
   "@x/agent": ["LoadedConfig"],
   "@x/serf/testing": ["SerfTestNetwork"],
 };

@@ -2,7 +2,7 @@ import { describe, expect, it } from "vitest";
 import { brokenPromises } from "../src/broken-promises.ts";
 import { readReleases } from "../src/release-record.ts";
 
-/** Where the first two releases contradict each other. Today's packages follow the second. */
+/** Where releases contradict each other. Today's packages follow the later one. */
 const CONTRADICTIONS = [
   // A handler may be declared for `SerfEvent` (`released-calls.test.ts`), but it gets more kinds.
   "38cab67: @x/agent AgentBackend: gives",
@@ -14,6 +14,8 @@ const CONTRADICTIONS = [
   "38cab67: @x/serf/node SnapshotFileOptions: refuses",
   // The last argument is a view of the member table, which is not exported.
   "38cab67: @x/swim/wire StreamReader: has another constructor",
+  // The type of this table is its numbers, and the limit `triedHosts` has grown.
+  "afed908c: @x/gateway dnsLimits: is gone or has another type",
 ];
 
 /** A release that differs from today's packages in one way for each name. */

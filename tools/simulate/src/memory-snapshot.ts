@@ -6,7 +6,7 @@
  * compacted. After a failed write, nothing is appended until the whole file is written again, which is
  * tried every 30 s.
  */
-import type { RecoveredState, SnapshotPort } from "@x/serf";
+import type { RecoveredState, SnapshotRecorder } from "../../../packages/serf/src/serf-context.ts";
 import { SnapshotLog } from "../../../packages/serf/src/snapshot/snapshot-log.ts";
 import {
   replaySnapshot,
@@ -49,7 +49,7 @@ export class MemorySnapshot {
   }
 
   /** Opens the snapshot, for one process. */
-  open(): SnapshotPort {
+  open(): SnapshotRecorder {
     const bytes = this.#join();
     const { completeBytes, state } = replaySnapshot(bytes, { rejoinAfterLeave: false });
     // Do not append to an incomplete line.
@@ -71,6 +71,12 @@ export class MemorySnapshot {
       record: (event, memberTime) => write((nowMs) => log.record(event, memberTime, nowMs)),
       recordClock: (memberTime) => write((nowMs) => log.recordClock(memberTime, nowMs)),
       recordCoordinate: (coordinate) => write((nowMs) => log.recordCoordinate(coordinate, nowMs)),
+      recordGone: (name) => write((nowMs) => log.recordGone(name, nowMs)),
+      recordRun: (position) => write((nowMs) => log.recordRun(position, nowMs)),
+      recordCluster: (id) => write((nowMs) => log.recordCluster(id, nowMs)),
+      recordArrival: (eventTime) => write((nowMs) => log.recordArrival(eventTime, nowMs)),
+      recordCall: (position) => write((nowMs) => log.recordCall(position, nowMs)),
+      recordCopy: (hash) => write((nowMs) => log.recordCopy(hash, nowMs)),
       recordLeave(settled) {
         write((nowMs) => log.recordLeave(nowMs));
         settled();

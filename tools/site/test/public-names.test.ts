@@ -19,9 +19,10 @@ describe.each(libraries)("$name", (library) => {
   });
 
   describe.each(library.entries)("$specifier", ({ specifier, file }) => {
-    it("names each of its exports, without `export *`", () => {
+    it("names each of its exports, and has `export *` only for the deprecated ones", () => {
       const heads = readFileSync(file, "utf8").match(/^export .*/gm) ?? [];
-      const isRead = /^export (type )?\{|^export (async )?(function|class|const|interface|type) \w/;
+      const isRead =
+        /^export \* from "[./]+compat\/|^export (type )?\{|^export (async )?(function|class|const|interface|type) \w/;
 
       expect(heads.filter((head) => !isRead.test(head))).toEqual([]);
       expect(exportedNames(file).length).toBeGreaterThanOrEqual(heads.length);

@@ -116,6 +116,11 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
   "apps/dashboard": { folders: ["style", "source", "source/http", "model", "map", "view"] },
 };
 
+/** Beside the entries in `package.json`: the files with public calls that take old shapes. */
+const DOORS: Readonly<Record<string, readonly string[]>> = {
+  "packages/serf": ["serf.ts"],
+};
+
 /** Which files each file of a package imports, as paths below its `src`. */
 function importsOf(name: string): ReadonlyMap<string, readonly string[]> {
   const src = join(root, name, "src");
@@ -133,8 +138,13 @@ function importsOf(name: string): ReadonlyMap<string, readonly string[]> {
   );
 }
 
+/** `compat` stands outside the order: see the last test. */
 function folderOf(path: string): string {
-  return dirname(path) === "." ? "" : posix.dirname(path);
+  return dirname(path) === "." || isCompat(path) ? "" : posix.dirname(path);
+}
+
+function isCompat(path: string): boolean {
+  return path.startsWith("compat/");
 }
 
 /** Files that import each other in a circle; empty if there is none. */
@@ -191,4 +201,15 @@ const withSources = packageFolders(["packages", "apps"]);
 
 it.each(withSources)("no files of %s import each other in a circle", (name) => {
   expect(findCycle(importsOf(name))).toEqual([]);
+});
+
+it.each(withSources)("only the entry points of %s import its folder compat", (name) => {
+  const manifest = readFileSync(join(root, name, "package.json"), "utf8");
+  const isDoor = (file: string): boolean =>
+    manifest.includes(`"./src/${file}"`) || DOORS[name]?.includes(file) === true;
+  const importers = [...importsOf(name)]
+    .filter(([file, targets]) => !isCompat(file) && targets.some(isCompat))
+    .map(([file]) => file);
+
+  expect(importers.filter((file) => !isDoor(file))).toEqual([]);
 });

@@ -25,10 +25,10 @@ export class EventChain {
   }
 
   raise(event: SerfEvent, nowMs: number): void {
-    const { clocks, environment } = this.#context;
+    const { clocks, snapshot } = this.#context;
     // A time that the clock has not believed must not become the clock of the next start.
     const isBelieved = event.kind !== "user" || event.lamportTime < clocks.event.time;
-    if (isBelieved) environment.snapshot?.record(event, clocks.member.time);
+    if (isBelieved) snapshot?.record(event, clocks.member.time);
     this.handleTimeout(nowMs);
     const coalescer = this.#coalescers.find((each) => each.accepts(event));
     if (coalescer === undefined) this.#context.outbox.emit(event);
@@ -37,8 +37,8 @@ export class EventChain {
 
   /** Internal queries are not shown to the user, but they move the clock in the snapshot too. */
   recordQuery(lamportTime: bigint): void {
-    const { environment, clocks } = this.#context;
-    environment.snapshot?.record({ kind: "query", lamportTime }, clocks.member.time);
+    const { clocks, snapshot } = this.#context;
+    snapshot?.record({ kind: "query", lamportTime }, clocks.member.time);
   }
 
   nextDeadlineMs(): number {

@@ -226,7 +226,7 @@ export class EventOrder {
   #record({ dates, id, state }: Run, next: number): void {
     if (state === "resuming") return;
     const { lastTime, originCluster } = dates;
-    this.#context.environment.snapshot?.recordRun?.({
+    this.#context.snapshot?.recordRun({
       id,
       next,
       lastTime,

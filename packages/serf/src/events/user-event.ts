@@ -180,7 +180,7 @@ export class UserEvents {
       event.isShown = !event.isSkipped;
       // Gossip keeps a serial, so only an event from a push/pull may come again with one.
       if (way === "fetched" && context.isNumbering) {
-        context.environment.snapshot?.recordCopy?.(copyHash(event));
+        context.snapshot?.recordCopy(copyHash(event));
       }
     } else if (equal !== undefined && equal.serial === undefined) {
       event.plainCopy = equal.plainCopy;

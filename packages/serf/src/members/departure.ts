@@ -82,13 +82,13 @@ export class Departure {
 
   /** Recorded, then announced: a member killed in between must not rejoin after its restart. */
   #record(nowMs: number, recorded: () => void): void {
-    const { environment, timers, options } = this.#context;
-    if (environment.snapshot === undefined) return recorded();
+    const { snapshot, timers, options } = this.#context;
+    if (snapshot === undefined) return recorded();
     const written = timers.waitFor(nowMs + options.broadcastTimeoutMs, (timedOut) => {
       if (timedOut) this.#context.report({ kind: "leave-timed-out", stage: "snapshot" });
       if (this.#context.state === "leaving") recorded();
     });
-    environment.snapshot.recordLeave(written);
+    snapshot.recordLeave(written);
   }
 
   #announceLeave(nowMs: number): void {

@@ -56,6 +56,6 @@ export class MissingMembers {
 
   /** The member will not come back, so the next start must not miss it either. */
   giveUp(name: string): void {
-    if (this.#byName.delete(name)) this.#context.environment.snapshot?.recordGone?.(name);
+    if (this.#byName.delete(name)) this.#context.snapshot?.recordGone(name);
   }
 }

@@ -19,7 +19,7 @@
  */
 import type { Coordinate } from "@x/vivaldi";
 import type { MeasureListener } from "../core/measure.ts";
-import type { CallPosition, RunPosition } from "../serf-context.ts";
+import type { CallPosition, RunPosition, SnapshotRecorder } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { SnapshotEvent, SnapshotLog, SnapshotLogOptions } from "../snapshot/snapshot-log.ts";
 import type { RecoveredSnapshot, SnapshotStateOptions } from "../snapshot/snapshot-state.ts";
@@ -107,6 +107,22 @@ export class SnapshotFile {
     this.recovered = opened.recovered;
     this.#handle = opened.handle;
     this.#fileBytes = opened.completeBytes;
+  }
+
+  /** The calls below, as a core takes them. */
+  recorder(recordLeave: SnapshotRecorder["recordLeave"]): SnapshotRecorder {
+    return {
+      record: (event, memberTime) => this.record(event, memberTime),
+      recordClock: (memberTime) => this.recordClock(memberTime),
+      recordCoordinate: (coordinate) => this.recordCoordinate(coordinate),
+      recordGone: (name) => this.recordGone(name),
+      recordRun: (position) => this.recordRun(position),
+      recordCluster: (id) => this.recordCluster(id),
+      recordArrival: (eventTime) => this.recordArrival(eventTime),
+      recordCall: (position) => this.recordCall(position),
+      recordCopy: (hash) => this.recordCopy(hash),
+      recordLeave,
+    };
   }
 
   /** Records an event; `memberTime` is the current member clock. Ignored after `close`. */

@@ -21,7 +21,7 @@ import { SocketTransport, type Transport } from "@x/swim/node";
 import { Base64Error, decodeBase64 } from "../keys/base64.ts";
 import { eventBytes } from "../core/event-bytes.ts";
 import { SerfError } from "../errors.ts";
-import type { SerfEnvironment, SnapshotPort } from "../serf-context.ts";
+import type { SerfEnvironment, SnapshotRecorder } from "../serf-context.ts";
 import type { SerfEvent } from "../serf-event.ts";
 import { resolveSerfOptions, type SerfOptions } from "../serf-options.ts";
 import type { SerfReport } from "../serf-report.ts";
@@ -226,26 +226,12 @@ function enterUnlessClosed(enter: Enter, action: () => void): void {
   }
 }
 
-/**
- * Connects the core to the snapshot file, which reports its own failures. Only a leave waits for
- * it.
- */
-function snapshotPort(snapshot: SnapshotFile, enter: Enter): SnapshotPort {
-  return {
-    record: (event, memberTime) => snapshot.record(event, memberTime),
-    recordClock: (memberTime) => snapshot.recordClock(memberTime),
-    recordCoordinate: (coordinate) => snapshot.recordCoordinate(coordinate),
-    recordGone: (name) => snapshot.recordGone(name),
-    recordRun: (position) => snapshot.recordRun(position),
-    recordCluster: (id) => snapshot.recordCluster(id),
-    recordArrival: (eventTime) => snapshot.recordArrival(eventTime),
-    recordCall: (position) => snapshot.recordCall(position),
-    recordCopy: (hash) => snapshot.recordCopy(hash),
-    recordLeave(settled) {
-      const tell = (): void => enterUnlessClosed(enter, settled);
-      void snapshot.leave().then(tell, tell);
-    },
-  };
+/** Only a leave waits for the file, which reports its own failures. */
+function snapshotPort(snapshot: SnapshotFile, enter: Enter): SnapshotRecorder {
+  return snapshot.recorder((settled) => {
+    const tell = (): void => enterUnlessClosed(enter, settled);
+    void snapshot.leave().then(tell, tell);
+  });
 }
 
 function completeOptions({ options, transport, keyring }: Opened): SerfOptions {

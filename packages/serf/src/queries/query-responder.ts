@@ -188,7 +188,7 @@ export class QueryResponder {
 
   #accept(message: QueryMessage, key: string, nowMs: number): void {
     const { name, serial } = message;
-    if (serial && isDirect(message)) this.#context.environment.snapshot?.recordCall?.(serial);
+    if (serial && isDirect(message)) this.#context.snapshot?.recordCall(serial);
     const deadlineMs = nowMs + timeoutMsOf(message);
     const asker = this.#keptAsker(message);
     const call = asker && { asker, deadlineMs, isBuiltIn: BUILT_IN.test(name) };

@@ -259,7 +259,7 @@ describe("EventChain", () => {
   it("records events and internal queries, but no time that the clock has not reached", () => {
     const recorded: object[] = [];
     const record = (event: object) => void recorded.push(event);
-    const snapshot = { record, recordClock() {}, recordCoordinate() {}, recordLeave() {} };
+    const snapshot = { record };
     const { chain, context } = new SerfParts({ environment: { snapshot } });
     const { time } = context.clocks.event;
 

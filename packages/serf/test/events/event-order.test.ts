@@ -374,12 +374,6 @@ describe("the position in the snapshot", () => {
     ]);
   });
 
-  it("is left out if the snapshot has no place for it", () => {
-    const snapshot = { record() {}, recordClock() {}, recordCoordinate() {}, recordLeave() {} };
-
-    expect(new Listener({ environment: { snapshot } }).hear(event(A, 1)).delivered).toBe("a1");
-  });
-
   it("is never ahead of an event that waits for its slice", () => {
     const parts = member(...series(1, 300)).learn({ end: 400, goneBelow: 400 });
 

@@ -231,8 +231,7 @@ describe("a summary", () => {
 it("a new member takes its runs into the cluster that it meets, and records that", () => {
   const clusters: number[] = [];
   const recordCluster = (id: number) => void clusters.push(id);
-  const snapshot = { record() {}, recordClock() {}, recordCoordinate() {}, recordLeave() {} };
-  const member = new Listener({ environment: { snapshot: { ...snapshot, recordCluster } } });
+  const member = new Listener({ environment: { snapshot: { recordCluster } } });
   const meet = (cluster: number) =>
     member.userEvents.repair.meet({ cluster, isNew: false, clusters: [] }, STRANGER, member.nowMs);
 

@@ -1,6 +1,7 @@
 import { describe, expect, it } from "vitest";
 import type { QueryParameters } from "../../src/queries/query-parameters.ts";
 import { Cluster, type ClusterSetup } from "../support/cluster.ts";
+import { NO_DISK } from "../support/memory-snapshot.ts";
 
 /** Members that answer every query with its payload. */
 function echoingCluster(setup: Partial<ClusterSetup> = {}) {
@@ -72,10 +73,8 @@ describe("a query that names a few members", () => {
   it("is not written to the snapshot, which would refuse the next gossiped query after a restart", () => {
     const recorded: string[] = [];
     const snapshot = {
+      ...NO_DISK,
       record: ({ kind }: { kind: string }) => void recorded.push(kind),
-      recordClock() {},
-      recordCoordinate() {},
-      recordLeave() {},
     };
     const { cluster, ask, answers } = echoingCluster({ environmentOf: () => ({ snapshot }) });
 

@@ -1,5 +1,5 @@
 import { SeededRandom } from "@x/simulator";
-import type { SnapshotPort } from "@x/serf";
+import type { SnapshotRecorder } from "../../src/serf-context.ts";
 import { describe, expect, it } from "vitest";
 import { openSnapshot } from "../../src/node/open-snapshot.ts";
 import type { SnapshotFile } from "../../src/node/snapshot-file.ts";
@@ -183,16 +183,10 @@ class DiskStory {
     return file;
   }
 
-  #port(name: string): SnapshotPort {
-    const file = this.#file(name);
-    return {
-      record: (event, memberTime) => file.record(event, memberTime),
-      recordClock: (memberTime) => file.recordClock(memberTime),
-      recordCoordinate: (coordinate) => file.recordCoordinate(coordinate),
-      recordLeave: () => {
-        throw new Error("nobody leaves in this story");
-      },
-    };
+  #port(name: string): SnapshotRecorder {
+    return this.#file(name).recorder(() => {
+      throw new Error("nobody leaves in this story");
+    });
   }
 
   #clock(): { nowMs: () => number; schedule: (afterMs: number, run: () => void) => () => void } {

@@ -1,9 +1,23 @@
 /**
  * A snapshot on a disk that survives its member: the real log and grammar, without a file system.
  */
-import type { RecoveredState, SnapshotPort } from "@x/serf";
+import type { RecoveredState, SnapshotRecorder } from "../../src/serf-context.ts";
 import { SnapshotLog } from "../../src/snapshot/snapshot-log.ts";
 import { replaySnapshot, SnapshotState } from "../../src/snapshot/snapshot-state.ts";
+
+/** Stores nothing. A test spreads it, and adds the calls that it watches. */
+export const NO_DISK: SnapshotRecorder = {
+  record() {},
+  recordClock() {},
+  recordCoordinate() {},
+  recordGone() {},
+  recordRun() {},
+  recordCluster() {},
+  recordArrival() {},
+  recordCall() {},
+  recordCopy() {},
+  recordLeave() {},
+};
 
 export class MemorySnapshot {
   readonly #rejoinAfterLeave: boolean;
@@ -19,7 +33,7 @@ export class MemorySnapshot {
   }
 
   /** For one life; what is recorded is on the disk at once. */
-  open(): SnapshotPort {
+  open(): SnapshotRecorder {
     const { state } = replaySnapshot(this.#bytes, { rejoinAfterLeave: this.#rejoinAfterLeave });
     const log = new SnapshotLog(
       state instanceof SnapshotState
@@ -38,6 +52,7 @@ export class MemorySnapshot {
       record: (event, memberTime) => write(() => log.record(event, memberTime, 0)),
       recordClock: (memberTime) => write(() => log.recordClock(memberTime, 0)),
       recordCoordinate: (coordinate) => write(() => log.recordCoordinate(coordinate, 0)),
+      recordGone: (name) => write(() => log.recordGone(name, 0)),
       recordRun: (position) => write(() => log.recordRun(position, 0)),
       recordCluster: (id) => write(() => log.recordCluster(id, 0)),
       recordArrival: (lamportTime) => write(() => log.recordArrival(lamportTime, 0)),

@@ -32,10 +32,6 @@ export class Listener extends SerfParts {
   constructor({ environment, options = {} }: SerfPartsSetup = {}) {
     const positions: RunPosition[] = [];
     const snapshot = {
-      record() {},
-      recordClock() {},
-      recordCoordinate() {},
-      recordLeave() {},
       recordRun: (position: RunPosition) => void positions.push(position),
     };
     super({ options, environment: { snapshot, ...environment } });

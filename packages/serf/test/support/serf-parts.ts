@@ -12,18 +12,26 @@ import { MessageIntake } from "../../src/inbound/message-intake.ts";
 import { PushPullState } from "../../src/inbound/push-pull-state.ts";
 import { QueryResponder } from "../../src/queries/query-responder.ts";
 import { Queries } from "../../src/queries/query.ts";
-import { SerfContext, type SerfEnvironment } from "../../src/serf-context.ts";
+import {
+  SerfContext,
+  type SerfEnvironment,
+  type SnapshotRecorder,
+} from "../../src/serf-context.ts";
 import type { SerfEvent } from "../../src/serf-event.ts";
 import { resolveSerfOptions, type SerfOptionsInput } from "../../src/serf-options.ts";
 import type { SerfReport } from "../../src/serf-report.ts";
 import { UserEvents } from "../../src/events/user-event.ts";
 import type { SerfMessage, UserEventMessage } from "../../src/wire/message.ts";
 import { decodeSerfMessage, encodeSerfMessage } from "../../src/wire/message-codec.ts";
+import { NO_DISK } from "./memory-snapshot.ts";
 import { ScriptedSwim, swimMember } from "./scripted-swim.ts";
 
 export interface SerfPartsSetup {
   readonly options?: Partial<SerfOptionsInput>;
-  readonly environment?: Partial<SerfEnvironment>;
+  /** Of a snapshot it needs only the calls that the test watches. */
+  readonly environment?: Partial<Omit<SerfEnvironment, "snapshot">> & {
+    readonly snapshot?: Partial<SnapshotRecorder>;
+  };
 }
 
 /** A linear congruential generator: the same numbers in every run. */
@@ -62,6 +70,7 @@ export class SerfParts {
       resolved,
       { random: numbersFrom(1), fillRandom: () => undefined, ...environment },
       this.swim as unknown as Swim,
+      environment.snapshot && { ...NO_DISK, ...environment.snapshot },
     );
     for (const clock of Object.values(this.context.clocks)) clock.increment();
     this.chain = new EventChain(this.context);

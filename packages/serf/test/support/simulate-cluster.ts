@@ -5,7 +5,8 @@
  * none of them may offend, and a snapshot for each member.
  */
 import type { FaultTarget, LinkRule, Outage } from "@x/simulator";
-import type { SerfEvent, SnapshotPort } from "@x/serf";
+import type { SerfEvent } from "@x/serf";
+import type { SnapshotRecorder } from "../../src/serf-context.ts";
 import { clocksNeverGoBack } from "../simulation/checkers/clocks-never-go-back.ts";
 import { CoalescersLoseNothing } from "../simulation/checkers/coalescers-lose-nothing.ts";
 import { DeliveredOnce } from "../simulation/checkers/delivered-once.ts";
@@ -36,7 +37,7 @@ class Watch {
   }
 
   /** A snapshot for one life, which sees events before they are coalesced. */
-  openSnapshot(name: string): SnapshotPort {
+  openSnapshot(name: string): SnapshotRecorder {
     const port = this.snapshotOf(name).open();
     return {
       ...port,

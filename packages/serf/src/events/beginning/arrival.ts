@@ -130,10 +130,10 @@ export class Arrival {
 
   /** This member arrives now, at this event clock. The snapshot keeps it, so that a restart brings no earlier events. */
   enter(clockTime: LamportTime): void {
-    const { snapshot } = this.#context.environment;
+    const { snapshot } = this.#context;
     this.#firstTime ??= clockTime;
     if (clockTime > this.#latestTime) this.#latestTime = clockTime;
-    if (this.#latestTime > 0n) snapshot?.recordArrival?.(this.#latestTime - 1n);
+    if (this.#latestTime > 0n) snapshot?.recordArrival(this.#latestTime - 1n);
   }
 
   /**
@@ -151,7 +151,7 @@ export class Arrival {
 
   /** Takes the lineage of another member. */
   meet(other: LineageReport, { name, namesRuns, sinceMs }: OtherMember, nowMs: number): Meeting {
-    const { clocks, environment, lineage } = this.#context;
+    const { clocks, lineage, snapshot } = this.#context;
     const knewAllClusters = lineage.covers(other);
     const togetherMs = this.#listedBySeed.get(nameHash(name));
     this.#listedBySeed.delete(nameHash(name));
@@ -163,7 +163,7 @@ export class Arrival {
       this.#unsettledMs = undefined;
       this.enter(clocks.event.time);
     }
-    if (this.isSettled) environment.snapshot?.recordCluster?.(lineage.cluster);
+    if (this.isSettled) snapshot?.recordCluster(lineage.cluster);
     return meeting;
   }
 }

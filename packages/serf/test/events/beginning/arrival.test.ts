@@ -13,10 +13,6 @@ class Member extends Listener {
   constructor(snapshotHas?: Partial<RecoveredState>, eagerGossip = true) {
     const saved: string[] = [];
     const snapshot = {
-      record() {},
-      recordClock() {},
-      recordCoordinate() {},
-      recordLeave() {},
       recordArrival: (time: bigint) => void saved.push(`arrival ${time}`),
       recordRun: ({ next }: RunPosition) => void saved.push(`next ${next}`),
       recordCluster: (cluster: number) => void saved.push(`cluster ${cluster}`),

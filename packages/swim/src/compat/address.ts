@@ -28,4 +28,4 @@ export {
   withoutZone,
   /** @deprecated Use `node:net` and `URL`. */
   type AddressParts,
-} from "./address.ts";
+} from "../address.ts";

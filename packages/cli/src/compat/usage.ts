@@ -8,4 +8,4 @@ export {
   overview,
   /** @deprecated Use `runCli` with the argument `-help`. */
   usage,
-} from "./usage.ts";
+} from "../usage.ts";

@@ -8,4 +8,4 @@ export {
   decodeText,
   /** @deprecated Use `TextDecoder`. */
   type DecodedText,
-} from "./runtime/decode-text.ts";
+} from "../../node/runtime/decode-text.ts";

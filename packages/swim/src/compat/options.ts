@@ -10,4 +10,4 @@ export {
   warnOfMisplacing,
   /** @deprecated Only our own packages need it. Copy it from the source. */
   warnOfMisspelling,
-} from "./core/unknown-option.ts";
+} from "../core/unknown-option.ts";

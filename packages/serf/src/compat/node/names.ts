@@ -1,0 +1,55 @@
+/** The deprecated names of `@x/serf/node`. */
+export {
+  /** @deprecated Use `JSON.parse`. */
+  JsonError,
+  /** @deprecated Use `JSON.parse`. */
+  readFirstJson,
+  /** @deprecated Use `JSON.parse`. */
+  readJson,
+  /** @deprecated Use `JSON.parse`. */
+  type JsonValue,
+} from "../../node/json-reader.ts";
+export {
+  /** @deprecated Use the filters of `serf.query`. */
+  RequestFilters,
+} from "../../node/request-filters.ts";
+export {
+  /** @deprecated Use the option `snapshotPath` of `startSerf`. */
+  SnapshotFile,
+  /** @deprecated Use the option `snapshotPath` of `startSerf`. */
+  type SnapshotFileOptions,
+} from "../../node/snapshot-file.ts";
+export {
+  /** @deprecated Use the error's `message`. */
+  errnoText,
+} from "../../node/errno-text.ts";
+export {
+  /** @deprecated Use `readKeyringFile` and `writeKeyringFile`. */
+  keyringFileText,
+  /** @deprecated Use `readKeyringFile` and `writeKeyringFile`. */
+  parseKeyringFile,
+} from "../../node/keyring-file.ts";
+export {
+  /** @deprecated Use the option `snapshotPath` of `startSerf`. */
+  openSnapshot,
+} from "../../node/open-snapshot.ts";
+export {
+  /** @deprecated Use `node:fs`. */
+  readTextFile,
+} from "../../node/read-text-file.ts";
+export {
+  /** @deprecated Use `node:fs`. */
+  refuseSpecialFile,
+} from "../../node/special-file.ts";
+export {
+  /** @deprecated Use `node:fs`. */
+  replaceFile,
+} from "../../node/replace-file.ts";
+export {
+  /** @deprecated Use the option `retryJoin` of `startSerf`. */
+  searchingSerf,
+} from "../../node/searching-serf.ts";
+export type {
+  /** @deprecated Use the option `snapshotPath` of `startSerf`. */
+  SnapshotClock,
+} from "../../node/snapshot-clock.ts";

@@ -1,0 +1,85 @@
+/** The deprecated names of `@x/serf/services`. */
+export {
+  /** @deprecated Import it from `@x/services`. */
+  Catalogue,
+  /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason`. */
+  DEFAULT_DRAIN_REASON,
+  /** @deprecated Use `announceService` of `@x/serf/node`, which answers for its document. */
+  DOCUMENT_QUERY,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  DOCUMENT_TAG,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  FIELD_BYTES_LIMIT,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  INSTANCE_LIMIT,
+  /** @deprecated Use `instancesOf`, which reads a member's tags. */
+  WITHHELD_TAG,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  announcement,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  checkInstances,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  decodeDocument,
+  /** @deprecated Use `announceService` of `@x/serf/node`, which answers for its document. */
+  documentAnswer,
+  /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason`. */
+  drainTagName,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  encodeDocument,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  instanceFields,
+  /** @deprecated Use the `instances` of `serviceJson`. */
+  instanceJson,
+  /** @deprecated Use `instancesOf`, which reads a member's tags. */
+  instanceOn,
+  /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason`. */
+  isDrainTag,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  isInstanceName,
+  /** @deprecated Use `isIP` of `node:net`. */
+  isIpAddress,
+  /** @deprecated Compare both names in lower case. */
+  isSameService,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  isServiceName,
+  /** @deprecated Use `instancesOf`, which reads a member's tags. */
+  isStateTag,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  portTagCatalogue,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  readDocumentTag,
+  /** @deprecated Use `instancesOf`, which reads a member's tags. */
+  readPort,
+  /** @deprecated Use `instancesOf`, which reads a member's tags. */
+  readServiceTag,
+  /** @deprecated Use `instancesOf`, which reads a member's tags. */
+  reasonTagName,
+  /** @deprecated Use `serviceTags`. */
+  serviceTagName,
+  /** @deprecated Use `serving` of a catalogue's service. */
+  wouldBeUsable,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  type AnnouncedInstance,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  type Announcement,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  type AnnouncementInput,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  type DocumentTag,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  type HashedDocument,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  type MemberNews,
+  /** @deprecated Use `instancesOf`, which reads a member's tags. */
+  type AddressedMember,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  type InstanceFieldsInput,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  type ServiceDocument,
+} from "@x/services/internal";
+export {
+  /** @deprecated Use `respond` of a query. */
+  answerBytes,
+  /** @deprecated Use `respond` of a query. */
+  respondWithin,
+} from "../services/answer-room.ts";

@@ -1,0 +1,39 @@
+import type { SnapshotPort } from "@x/serf";
+import { expect, it } from "vitest";
+import { Cluster } from "../support/cluster.ts";
+
+/** All that the first release asked of a port. */
+class FirstPort implements SnapshotPort {
+  readonly #kinds = new Set<string>();
+
+  get kinds(): readonly string[] {
+    return [...this.#kinds];
+  }
+  record({ kind }: { readonly kind: string }): void {
+    this.#kinds.add(kind);
+  }
+  recordClock(): void {}
+  recordCoordinate(): void {}
+  recordLeave(settled: () => void): void {
+    this.#kinds.add("leave");
+    settled();
+  }
+}
+
+it("a member with a snapshot port of the first release joins, gets events and queries, and leaves", () => {
+  const snapshot = new FirstPort();
+  const environmentOf = (name: string) => (name === "m1" ? { snapshot } : {});
+  const cluster = new Cluster({ seed: 1, memberCount: 2, environmentOf }).form();
+
+  cluster.call("m0", (core, nowMs) => {
+    core.userEvent("deploy", undefined, { coalesce: false }, nowMs);
+    core.query("load", undefined, { filterNodes: ["m1"] }, {}, nowMs);
+  });
+  cluster.simulation.runFor(3_000);
+  cluster.call("m1", (core, nowMs) => core.leave(nowMs, () => undefined));
+  cluster.simulation.runFor(10_000);
+
+  expect(cluster.userEvents("m1")).toEqual(["deploy"]);
+  expect(cluster.status("m0", "m1")).toBe("left");
+  expect(snapshot.kinds).toEqual(expect.arrayContaining(["member-join", "user", "leave"]));
+});

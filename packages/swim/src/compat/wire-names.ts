@@ -1,0 +1,85 @@
+/** The deprecated names of `@x/swim/wire`. */
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  MsgpackFields,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  encodeKey,
+} from "../wire/msgpack-dialect.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  MsgpackReader,
+} from "../wire/msgpack-reader.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  MsgpackScanner,
+} from "../wire/msgpack-scanner.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  MsgpackWriter,
+} from "../wire/msgpack-writer.ts";
+export {
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  RecordFormat,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  bytes,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  flag,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  float,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  signed64,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  text,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  unsigned64,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  checkedCount,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  list,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  mapOf,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  optional,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  record,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  signed,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  unsigned,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  zeroValue,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  type Entries,
+  /** @deprecated Use `encodeMessage` and `decodeMessage`, or `@msgpack/msgpack`. */
+  type Format,
+} from "../wire/record-format.ts";
+export {
+  /** @deprecated Use `StreamReader`. */
+  StreamBuffer,
+} from "../wire/stream-buffer.ts";
+export {
+  /** @deprecated Use the numbers 2 and 255. */
+  compoundPartOverheadBytes,
+  /** @deprecated Use the numbers 2 and 255. */
+  maxCompoundParts,
+} from "../wire/compound.ts";
+export {
+  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  addressBytes,
+  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  addressText,
+  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  canonicalAddress,
+  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  isMemberAddress,
+  /** @deprecated Use a member's `endpoint` and `addressBytes`, or `SocketAddress` of `node:net`. */
+  sameAddress,
+} from "../wire/ip.ts";
+export {
+  /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` of `@x/swim`. */
+  decodeName,
+  /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` of `@x/swim`. */
+  encodeName,
+  /** @deprecated Use `TextDecoder` and `TextEncoder`, or `payloadText` of `@x/swim`. */
+  nameByteLength,
+} from "../wire/utf8.ts";
