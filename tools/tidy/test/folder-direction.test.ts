@@ -59,7 +59,6 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "services",
       "node",
       "node/testing",
-      "node/compat",
       "node/services",
       "node/thread",
       "node/typed",
@@ -83,7 +82,6 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
       "state",
       "services",
       "services/reader",
-      "compat",
       "services/checks",
       "services/member",
       "doctor/facts",
@@ -101,7 +99,6 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
     folders: [
       "records",
       "agent",
-      "compat",
       "metrics",
       "dns",
       "templates",
@@ -119,6 +116,12 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
 /** Beside the entries in `package.json`: the files with public calls that take old shapes. */
 const DOORS: Readonly<Record<string, readonly string[]>> = {
   "packages/serf": ["serf.ts"],
+  "packages/gateway": [
+    "dns/dns-server.ts",
+    "http/http-gate.ts",
+    "templates/template-job.ts",
+    "templates/template-runner.ts",
+  ],
 };
 
 /** Which files each file of a package imports, as paths below its `src`. */

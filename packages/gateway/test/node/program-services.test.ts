@@ -4,8 +4,10 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { AgentConfig } from "@x/agent";
 import { connectRpc } from "@x/agent/rpc-client";
+import { followServices as followAny } from "@x/agent/services";
 import { type RunningNode, startNode } from "@x/gateway/node";
 import { announceService, setServiceState } from "@x/serf/node";
+import { followServices } from "@x/serf/services/node";
 import { expect, it, onTestFinished, vi } from "vitest";
 
 const SHOP = "ip-10-0-1-185.eu-west-1.compute.internal";
@@ -152,6 +154,18 @@ it("a program may still take a simple instance over by deleting its tag", async 
 
   expect(node.serf.localMember.tags).toEqual({ "service.cache": "6379:passing" });
   expect((await node.agent.services.list()).instances).toMatchObject([{ id: "cache" }]);
+});
+
+it.each([followServices, followAny])("followServices takes a node", async (follow) => {
+  await using node = await start(SHOP);
+  await announceService(node, WEB);
+
+  const services = await follow(node);
+
+  await expect
+    .poll(() => services.service("web")?.serving, { timeout: 10_000 })
+    .toMatchObject([{ port: 8080 }]);
+  await expect(follow({} as never)).rejects.toThrow(/give a member of startSerf, or a node/);
 });
 
 it("announceService says what it wants in place of a member", async () => {

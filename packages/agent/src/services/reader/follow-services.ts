@@ -1,6 +1,6 @@
 /** Follows the services of a cluster through any agent's RPC port, or through a member in this process. */
 import type { Member } from "@x/serf";
-import type { RunningSerf } from "@x/serf/node";
+import type { HasMember, RunningSerf } from "@x/serf/node";
 import { checkFollowOptions } from "@x/serf/services/internal";
 import {
   type FollowedServices,
@@ -27,16 +27,16 @@ export function followServices(
   client: RpcClient,
   options?: FollowServicesOptions,
 ): Promise<FollowedServices<RpcMember>>;
-/** The same for a member in this process. It ends with that member at the latest. */
+/** The same for a member or a node in this process. It ends with that member at the latest. */
 export function followServices(
-  serf: RunningSerf,
+  member: RunningSerf | HasMember,
   options?: FollowServicesOptions,
 ): Promise<FollowedServices<Member>>;
 export async function followServices(
-  source: RpcClient | RunningSerf,
+  source: RpcClient | RunningSerf | HasMember,
   options: FollowServicesOptions = {},
 ): Promise<FollowedServices> {
-  if ("localMember" in source) return followMember(source, options);
+  if ("localMember" in source || !("members" in source)) return followMember(source, options);
   checkFollowOptions(options);
   const { waitMs = START_WAIT_MS, makesTries, onWarning } = options;
   let hasTold = true;

@@ -12,19 +12,26 @@ import { systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 import { argumentKinds, checkOptions } from "../../core/arguments.ts";
 import type { Member } from "../../member.ts";
+import { type HasMember, memberOf } from "../member-argument.ts";
 import type { LocalSerf, RunningSerf } from "../running-serf.ts";
 import { documentsThrough, MemberNewsFeed } from "./member-news.ts";
+
+type Followed = RunningSerf &
+  Partial<Pick<LocalSerf, "ready" | "isReady">> & { readonly clock?: Clock };
 
 /**
  * The catalogue of a member's cluster, kept current until it or the member is closed. It resolves when
  * it has the documents of the members that are alive now, so join first.
  *
  * `@x/agent/services` has a function of this name that takes an RPC client too.
+ *
+ * @param member - a member, or a node or agent.
  */
 export async function followServices(
-  serf: RunningSerf & Partial<Pick<LocalSerf, "ready" | "isReady">> & { readonly clock?: Clock },
+  member: Followed | HasMember<Followed>,
   options: FollowServicesOptions = {},
 ): Promise<FollowedServices<Member>> {
+  const serf = memberOf("followServices", member);
   checkFollowOptions(options);
   const { clock = systemClock } = serf;
   // The addresses of a test network are not to be reached with real sockets.

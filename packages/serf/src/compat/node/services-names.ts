@@ -1,0 +1,29 @@
+/** The deprecated names of `@x/serf/services/node`. */
+export {
+  /** @deprecated Use `followServices`. */
+  CatalogueDriver,
+} from "./catalogue-driver.ts";
+export {
+  /** @deprecated Use `followServices`. */
+  START_WAIT_MS,
+  /** @deprecated Use `followServices`. */
+  type ReaderOptions as CatalogueDriverOptions,
+  /** @deprecated Use `followServices`. */
+  followedServices,
+  /** @deprecated Use `followServices`. */
+  tryTcp,
+} from "@x/services/node/internal";
+export {
+  /** @deprecated Use `followServices`. */
+  MemberNewsFeed,
+} from "../../node/services/member-news.ts";
+export {
+  /** @deprecated Use `followServices`. */
+  checkFollowOptions,
+} from "../../node/services/follow-member.ts";
+export {
+  /** @deprecated Import it from `@x/services/node`. */
+  documentHash,
+  /** @deprecated Import it from `@x/services/node`. */
+  hashedDocument,
+} from "@x/services/node";
