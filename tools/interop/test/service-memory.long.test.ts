@@ -101,18 +101,51 @@ it("an agent with a snapshot restarts without its cluster, and all its readers k
     { Service: { ID: "blue" } },
   ]);
   expect(await (await http("/metrics")).text()).toMatch(
-    /serf_catalogue_complete 0\n[^]*serf_members_absent 1\n/,
+    /serf_catalogue_complete 0\n[^]*serf_members_missing 1\n[^]*serf_members_absent 1\n/,
   );
   expect(
     (await agent.command(ours, ["render", "-dry", `-template=${template}:out`])).stdout,
   ).toContain("blue");
   expect((await agent.command(ours, ["services"])).stderr).toMatch(
-    /is not complete[^]*not seen since: ip-10-0-1-185/,
+    /is not complete[^]*missing since the agent's start: ip-10-0-1-185/,
   );
   expect([...(await agent.members()).keys()]).toEqual(["lb"]);
 
   await agent.command(ours, ["force-leave", HOST]);
   await expect.poll(() => ports("web"), soon).toBe("ENOTFOUND");
+});
+
+it("the last release and today's open each other's catalogue files", async () => {
+  const last = await releasedProgram("afed908c");
+  const web = await WebService.start("web");
+  onTestFinished(() => web.close());
+  const server = await start(ours, HOST, [
+    offering("both-ways", { name: "web", id: "blue", port: web.port }),
+  ]);
+  const { ports, ...lb } = await views();
+  const snapshot = join(folder, "both-ways.snapshot");
+  const flags = [...lb.flags, `-snapshot=${snapshot}`, `-retry-join=${server.bind}`];
+  let agent = await start(last, "lb", flags);
+  await expect.poll(() => ports("web"), soon).toEqual([web.port]);
+  await agent.kill("SIGTERM");
+  await server.kill();
+
+  for (const program of [ours, last, ours]) {
+    agent = await start(program, "lb", flags, agent);
+    expect(await ports("web")).toEqual([web.port]);
+    // Each command beside the agent of the other.
+    const { stdout, stderr } = await agent.command(program === ours ? last : ours, [
+      "services",
+      "web",
+    ]);
+    expect([stdout, stderr]).toEqual([
+      expect.stringContaining("blue"),
+      expect.stringContaining(HOST),
+    ]);
+    await agent.kill("SIGTERM");
+    const hasName = readFileSync(`${snapshot}.catalogue`, "utf8").includes('"node":"lb"');
+    expect(hasName).toBe(program === ours);
+  }
 });
 
 it("an agent without a memory says nowhere that a service is empty, until it has heard from its cluster", async () => {

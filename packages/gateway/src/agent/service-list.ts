@@ -67,22 +67,20 @@ export function requireKnown({ state }: ServiceList, { link }: GatewayAgent): vo
 }
 
 /**
- * The list from which files may be made now. An unknown one is good only for files that do not exist.
+ * The list from which files may be made. An unknown one is good only for files that do not exist.
  *
  * @returns `undefined` while no file may be written.
  */
 export async function listForFiles(
   agent: ListingAgent,
   maxAgeMs: number,
-): Promise<ServiceList | undefined> {
+): Promise<ListReader | undefined> {
   const list = await listOf(agent, { maxAgeMs, waitMs: Infinity }).catch((error: unknown) => {
     if (!(error instanceof RpcError)) throw error;
   });
   if (list === undefined) return undefined;
   const { isReady, isAnswering = isReady } = agent.link;
-  return (list.state === "remembered" ? isAnswering && !list.isPending : isReady)
-    ? list
-    : undefined;
+  return (list.state === "remembered" ? isAnswering : isReady) ? list : undefined;
 }
 
 /** Whether it is worth waiting for a better list. */

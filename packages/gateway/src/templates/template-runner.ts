@@ -189,7 +189,8 @@ export class TemplateRunner {
 
   async #look(maxAgeMs: number): Promise<Look | undefined> {
     const list = await listForFiles(this.#agent, maxAgeMs);
-    if (list === undefined) return undefined;
+    // An ordinary restart of the agent must cost no reload.
+    if (list === undefined || (list.state === "remembered" && list.isPending)) return undefined;
     const { catalogue, state } = list;
     return { catalogue, state, members: catalogue.members(), revision: catalogue.revision };
   }

@@ -13,6 +13,7 @@ import {
 import { afterRestart, DOCUMENT_QUERY, keptTags } from "@x/services/internal";
 import { documentHash } from "@x/services/node";
 import type { CatalogueReader } from "@x/services/node/internal";
+import type { Clock } from "@x/swim/node";
 import { ReadinessWatch } from "../../../src/joining/readiness-watch.ts";
 import type { RpcMember } from "../../../src/rpc/client/client-records.ts";
 import { membersJson, withAddressBytes } from "../../../src/services/reader/catalogue-page.ts";
@@ -20,6 +21,27 @@ import { OwnCatalogue } from "../../../src/services/reader/own-catalogue.ts";
 
 const JOIN_MS = 10_000;
 const SAVE_MS = 3_000;
+
+/** A member that every image remembers. It was removed from the cluster long ago. */
+export const RETIRED = {
+  name: "retired",
+  address: "10.9.9.9",
+  addressBytes: [10, 9, 9, 9],
+  port: 7946,
+  tags: { "service.legacy": "999:passing" },
+  status: "alive",
+};
+
+/** A catalogue file. */
+export interface SavedFile {
+  readonly lines: readonly string[];
+  readonly savedMs: number;
+  readonly isWhole: boolean;
+  readonly node: string;
+}
+
+/** What a machine finds at its start: its own files, none, or the catalogue file of another one. */
+export type Disk = "own" | "empty" | SavedFile;
 
 export class Machine {
   readonly name: string;
@@ -31,14 +53,26 @@ export class Machine {
   /** Every instance that it has ever had, as `service port`. */
   readonly everHad = new Set<string>();
   readonly #network: SerfTestNetwork;
-  #file: { lines: string[]; savedMs: number; isWhole: boolean } | undefined;
+  readonly #calendar: Clock;
+  #file: SavedFile | undefined;
   #announcer: TagAnnouncer | undefined;
   #stop = (): void => {};
 
-  constructor(network: SerfTestNetwork, name: string, config: readonly object[]) {
+  constructor(
+    { network, calendar }: { network: SerfTestNetwork; calendar: Clock },
+    name: string,
+    config: readonly object[],
+  ) {
+    this.#calendar = calendar;
     this.#network = network;
     this.name = name;
     this.config = config;
+  }
+
+  /** Its catalogue file, for other machines to start from. */
+  takeImage(): SavedFile | undefined {
+    const line = JSON.stringify({ members: [{ member: RETIRED }], documents: [] });
+    return this.#file && { ...this.#file, lines: [...this.#file.lines, line] };
   }
 
   /** @returns whether it was applied. */
@@ -57,7 +91,8 @@ export class Machine {
     return true;
   }
 
-  async start(seeds: readonly string[], { hasFiles }: { hasFiles: boolean }): Promise<void> {
+  async start(seeds: readonly string[], disk: Disk): Promise<void> {
+    const hasFiles = disk === "own";
     const { clock } = this.#network;
     const text = hasFiles ? savedText(this.state.saved) : undefined;
     const kept = {
@@ -66,7 +101,7 @@ export class Machine {
     };
     this.state = emptyMember(this.state.settings);
     if (!this.apply({ kind: "start", services: this.config, ...kept })) throw new Error("no start");
-    if (!hasFiles) this.#file = undefined;
+    if (disk !== "own") this.#file = disk === "empty" ? undefined : disk;
 
     let readiness: ReadinessWatch | undefined;
     const serf = await this.#network.start({
@@ -91,10 +126,10 @@ export class Machine {
     // Services go on working whatever happens to agents and gossip.
     const own = new OwnCatalogue({
       serf,
-      clock,
+      clock: this.#calendar,
       knowledge: () => watch.knowledge,
       warn() {},
-      tryConnection: async () => true,
+      tryConnection: async (host) => host !== RETIRED.address,
     });
     readiness = watch;
     watch.subscribeKnowledge(() => own.noteKnowledge());
@@ -108,7 +143,8 @@ export class Machine {
       this.#every(SAVE_MS, () => {
         this.#file = {
           lines: Array.from(own.parts(), membersJson),
-          savedMs: clock.nowMs(),
+          savedMs: this.#calendar.nowMs(),
+          node: this.name,
           isWhole: own.isWhole,
         };
       }),
@@ -127,12 +163,15 @@ export class Machine {
 
   #savedCatalogue() {
     if (this.#file === undefined) return undefined;
-    const { lines, savedMs, isWhole } = this.#file;
-    const ageMs = this.#network.clock.nowMs() - savedMs;
+    const { lines, savedMs, isWhole, node } = this.#file;
+    const ageMs = this.#calendar.nowMs() - savedMs;
     return {
       isWhole,
       parts: lines.map((line) =>
-        afterRestart(withAddressBytes(JSON.parse(line)), { ageMs, areInherited: false }),
+        afterRestart(withAddressBytes(JSON.parse(line)), {
+          ageMs,
+          areInherited: node !== this.name,
+        }),
       ),
     };
   }

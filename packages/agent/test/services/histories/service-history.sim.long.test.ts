@@ -1,4 +1,5 @@
 /** A share of the histories of `service-history.sim.nightly.test.ts`, and the proof that their judge can fail. */
+import { Catalogue } from "@x/services";
 import { CatalogueReader } from "@x/services/node/internal";
 import { Campaign } from "@x/simulator";
 import { afterEach, expect, it, vi } from "vitest";
@@ -29,6 +30,12 @@ it("the promises about services hold in random histories", { timeout: 300_000 },
     "poor network",
     "start during a cut",
     "start without files",
+    "start from an image",
+    "downtime of hours",
+    "downtime of days",
+    "long cut of hours",
+    "long cut of days",
+    "looks at a server that has been out of reach for over an hour",
     "looks at a list that was due",
     "looks at a remembered list",
   ];
@@ -40,6 +47,16 @@ it("they are broken if a restart forgets", { timeout: 300_000 }, async () => {
 
   await expect(tellAll()).rejects.toThrow(/has an empty list/);
 });
+
+it(
+  "they are broken if members go by time before the first exchange",
+  { timeout: 300_000 },
+  async () => {
+    vi.spyOn(Catalogue.prototype, "keepsMissing", "set").mockImplementation(() => {});
+
+    await expect(tellAll()).rejects.toThrow(/has an empty list/);
+  },
+);
 
 it("they are broken if a list counts before it is complete", { timeout: 300_000 }, async () => {
   vi.spyOn(CatalogueReader.prototype, "state", "get").mockReturnValue("complete");

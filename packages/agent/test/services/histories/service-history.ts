@@ -1,28 +1,36 @@
 /**
  * A random history of five machines: registrations, reloads, drains, bursts of them, restarts with and
- * without files, lost packets and cuts, several at once. Every other history has a poor network
- * throughout. Each machine is also a reader. Ten times a second, every reader that may say "none" must
- * keep these promises:
+ * without files or from an image, downtimes of hours and days, lost packets, and cuts that may outlast an
+ * hour or a day, several at once. Every other history has a poor network throughout. Each machine is also
+ * a reader. Ten times a second, every reader whose list is not unknown must keep these promises:
  *
- * 1. It shows no instance that never was.
+ * 1. It shows no instance that never was, and misses nobody of its image.
  * 2. `web` is not empty. `anchor` has a usable instance throughout, though not always the same one.
  * 3. `db`, which only `anchor` has, is not empty.
  *
  * The last two hold for a reader while it has been able to reach `anchor` for a while. The third also
- * holds during cuts, for a reader that has once seen `db` and has not lost its files since.
+ * holds during cuts, for a reader that has once seen `db` and has not lost its files since. It ends only
+ * when the list is complete, and the reader has known `anchor` as failed or missing for a day.
  *
  * In the end all readers must be complete, and show exactly what the machines have.
  */
 import { createTestNetwork } from "@x/serf/testing";
 import { SeededRandom } from "@x/simulator";
-import { Machine } from "./machine.ts";
+import { type Disk, Machine, RETIRED, type SavedFile } from "./machine.ts";
 import { impair, PERIOD_MS, POOR_NETWORKS } from "./poor-networks.ts";
+import { SkippingClock } from "./skipping-clock.ts";
 
 const NAMES = ["anchor", "web-1", "web-2", "lb-1", "lb-2"];
 const SEEDS = ["anchor", "lb-1"];
 const STEP_COUNT = 30;
 /** The time in which news reaches every member that can be reached, also with 20 % loss. */
 const CALM_MS = 45_000;
+const HOUR_MS = 3_600_000;
+const LONG_TIMES_MS = [1.1, 2, 5, 30, 24 * 40].map((hours) => hours * HOUR_MS);
+/** `reconnect_timeout`, less what passes without a skip. */
+const FORGET_MS = 22 * HOUR_MS;
+/** In one of so many histories, gossip too runs through the first long cut. */
+const UNSKIPPED_EVERY = 50;
 const DB = { name: "db", id: "db-main", port: 5432 };
 
 /** @returns how often each thing has happened. @throws with the story if a promise is broken. */
@@ -46,6 +54,16 @@ class History {
   readonly #dueMs = new Map<Machine, number>();
   /** For each reader: since when it has had `db`, without a loss of its files. */
   readonly #sawDbMs = new Map<Machine, number>();
+  /** For each reader: the long times since `anchor` was last alive in its list and its file. */
+  readonly #lostMs = new Map<Machine, number>();
+  /** For each reader that lists `anchor` as alive: since when. */
+  readonly #aliveMs = new Map<Machine, number>();
+  /** The readers whose last start was from an image. */
+  readonly #clones = new Set<Machine>();
+  readonly #judgedRevisions = new WeakMap<object, number>();
+  readonly #calendar: SkippingClock;
+  #image: SavedFile | undefined;
+  #skipsNextCut: boolean;
   #cutOff: readonly string[] = [];
   #lastFaultMs = 0;
   #port = 1_000;
@@ -53,7 +71,10 @@ class History {
   constructor(seed: number) {
     this.#random = new SeededRandom(seed).toFunction();
     this.#network = createTestNetwork({ seed, latencyMs: this.#pick([1, 5, 40]) });
-    this.#machines = NAMES.map((name) => new Machine(this.#network, name, this.#configOf(name)));
+    this.#calendar = new SkippingClock(this.#network.clock);
+    this.#skipsNextCut = seed % UNSKIPPED_EVERY !== 0;
+    const world = { network: this.#network, calendar: this.#calendar };
+    this.#machines = NAMES.map((name) => new Machine(world, name, this.#configOf(name)));
     const networks = new SeededRandom(seed).fork("network");
     if (networks.chance(0.5)) return;
     const [title, firewall] = networks.pick(Object.entries(POOR_NETWORKS));
@@ -62,16 +83,16 @@ class History {
   }
 
   async run(): Promise<void> {
-    for (const machine of this.#machines) await this.#start(machine, { hasFiles: false });
+    for (const machine of this.#machines) await this.#start(machine, "empty");
     await this.#wait(CALM_MS);
     for (let step = 0; step < STEP_COUNT; step += 1) {
+      if (step % 10 === 0) this.#image = this.#pick(this.#machines).takeImage();
       await this.#step();
       await this.#wait(this.#pick([0, 0, 100, 500, 2_000, 8_000, 20_000]));
     }
     this.#heal();
     this.#network.lossRatio = 0;
-    for (const machine of this.#machines)
-      if (!machine.reader) await this.#start(machine, { hasFiles: true });
+    for (const machine of this.#machines) if (!machine.reader) await this.#start(machine, "own");
     await this.#wait(2 * CALM_MS);
     // The end must not fall into an outage of a poor network, or right after one.
     await this.#wait((1.75 * PERIOD_MS - (this.#nowMs % PERIOD_MS)) % PERIOD_MS);
@@ -98,18 +119,29 @@ class History {
       "crash",
       "cut",
       "loss",
+      this.#pick(["long cut", "downtime"]),
     ]);
-    if (machine.reader === undefined || kind === "restart") {
+    if (kind === "long cut") {
+      if (this.#cutOff.length === 0) this.#cut();
+      await this.#passLong(kind);
+    } else if (kind === "downtime") {
+      if (machine.reader) this.#crash(machine);
+      await this.#passLong(kind);
+      if (this.#cutOff.length === 0 && this.#random() < 0.5) this.#cut();
+      await this.#start(machine, "own");
+    } else if (machine.reader === undefined || kind === "restart") {
       if (machine.reader) this.#crash(machine);
       await this.#wait(this.#pick([0, 300, 3_000]));
-      await this.#start(machine, { hasFiles: this.#random() < 0.7 });
+      const image = this.#image?.node === machine.name ? undefined : this.#image;
+      await this.#start(
+        machine,
+        this.#random() < 0.6 ? "own" : this.#pick<Disk>(["empty", image ?? "empty"]),
+      );
     } else if (kind === "crash") {
       this.#crash(machine);
     } else if (kind === "cut") {
       if (this.#cutOff.length > 0) return this.#heal();
-      this.#cutOff = NAMES.slice(1).filter(() => this.#random() < 0.5);
-      this.#network.partition(this.#cutOff);
-      this.#tell("cut", this.#cutOff.join());
+      this.#cut();
     } else if (kind === "loss") {
       this.#network.lossRatio = this.#pick([0, 0.1, 0.2]);
       this.#tell("loss", String(this.#network.lossRatio));
@@ -119,6 +151,25 @@ class History {
         await this.#network.advance(this.#pick([0, 0, 10, 80]));
       }
     }
+  }
+
+  #cut(): void {
+    this.#cutOff = NAMES.slice(1).filter(() => this.#random() < 0.5);
+    this.#network.partition(this.#cutOff);
+    this.#tell("cut", this.#cutOff.join());
+  }
+
+  /** Hours or days pass, once gossip has noticed the faults. */
+  async #passLong(kind: string): Promise<void> {
+    await this.#wait(CALM_MS / 2);
+    const isSkipped = this.#skipsNextCut || kind !== "long cut";
+    const durationMs = isSkipped ? this.#pick(LONG_TIMES_MS) : 1.1 * HOUR_MS;
+    this.#tell(`${kind} of ${durationMs < 24 * HOUR_MS ? "hours" : "days"}`, `${durationMs}`);
+    for (const [machine, lostMs] of this.#lostMs) this.#lostMs.set(machine, lostMs + durationMs);
+    this.#skipsNextCut ||= !isSkipped;
+    if (isSkipped) this.#calendar.skip(durationMs);
+    else await this.#wait(durationMs);
+    await this.#wait(100);
   }
 
   #change(machine: Machine): void {
@@ -161,18 +212,30 @@ class History {
     };
   }
 
-  async #start(machine: Machine, { hasFiles }: { hasFiles: boolean }): Promise<void> {
-    this.#tell(hasFiles ? "start with files" : "start without files", machine.name);
+  async #start(machine: Machine, disk: Disk): Promise<void> {
+    const hasFiles = disk === "own";
+    if (typeof disk === "string") {
+      this.#tell(hasFiles ? "start with files" : "start without files", machine.name);
+      this.#clones.delete(machine);
+    } else {
+      this.#tell("start from an image", `${machine.name}, of ${disk.node}`);
+      this.#clones.add(machine);
+      // An image may be of any age, and lacks the services of the machine that made it.
+      this.#dueMs.set(machine, this.#nowMs + CALM_MS);
+      this.#lostMs.set(machine, Infinity);
+    }
     if (this.#cutOff.length > 0) this.#tell("start during a cut", machine.name);
     // Two members that know nothing may take each other for the cluster. Only files help then.
     if (!hasFiles && this.#nowMs < this.#lastFaultMs + CALM_MS)
       this.#dueMs.set(machine, this.#nowMs + CALM_MS);
     if (!hasFiles) this.#sawDbMs.delete(machine);
-    await machine.start(SEEDS, { hasFiles });
+    await machine.start(SEEDS, disk);
     this.#lastFaultMs = this.#nowMs;
   }
 
   #crash(machine: Machine): void {
+    this.#judge(machine);
+    this.#aliveMs.delete(machine);
     this.#tell("crash", machine.name);
     // The file may be a few seconds old.
     if (this.#nowMs - (this.#sawDbMs.get(machine) ?? 0) <= 3_000) this.#sawDbMs.delete(machine);
@@ -210,16 +273,12 @@ class History {
   #judge(machine: Machine): void {
     if (machine.reader === undefined) return;
     const { catalogue, state } = machine.reader;
-    for (const { member, service, port } of catalogue
-      .services()
-      .flatMap(({ instances }) => instances)) {
-      const hasExisted = this.#machines
-        .find(({ name }) => name === member.name)
-        ?.everHad.has(`${service} ${port}`);
-      if (!hasExisted)
-        this.#fail(`${machine.name} shows ${service} ${port} on ${member.name}, which never was`);
-    }
+    if (this.#judgedRevisions.get(catalogue) !== catalogue.revision) this.#judgeOrigins(machine);
+    this.#judgedRevisions.set(catalogue, catalogue.revision);
+    this.#noteAnchor(machine);
     if (state === "unknown") return;
+    if (state === "complete" && (this.#lostMs.get(machine) ?? 0) >= FORGET_MS)
+      this.#sawDbMs.delete(machine);
     const has = (name: string): boolean => (catalogue.service(name)?.serving.length ?? 0) > 0;
     const isDue = this.#nowMs >= (this.#dueMs.get(machine) ?? 0);
     if (isDue && !has("web")) this.#fail(`${machine.name} has an empty list of web`);
@@ -227,7 +286,34 @@ class History {
       this.#fail(`${machine.name} has an empty list of db`);
     if (has("db") && !this.#sawDbMs.has(machine)) this.#sawDbMs.set(machine, this.#nowMs);
     if (isDue) this.#count("looks at a list that was due");
-    if (catalogue.missing?.has("anchor")) this.#count("looks at a remembered list");
+    if (state === "remembered") this.#count("looks at a remembered list");
+    if ((this.#lostMs.get(machine) ?? 0) > HOUR_MS && has("db") && !this.#aliveMs.has(machine))
+      this.#count("looks at a server that has been out of reach for over an hour");
+  }
+
+  #judgeOrigins(machine: Machine): void {
+    const catalogue = machine.reader?.catalogue;
+    const instances = catalogue?.services().flatMap((service) => service.instances) ?? [];
+    for (const { member, service, port } of instances) {
+      const origin = this.#machines.find(({ name }) => name === member.name);
+      if (member.name !== RETIRED.name && !origin?.everHad.has(`${service} ${port}`))
+        this.#fail(`${machine.name} shows ${service} ${port} on ${member.name}, which never was`);
+    }
+    const { missing = new Set() } = catalogue ?? {};
+    if (missing.has(RETIRED.name) || (this.#clones.has(machine) && missing.size > 0))
+      this.#fail(`${machine.name} misses members of an image: ${[...missing].join()}`);
+  }
+
+  #noteAnchor(machine: Machine): void {
+    if (machine.reader?.catalogue.member("anchor")?.status !== "alive") {
+      this.#aliveMs.delete(machine);
+      if (!this.#lostMs.has(machine)) this.#lostMs.set(machine, 0);
+      return;
+    }
+    const sinceMs = this.#aliveMs.get(machine) ?? this.#nowMs;
+    this.#aliveMs.set(machine, sinceMs);
+    // The file may be a few seconds old.
+    if (this.#nowMs - sinceMs > 3_000) this.#lostMs.delete(machine);
   }
 
   #judgeEnd({ name, reader }: Machine): void {
