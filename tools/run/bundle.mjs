@@ -31,8 +31,8 @@ const PARTS = [
   },
   {
     name: "checks.cjs",
-    entry: "./packages/agent/src/services-internal.ts",
-    loadedBy: /^((\.\.\/)+services-internal\.ts|@x\/agent\/services\/internal)$/,
+    entry: "./packages/agent/src/services/internal.ts",
+    loadedBy: /^(\.\.\/\.\.\/services\/internal\.ts|@x\/agent\/services\/internal)$/,
   },
   {
     name: "doctor.cjs",

@@ -42,8 +42,4 @@ export type { TemplateSpec } from "./templates/template-spec.ts";
 export { TemplateRunner } from "./templates/template-runner.ts";
 export type { ChangeWait, TemplateRunnerOptions } from "./templates/template-runner.ts";
 
-// These were released here, so they stay. Our own packages use the internal entries.
-export {
-  /** @deprecated Use `startHttpServer`, which checks this. */
-  checkHttpAccess,
-} from "./http/server/http-server.ts";
+export * from "./compat/names.ts";

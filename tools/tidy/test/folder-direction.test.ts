@@ -188,7 +188,7 @@ describe.each(Object.entries(PACKAGES))(
       const backwards = new Set<string>();
       for (const [file, targets] of imports) {
         // An entry point only hands on what the folders below it have.
-        const from = file.endsWith("index.ts") ? "" : folderOf(file);
+        const from = /(^|\/)(index|internal)\.ts$/.test(file) ? "" : folderOf(file);
         for (const to of targets.map(folderOf)) {
           if (from === "" || to === "") continue;
           if (folders.indexOf(to) > folders.indexOf(from)) backwards.add(`${from} -> ${to}`);

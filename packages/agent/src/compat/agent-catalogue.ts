@@ -19,7 +19,7 @@ import {
   starting,
   toOriginal,
   toVerdict,
-} from "../services/reader/released-fields.ts";
+} from "../services/reader/state-fields.ts";
 
 /** What an agent says at one moment. @internal */
 export interface AgentView<Member extends TaggedMember> extends MemberNews<Member> {

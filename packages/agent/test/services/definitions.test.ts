@@ -7,7 +7,7 @@ import {
   readServiceFiles,
   readServices,
   ServiceChecks,
-} from "../../src/released-checks.ts";
+} from "../../src/compat/checks.ts";
 import { ownAddress } from "../../src/services/member/own-address.ts";
 import { entryWarnings } from "../../src/services/checks/definition-warnings.ts";
 import { readDefinitionFiles } from "../../src/services/checks/service-files.ts";

@@ -32,16 +32,4 @@ export { memberJson } from "./client-records.ts";
 export type { MemberJson } from "./client-records.ts";
 export { decodeName as decodeText, encodeName as encodeText } from "@x/swim/wire/internal";
 
-// These were released here, so they stay. Our own packages use the internal entries.
-export type {
-  /** @deprecated Use `connectRpc`. */
-  RpcSession,
-} from "./rpc-session.ts";
-export {
-  /** @deprecated Only our own packages need it. Copy it from the source. */
-  NO_ROOM,
-} from "../codec/command.ts";
-export {
-  /** @deprecated Use the `address` of a member. */
-  addressText,
-} from "./client-records.ts";
+export * from "../../compat/rpc-client-names.ts";

@@ -53,7 +53,7 @@ export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls 
       refusing(async () => {
         const change = { services: copyOf(entries), replacesChecks, isLimited };
         const { added, warnings } = await own.register({ kind: "register", ...change });
-        const { definitionWarnings } = await import("../../services-internal.ts");
+        const { definitionWarnings } = await import("../../services/internal.ts");
         const { hasFiles, instancesFault } = await own.save();
         const lost = hasFiles ? unwritten(instancesFault) : [FORGOTTEN];
         return {

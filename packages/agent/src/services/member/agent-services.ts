@@ -70,7 +70,7 @@ export class AgentServices {
     this.#driver = new MemberDriver(this.#started, {
       log,
       logsDrains: true,
-      loadChecks: () => import("../../services-internal.ts"),
+      loadChecks: () => import("../../services/internal.ts"),
       environment: () => this.environment,
       onChange: (change, before) => this.#follow(change, before),
     });

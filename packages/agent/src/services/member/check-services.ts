@@ -17,7 +17,7 @@ export async function serviceWarnings(
   config: Pick<ServicesConfig, "services">,
 ): Promise<readonly { readonly entry: unknown; readonly text: string }[]> {
   if (config.services.length === 0) return [];
-  const { entryWarnings } = await import("../../services-internal.ts");
+  const { entryWarnings } = await import("../../services/internal.ts");
   return config.services.flatMap((entry) => entryWarnings(entry).map((text) => ({ entry, text })));
 }
 

@@ -26,7 +26,7 @@ import type { SavedCatalogue } from "./catalogue-file.ts";
 import type { CataloguePage } from "./catalogue-page.ts";
 import { ChangeLog } from "./change-log.ts";
 import { missingMembersOf, snapshotMemories } from "./missing-members.ts";
-import { agentFacts, toVerdict } from "./released-fields.ts";
+import { agentFacts, toVerdict } from "./state-fields.ts";
 
 /** A page ends after so many members, or bytes of their documents, so that it takes a moment. */
 const PAGE_MEMBERS = 500;

@@ -16,7 +16,7 @@ import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 import { type CataloguePage, withAddressBytes } from "./catalogue-page.ts";
 import { isSameLife } from "./change-log.ts";
-import { agentFacts, linkOf, toOriginal } from "./released-fields.ts";
+import { agentFacts, linkOf, toOriginal } from "./state-fields.ts";
 import { type Dialer, RemoteLink } from "./remote-link.ts";
 import { WatchedConnection } from "./watched-connection.ts";
 

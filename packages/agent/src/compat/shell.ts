@@ -20,4 +20,4 @@ export {
   type ShellRun,
   /** @deprecated Use `node:child_process`. */
   type ShellSystem,
-} from "./shell/shell.ts";
+} from "../shell/shell.ts";

@@ -2,7 +2,7 @@
  * `@x/agent/checks`: checks as they were released, for programs that were written against that. It
  * knows one instance of a name, with a port and one check. New programs use `agent.services`.
  *
- * Nothing of ours imports this. It only translates to `@x/services` and `services/member`.
+ * It only translates to `@x/services` and `services/member`.
  *
  * @packageDocumentation
  */
@@ -23,16 +23,16 @@ import {
   tagsWhere,
 } from "@x/services/internal";
 import { joinHostPort } from "@x/swim/address/internal";
-import { readConfigFiles } from "./config/config-file.ts";
-import type { LogLevel } from "./log/log-level.ts";
-import { CHECK_QUERY } from "./rpc/client/check-query.ts";
-import { definitionWarnings } from "./services/checks/definition-warnings.ts";
-import { commandOf } from "./services/checks/probes.ts";
-import { RunningCheck } from "./services/checks/running-check.ts";
-import { instanceAnswer } from "./services/member/member-answers.ts";
-import { MemberDriver, newMember, tried } from "./services/member/member-driver.ts";
-import { ownAddress } from "./services/member/own-address.ts";
-import { type RemoteChecksOptions, RemoteInstances } from "./services/member/remote-instances.ts";
+import { readConfigFiles } from "../config/config-file.ts";
+import type { LogLevel } from "../log/log-level.ts";
+import { CHECK_QUERY } from "../rpc/client/check-query.ts";
+import { definitionWarnings } from "../services/checks/definition-warnings.ts";
+import { commandOf } from "../services/checks/probes.ts";
+import { RunningCheck } from "../services/checks/running-check.ts";
+import { instanceAnswer } from "../services/member/member-answers.ts";
+import { MemberDriver, newMember, tried } from "../services/member/member-driver.ts";
+import { ownAddress } from "../services/member/own-address.ts";
+import { type RemoteChecksOptions, RemoteInstances } from "../services/member/remote-instances.ts";
 
 export type {
   /** @deprecated Use `agent.services`, or `announceService` of `@x/serf/node`. */

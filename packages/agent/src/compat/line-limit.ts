@@ -14,4 +14,4 @@ export {
   limitLines,
   /** @deprecated Use `AgentLog` of `@x/agent`. */
   type WriteLine,
-} from "./log/line-limit.ts";
+} from "../log/line-limit.ts";

@@ -1,0 +1,73 @@
+/** The deprecated names of `@x/agent`. */
+export {
+  /** @deprecated Use `agent.startRpc`, or write an `RpcBackend`. */
+  AgentBackend,
+  /** @deprecated Use `agent.startRpc`, or write an `RpcBackend`. */
+  type AgentBackendParts,
+} from "../rpc/server/backend/agent-backend.ts";
+export {
+  /** @deprecated Use `agent.serf.events()`. */
+  EventFanout,
+} from "../events/event-fanout.ts";
+export {
+  /** @deprecated Use `loadConfig` of `@x/agent`. */
+  agentFlags,
+} from "../config/agent-flags.ts";
+export {
+  /** @deprecated Use `DEFAULT_RPC_ADDRESS` of `@x/agent/rpc-client`. */
+  defaultRpcAddress,
+} from "../config/config-keys.ts";
+export {
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  logLevels,
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  isLogLevel,
+} from "../log/log-level.ts";
+export {
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  checkServices,
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  serviceWarnings,
+} from "../services/member/check-services.ts";
+export {
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  checkSetup,
+} from "../start/check-setup.ts";
+export {
+  /** @deprecated Use `agent.reload`. */
+  configChanges,
+  /** @deprecated Use `agent.reload`. */
+  reloadedConfig,
+} from "../config/running-config.ts";
+export {
+  /** @deprecated Use the error's `message`. */
+  errnoText,
+  /** @deprecated Use `node:fs`. */
+  readTextFile,
+} from "@x/serf/node/internal";
+export {
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  examineConfig,
+  /** @deprecated Use `validateConfig` of `@x/agent-app`. */
+  type ExaminedConfig,
+} from "../config/load-config.ts";
+export {
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  formatLogJson,
+} from "../log/log-line.ts";
+export {
+  /** @deprecated Import it from `@x/agent/formats`. */
+  joinHostPort,
+} from "@x/swim/address/internal";
+export {
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  limitLines,
+  /** @deprecated Use `AgentLog` of `@x/agent`. */
+  type WriteLine,
+} from "../log/line-limit.ts";
+export {
+  /** @deprecated Use `agent.startRetryJoin`. */
+  retryJoin,
+  /** @deprecated Use `agent.startRetryJoin`. */
+  type RetryJoinOptions,
+} from "../joining/retry-join.ts";

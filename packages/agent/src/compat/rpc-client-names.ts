@@ -1,0 +1,13 @@
+/** The deprecated names of `@x/agent/rpc-client`. */
+export type {
+  /** @deprecated Use `connectRpc`. */
+  RpcSession,
+} from "../rpc/client/rpc-session.ts";
+export {
+  /** @deprecated Only our own packages need it. Copy it from the source. */
+  NO_ROOM,
+} from "../rpc/codec/command.ts";
+export {
+  /** @deprecated Use the `address` of a member. */
+  addressText,
+} from "../rpc/client/client-records.ts";

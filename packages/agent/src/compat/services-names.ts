@@ -1,0 +1,165 @@
+/** The deprecated names of `@x/agent/services`. */
+export {
+  /** @deprecated Use `followServices`. */
+  AgentCatalogue,
+  /** @deprecated Use `followServices`. */
+  type AgentView,
+} from "./agent-catalogue.ts";
+export {
+  /** @deprecated Import it from `@x/services`. */
+  Catalogue,
+  /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason` of `@x/serf/services`. */
+  DEFAULT_DRAIN_REASON,
+  /** @deprecated Use `announceService` of `@x/serf/node`, which answers for its document. */
+  DOCUMENT_QUERY,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  DOCUMENT_TAG,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  FIELD_BYTES_LIMIT,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  INSTANCE_LIMIT,
+  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
+  WITHHELD_TAG,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  announcement,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  checkInstances,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  decodeDocument,
+  /** @deprecated Use `announceService` of `@x/serf/node`, which answers for its document. */
+  documentAnswer,
+  /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason` of `@x/serf/services`. */
+  drainTagName,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  encodeDocument,
+  /** @deprecated Use `client.services` of an RPC client. */
+  forwardedCalls,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  instanceFields,
+  /** @deprecated Use `serviceJson` of `@x/serf/services`, which has the instances. */
+  instanceJson,
+  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
+  instanceOn,
+  /** @deprecated Use `startDrain`, `endDrain`, `isDrained` and `drainReason` of `@x/serf/services`. */
+  isDrainTag,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  isInstanceName,
+  /** @deprecated Use `isIP` of `node:net`. */
+  isIpAddress,
+  /** @deprecated Compare both names in lower case. */
+  isSameService,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  isServiceName,
+  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
+  isStateTag,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  portTagCatalogue,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  readDocumentTag,
+  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
+  readPort,
+  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
+  readServiceTag,
+  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
+  reasonTagName,
+  /** @deprecated Use `serviceTags` of `@x/serf/services`. */
+  serviceTagName,
+  /** @deprecated Use `serving` of a catalogue's service. */
+  wouldBeUsable,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  type AnnouncedInstance,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  type Announcement,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  type AnnouncementInput,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  type DocumentTag,
+  /** @deprecated Use `tags` and `document` of the state that `applyChange` of `@x/services` returns. */
+  type HashedDocument,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  type MemberNews,
+  /** @deprecated Use `instancesOf` of `@x/serf/services`, which reads a member's tags. */
+  type AddressedMember,
+  /** @deprecated Use `applyChange` of `@x/services`, which checks names, fields and limits. */
+  type InstanceFieldsInput,
+  /** @deprecated Use `followServices` of `@x/serf/services/node`, which reads tags and documents. */
+  type ServiceDocument,
+} from "@x/services/internal";
+export {
+  /** @deprecated Use `serf services NAME -format=json`. */
+  CHECK_QUERY,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  type CheckAnswers,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  type CheckQuery,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  type AskCluster,
+} from "../rpc/client/check-query.ts";
+export {
+  /** @deprecated Use `serf services NAME -format=json`. */
+  INSTANCE_QUERY,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  SERVICE_QUERIES,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  fetchCheckOutputs,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  fetchInstanceDetails,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  fetchMemberDrain,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  type InstanceDetails,
+} from "../services/instance-query.ts";
+export {
+  /** @deprecated Import it from `@x/serf/services`. */
+  INSTANCE_STATES,
+  /** @deprecated Import it from `@x/serf/services`. */
+  LAST_RESORTS,
+  /** @deprecated Import it from `@x/serf/services`. */
+  drainReason,
+  /** @deprecated Import it from `@x/serf/services`. */
+  endDrain,
+  /** @deprecated Import it from `@x/serf/services`. */
+  instancesOf,
+  /** @deprecated Import it from `@x/serf/services`. */
+  isDrained,
+  /** @deprecated Import it from `@x/serf/services`. */
+  lastResortText,
+  /** @deprecated Import it from `@x/serf/services`. */
+  serviceJson,
+  /** @deprecated Import it from `@x/serf/services`. */
+  serviceTags,
+  /** @deprecated Import it from `@x/serf/services`. */
+  servicesOf,
+  /** @deprecated Import it from `@x/serf/services`. */
+  shownState,
+  /** @deprecated Import it from `@x/serf/services`. */
+  startDrain,
+  /** @deprecated Import it from `@x/serf/services`. */
+  type AnnouncedService,
+  /** @deprecated Import it from `@x/serf/services`. */
+  type InstanceJson,
+  /** @deprecated Import it from `@x/serf/services`. */
+  type ServiceJson,
+  /** @deprecated Import it from `@x/serf/services`. */
+  type ShownDetails,
+  /** @deprecated Import it from `@x/serf/services`. */
+  type TagChange,
+} from "@x/serf/services";
+export {
+  /** @deprecated Use `respond` of a query. */
+  answerBytes,
+  /** @deprecated Use `respond` of a query. */
+  respondWithin,
+} from "@x/serf/internal";
+export {
+  /** @deprecated Use `followServices`. */
+  directness,
+} from "../services/reader/rpc-follower.ts";
+export {
+  /** @deprecated Use `client.services` of an RPC client. */
+  tagDrains,
+} from "../rpc/client/tag-drains.ts";
+export type {
+  /** @deprecated Import it from `@x/gateway`. */
+  AgentLink,
+} from "../readiness.ts";

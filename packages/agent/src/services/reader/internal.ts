@@ -1,0 +1,27 @@
+/**
+ * `@x/agent/readers/internal`: how the gateway and the commands read the services of an agent. Any version
+ * may change it.
+ *
+ * @packageDocumentation
+ */
+export { OwnCatalogue, toRpcMember } from "./own-catalogue.ts";
+export { missingMembersOf } from "./missing-members.ts";
+export { RemoteLink } from "./remote-link.ts";
+export { RpcFollower } from "./rpc-follower.ts";
+export type { WatchedConnection } from "./watched-connection.ts";
+export type { AgentLink } from "../../readiness.ts";
+export type { AskCluster } from "../../rpc/client/check-query.ts";
+export { compileMembersFilter } from "../../rpc/server/requests/members-filter.ts";
+export {
+  CONFIRM_QUERY,
+  type ConfirmAnswer,
+  confirmAnswer,
+  type ConfirmingReader,
+  type ConfirmQuestion,
+  confirmQuestion,
+  emptyServices,
+  readConfirmAnswer,
+} from "../confirm-query.ts";
+export { tagDrains } from "../../rpc/client/tag-drains.ts";
+export { fetchInstanceDetails, type InstanceDetails, SERVICE_QUERIES } from "../instance-query.ts";
+export { completing, linkOf, starting } from "./state-fields.ts";
