@@ -130,7 +130,7 @@ tests:
           - exp_labels: { job: serf, instance: a, severity: warning }
             exp_annotations:
               summary: a has had missing members since its start
-              description: serf doctor there names them. Start them, or run serf force-leave.
+              description: /v1/status there names them. Start them, or run serf force-leave.
 
   - name: a standby is no trouble, until it fails or becomes a second active instance
     interval: 1m

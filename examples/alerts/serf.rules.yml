@@ -110,7 +110,7 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has had missing members since its start"
-          description: "serf doctor there names them. Start them, or run serf force-leave."
+          description: "/v1/status there names them. Start them, or run serf force-leave."
 
       # A gateway that has died has no metrics. Prometheus' own `up` tells of it.
       - alert: SerfAgentDown

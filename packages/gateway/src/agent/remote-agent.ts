@@ -28,6 +28,7 @@ import {
   type MissingMember,
   type TrustedList,
 } from "./gateway-agent.ts";
+import { missingFindings } from "./gateway-findings.ts";
 import { LastAnswers } from "./last-answers.ts";
 import { LogFeeds } from "./log-feeds.ts";
 import { askedMembers } from "./member-filter.ts";
@@ -158,12 +159,8 @@ export class RemoteAgent implements GatewayAgent {
   }
 
   async missingMembers(): Promise<readonly MissingMember[]> {
-    const ask = async (client: RpcClient): Promise<readonly MissingMember[]> =>
-      (await client.readiness())?.missingMembers ?? [];
-    // The catalogue of an earlier release lacks those that only its snapshot has.
-    const told = await this.#missing.orLast("missing", () => this.#read(ask));
-    const all = [...told, ...missingMembersOf((await this.serviceList()).catalogue)];
-    return [...new Map(all.map((member) => [member.name, member])).values()];
+    const { ofAgent, ofGateway } = await this.#findMissing();
+    return [...ofAgent, ...ofGateway];
   }
 
   stats(): Promise<AgentStats> {
@@ -206,9 +203,11 @@ export class RemoteAgent implements GatewayAgent {
     return feed;
   }
 
-  diagnose(): Promise<Diagnosis> {
+  async diagnose(): Promise<Diagnosis> {
     const { address: rpcAddress } = this.#remote;
-    return this.#command((client) => diagnose(client, { rpcAddress }));
+    const diagnosis = await this.#command((client) => diagnose(client, { rpcAddress }));
+    const { ofGateway } = await this.#findMissing();
+    return { ...diagnosis, findings: [...diagnosis.findings, ...missingFindings(ofGateway)] };
   }
 
   metrics(): MetricsSnapshot | undefined {
@@ -223,6 +222,16 @@ export class RemoteAgent implements GatewayAgent {
 
   get #connection(): WatchedConnection | undefined {
     return this.#follower.connection;
+  }
+
+  /** An agent without a snapshot forgets its members when it restarts, and the gateway does not. */
+  async #findMissing(): Promise<Record<"ofAgent" | "ofGateway", readonly MissingMember[]>> {
+    const ask = async (client: RpcClient): Promise<readonly MissingMember[]> =>
+      (await client.readiness())?.missingMembers ?? [];
+    const ofAgent = await this.#missing.orLast("missing", () => this.#read(ask));
+    const names = new Set(ofAgent.map(({ name }) => name));
+    const all = missingMembersOf((await this.serviceList(0)).catalogue);
+    return { ofAgent, ofGateway: all.filter(({ name }) => !names.has(name)) };
   }
 
   /** Subscribes to events before the members are read, so that no change is missed. */

@@ -110,6 +110,28 @@ describe("RemoteAgent", () => {
     expect((await remote.trusted()).members).toHaveLength(2);
   });
 
+  it("misses a member that its restarted agent has forgotten, and so does its doctor", async () => {
+    const rpcAddress = `127.0.0.1:${await freePort()}`;
+    const web = await agents.start("web");
+    const first = await agents.start("own", { rpcAddress, startJoin: [web.address] });
+    await first.agent.startRpc("");
+    const remote = await open(first.agent.rpcPort);
+
+    await first.agent.close();
+    await web.agent.close();
+    const { agent } = await agents.start("own", { rpcAddress });
+    await agent.startRpc("");
+
+    await expect
+      .poll(() => remote.missingMembers(), patience)
+      .toEqual([{ name: "web", address: web.address }]);
+    expect((await remote.diagnose()).findings).toContainEqual(
+      expect.objectContaining({ problem: "web is missing." }),
+    );
+    await agent.serf.forceLeave("web");
+    await expect.poll(() => remote.missingMembers(), patience).toEqual([]);
+  });
+
   it("gives the same list if the agent gives the same members in another order", async () => {
     const { backend, port } = await scripted();
     const remote = await open(port);
