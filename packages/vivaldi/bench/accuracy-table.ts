@@ -1,6 +1,7 @@
 /**
- * Prints the accuracy table of the README: median and 90th percentile of the relative error
- * over all pairs, mean of three seeds.
+ * Prints the accuracy tables of the README. For a few regions: the median of the relative error, and what a
+ * choice of the nearest server loses. For PlanetLab: median and 90th percentile of the relative error over all
+ * pairs, mean of three seeds.
  *
  *     npx tsx --conditions=@x/source packages/vivaldi/bench/accuracy-table.ts
  */
@@ -9,6 +10,23 @@ import { defaultVivaldiOptions, referenceVivaldiOptions } from "@x/vivaldi";
 import { planetLabMatrix, planetLabSlices } from "../test/support/latency-matrices.ts";
 import type { PopulationPlan } from "../test/support/population.ts";
 import { Population } from "../test/support/population.ts";
+import { resultOf, shapes } from "../test/support/regions.ts";
+
+const REGION_SAMPLES = [20, 100, 1000];
+
+const columns = REGION_SAMPLES.flatMap((samples) => [
+  { title: `default, ${samples}`, samples, options: defaultVivaldiOptions },
+  { title: `reference, ${samples}`, samples, options: referenceVivaldiOptions },
+]);
+console.log(`| settings, samples per member | ${columns.map(({ title }) => title).join(" | ")} |`);
+console.log(`| --- | ${columns.map(() => "---").join(" | ")} |`);
+for (const shape of shapes) {
+  const cells = columns
+    .map((trial) => resultOf(shape, trial))
+    .map(({ error, lostMs }) => `${error.toFixed(2)} / ${lostMs.toFixed(1)}`);
+  console.log(`| ${shape.title} | ${cells.join(" | ")} |`);
+}
+console.log();
 
 const SEEDS = [1, 2, 3];
 const SAMPLES = [20, 50, 100, 200, 500, 1000];

@@ -1,24 +1,45 @@
-/** Three members learn where they are by probing each other; then distances need no probe. */
-import { CoordinateClient, estimatedRttSeconds } from "@x/vivaldi";
-
-const paris = new CoordinateClient();
-const london = new CoordinateClient();
-const tokyo = new CoordinateClient();
+import { CoordinateClient, isCoordinate } from "@x/vivaldi";
 
 // All times are in SECONDS. Divide what performance.now() measures by 1000.
-const rttSeconds = { parisLondon: 9 / 1000, parisTokyo: 222 / 1000, londonTokyo: 229 / 1000 };
+const servers = {
+  paris: new CoordinateClient(),
+  london: new CoordinateClient(),
+  tokyo: new CoordinateClient(),
+};
+const links = [
+  ["paris", "london", 0.009],
+  ["paris", "tokyo", 0.222],
+  ["london", "tokyo", 0.229],
+] as const;
 
-// In a cluster, each ack carries the coordinate of the member that answers.
+// The servers must measure each other too, or their coordinates mean nothing.
 for (let round = 0; round < 50; round++) {
-  paris.observe("london", london.coordinate, rttSeconds.parisLondon);
-  paris.observe("tokyo", tokyo.coordinate, rttSeconds.parisTokyo);
-  london.observe("paris", paris.coordinate, rttSeconds.parisLondon);
-  london.observe("tokyo", tokyo.coordinate, rttSeconds.londonTokyo);
-  tokyo.observe("paris", paris.coordinate, rttSeconds.parisTokyo);
-  tokyo.observe("london", london.coordinate, rttSeconds.londonTokyo);
+  for (const [a, b, rttSeconds] of links) {
+    servers[a].observe(b, servers[b].coordinate, rttSeconds);
+    servers[b].observe(a, servers[a].coordinate, rttSeconds);
+  }
 }
 
-const [toLondonMs, toTokyoMs] = [london, tokyo].map((other) =>
-  Math.round(estimatedRttSeconds(paris.coordinate, other.coordinate) * 1000),
+// A client pings two of them, again and again. Each answer has the server's coordinate as JSON.
+const client = new CoordinateClient();
+const pings = [
+  ["paris", 0.017],
+  ["tokyo", 0.215],
+] as const;
+for (let round = 0; round < 20; round++) {
+  for (const [name, rttSeconds] of pings) {
+    const sent: unknown = JSON.parse(JSON.stringify(servers[name].coordinate));
+    if (isCoordinate(sent)) client.observe(name, sent, rttSeconds);
+  }
+}
+
+// Prefer what was measured, and estimate the rest.
+const ranked = Object.entries(servers)
+  .map(([name, { coordinate }]) => ({
+    name,
+    seconds: client.measuredRttSeconds(name) ?? client.distanceTo(coordinate),
+  }))
+  .sort((a, b) => a.seconds - b.seconds);
+console.log(
+  ranked.map(({ name, seconds }) => `${name} ${Math.round(seconds * 1000)} ms`).join(", "),
 );
-console.log(`from paris: london ${toLondonMs} ms, tokyo ${toTokyoMs} ms`);

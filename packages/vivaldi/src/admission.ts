@@ -7,9 +7,26 @@ import type { Coordinate } from "./coordinate.ts";
 import { isFiniteCoordinate, isList } from "./coordinate.ts";
 import type { RejectionReason } from "./errors.ts";
 import { magnitude } from "./euclidean.ts";
+import type { VivaldiOptions } from "./vivaldi-options.ts";
+import { defaultVivaldiOptions } from "./vivaldi-options.ts";
 
 /** The longest RTT that counts, both ends of `[0, 10]` included (coordinates specification §4). */
 export const RTT_MAX_SECONDS = 10;
+
+/**
+ * Whether a value, such as the JSON of another member, is a coordinate that a client would accept. It never throws.
+ *
+ * @param options - those of the client. Default: `defaultVivaldiOptions`.
+ *
+ * @example
+ * isCoordinate(JSON.parse('{ "vector": [0, 0] }')); // => false
+ */
+export function isCoordinate(value: unknown, options?: VivaldiOptions): value is Coordinate {
+  // `list.filter(isCoordinate)` gives an index here.
+  const { dimensionality, defence } = typeof options === "object" ? options : defaultVivaldiOptions;
+  const boundSeconds = defence?.coordinateBoundSeconds;
+  return judgeCoordinate(value as Coordinate, dimensionality, boundSeconds) === undefined;
+}
 
 /** @returns why to refuse the coordinate. Without a bound all finite numbers pass, as in the reference. */
 export function judgeCoordinate(

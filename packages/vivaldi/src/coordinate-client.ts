@@ -39,7 +39,7 @@ export let forcePosition: (client: CoordinateClient, coordinate: Coordinate) => 
 /**
  * The coordinate of one member.
  *
- * It needs about 180 bytes per tracked member besides its name, and with the default options 17 kB for
+ * It needs about 180 bytes per tracked member besides its name, and with the default options 18 kB for
  * remembered samples. It uses no clock and no I/O: the same calls with the same random numbers always give
  * the same coordinates.
  *
@@ -131,6 +131,16 @@ export class CoordinateClient {
   /** Estimated RTT in seconds, cut to nanoseconds. @throws {RangeError} for a vector of another length. */
   distanceTo(other: Coordinate): number {
     return estimatedRttSeconds(this.coordinate, other);
+  }
+
+  /**
+   * The measured RTT to a member in seconds: the median of its last few observations. Where there is one, it is
+   * better than the estimate of `distanceTo`. It has no age, so measure again regularly.
+   *
+   * @returns `undefined` if the member was never observed, or is forgotten.
+   */
+  measuredRttSeconds(memberName: string): number | undefined {
+    return this.#filter.medianOf(memberName);
   }
 
   /**

@@ -21,6 +21,7 @@ export {
   isFiniteCoordinate,
   rawDistanceSeconds,
 } from "./coordinate.ts";
+export { isCoordinate } from "./admission.ts";
 
 export type { CoordinateStats } from "./coordinate-client.ts";
 export { CoordinateClient } from "./coordinate-client.ts";

@@ -74,6 +74,13 @@ export class LatencyFilter {
     return this.#median(first, Math.min(before + 1, size));
   }
 
+  /** The median of a member's last `size` samples; `undefined` if it is not tracked. */
+  medianOf(memberName: string): number | undefined {
+    const index = this.#indexByName.get(memberName);
+    if (index === undefined) return undefined;
+    return this.#median(index * this.#options.size, this.#sampleCounts[index] as number);
+  }
+
   /** Drops a member and its samples. @returns whether it was tracked. */
   forget(memberName: string): boolean {
     const index = this.#indexByName.get(memberName);

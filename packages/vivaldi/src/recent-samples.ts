@@ -10,6 +10,12 @@ import type { Coordinate } from "./coordinate.ts";
 /** The member has no slot. */
 const NO_SLOT = -1;
 
+/**
+ * A sample expires after this many observations for each sample that is held. Among members that are measured in
+ * turn, none does. Without it, a member that has moved would stay tied to those that it no longer measures.
+ */
+const EXPIRY_ROUNDS = 3;
+
 export class RecentSamples {
   /** All slots, one after the other, each with {@link stride} numbers. The first {@link count} are used. */
   readonly values: Float64Array;
@@ -18,9 +24,12 @@ export class RecentSamples {
   readonly #dimensionality: number;
   readonly #residuals: Float64Array;
   readonly #memberOfSlot: Int32Array;
+  /** For each slot, the number of observations when it got its sample. */
+  readonly #heldAt: Float64Array;
   /** The slot of each member, by its index. */
   #slotOfMember: Int32Array = new Int32Array(16).fill(NO_SLOT);
   #count = 0;
+  #observations = 0;
   #nextToReplace = 0;
   #residualSum = 0;
 
@@ -31,6 +40,7 @@ export class RecentSamples {
     this.#dimensionality = dimensionality;
     this.#residuals = new Float64Array(capacity);
     this.#memberOfSlot = new Int32Array(capacity);
+    this.#heldAt = new Float64Array(capacity);
   }
 
   /** How many samples there are, at most the capacity. */
@@ -61,7 +71,15 @@ export class RecentSamples {
     this.values[base + dimensionality + 1] = other.adjustment;
     this.values[base + dimensionality + 2] = otherError;
     this.values[base + dimensionality + 3] = rttSeconds;
+    this.#heldAt[slot] = ++this.#observations;
     return slot;
+  }
+
+  /** Call it after each {@link hold}. It looks at one slot, each time the next, and removes an expired sample. */
+  expire(): void {
+    const slot = this.#observations % this.#count;
+    const age = this.#observations - (this.#heldAt[slot] as number);
+    if (age > EXPIRY_ROUNDS * this.#count) this.forget(this.#memberOfSlot[slot] as number);
   }
 
   /**
@@ -139,6 +157,7 @@ export class RecentSamples {
     if (slot !== last) {
       this.values.copyWithin(slot * this.stride, last * this.stride, (last + 1) * this.stride);
       this.#residuals[slot] = this.#residuals[last] as number;
+      this.#heldAt[slot] = this.#heldAt[last] as number;
       const moved = this.#memberOfSlot[last] as number;
       this.#memberOfSlot[slot] = moved;
       this.#slotOfMember[moved] = slot;

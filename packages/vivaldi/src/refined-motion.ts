@@ -43,7 +43,6 @@ export class RefinedMotion implements Motion {
   #replayCursor = 0;
   /** How many observations there were since the start, the last reset, or since the position was set. */
   #observations = 0;
-  #heightGuessesLeft: number;
   /** The adjustment before the first of these observations. */
   #adjustmentBefore = 0;
 
@@ -59,7 +58,6 @@ export class RefinedMotion implements Motion {
     this.#random = random;
     this.#samples = new RecentSamples(refinement.memorySize, options.dimensionality);
     this.#direction = new Float64Array(options.dimensionality);
-    this.#heightGuessesLeft = refinement.heightGuesses;
     // Without a defence, only prevent a division by zero, as in the reference.
     this.#errorMin = options.defence?.errorMin ?? 1e-6;
   }
@@ -70,9 +68,9 @@ export class RefinedMotion implements Motion {
     this.#typicalRtt.observe(rtt);
     const otherError = Math.min(Math.max(other.error, this.#errorMin), errorMax);
     this.#observations++;
-    if (this.#heightGuessesLeft > 0) this.#guessHeight(rtt);
     const slot = this.#samples.hold(memberIndex, other, otherError, rtt);
     this.#pull(slot, 1, true);
+    this.#samples.expire();
     this.#replay();
     this.#adjust();
     this.#pullToOrigin();
@@ -86,26 +84,12 @@ export class RefinedMotion implements Motion {
     this.#samples.clear();
     this.#replayCursor = 0;
     this.#observations = 0;
-    this.#heightGuessesLeft = this.#refinement.heightGuesses;
     this.#adjustmentBefore = 0;
   }
 
   handlePlaced(): void {
     this.#observations = 0;
-    this.#heightGuessesLeft = 0;
     this.#adjustmentBefore = this.#position.adjustment;
-  }
-
-  /**
-   * The first height: half the shortest RTT, since an RTT has two access links. From 0 the members of one
-   * site, equally far from each other, would spread over all dimensions.
-   */
-  #guessHeight(rtt: number): void {
-    const position = this.#position;
-    const guess = Math.max(rtt / 2, this.#options.heightMinSeconds);
-    const isFirst = this.#heightGuessesLeft === this.#refinement.heightGuesses;
-    position.height = isFirst ? guess : Math.min(guess, position.height);
-    this.#heightGuessesLeft--;
   }
 
   /** Uses the next remembered samples again. */
@@ -132,7 +116,7 @@ export class RefinedMotion implements Motion {
     const position = this.#position;
     const samples = this.#samples;
     const { heightMinSeconds } = this.#options;
-    const { forceLimitRtts, settledError, outlierFactor, heightShare } = this.#refinement;
+    const { forceLimitRtts, outlierFactor, heightShare } = this.#refinement;
     const { vector, error: ownError, adjustment } = position;
     const { values, stride, count } = samples;
     const gain = this.#gain(isFresh);
@@ -142,8 +126,6 @@ export class RefinedMotion implements Motion {
     // of an outlier. Otherwise many wrong RTTs would move a member away from all others.
     const outlierRtts = outlierFactor * Math.max(position.error, LEAST_OUTLIER_RTTS);
     const bound = Math.min(forceLimitRtts, outlierRtts) * this.#typicalRtt.seconds;
-    // While the error is large, do not change the height: it would only take up errors of the vectors.
-    const learnsHeight = position.error <= settledError;
     const vectorShare = 1 / (1 + heightShare);
     // A local copy is faster than an import, unless the modules are bundled.
     const coincidence = COINCIDENCE_SECONDS;
@@ -166,7 +148,7 @@ export class RefinedMotion implements Motion {
         along = move * vectorShare;
         // Multiply by the reciprocal: the processor can calculate it at the same time as the force.
         samples.moveFrom(slot, vector, along * (1 / length));
-        if (learnsHeight) height = Math.max(height + heightShare * along, heightMinSeconds);
+        height = Math.max(height + heightShare * along, heightMinSeconds);
       } else {
         this.#part(move);
       }

@@ -22,15 +22,23 @@ export class TypicalRtt {
       this.#seconds = rttSeconds;
       return;
     }
-    // Early samples have more weight, so that a wrong first sample is corrected soon.
-    const ratio = Math.max(1 / (this.#sampleCount + 1), LEAST_RATIO);
-    this.#seconds *= rttSeconds > this.#seconds ? 1 + ratio : 1 - ratio;
-    this.#seconds = Math.max(this.#seconds, LEAST_SECONDS);
+    const before = this.#seconds;
+    const next =
+      this.#sampleCount <= EARLY_SAMPLES
+        ? Math.min(Math.max(rttSeconds, before / 2), before * 2)
+        : before * (rttSeconds > before ? 1 + RATIO : 1 - RATIO);
+    this.#seconds = Math.max(next, LEAST_SECONDS);
   }
 }
 
+/**
+ * Each of the first samples may double or halve the number. The very first may come from the same rack, while most
+ * members are a hundred times as far away.
+ */
+const EARLY_SAMPLES = 16;
+
 /** With this ratio, about twelve longer samples double the number. */
-const LEAST_RATIO = 1 / 16;
+const RATIO = 1 / 16;
 
 /** The least value, a microsecond. Shorter times are only noise of the timer. */
 const LEAST_SECONDS = 1e-6;

@@ -22,8 +22,8 @@ export interface DefenceOptions {
  * observation, as in the reference.
  *
  * Source of the memory of recent samples: Ledlie, Gardner, Seltzer, NSDI 2007 §5. The numbers were chosen
- * with a measured RTT matrix (package README), and checked in the simulations of the
- * coordinates specification §7.
+ * with a measured RTT matrix and with networks of a few regions (package README), and checked in the
+ * simulations of the coordinates specification §7.
  */
 export interface RefinementOptions {
   /** For how many members the last coordinate and RTT are kept, at least 1. The oldest is replaced. */
@@ -34,7 +34,7 @@ export interface RefinementOptions {
   readonly replayGain: number;
   /** Added to both gains per unit of error above `settledError`, to move further then. */
   readonly gainBoost: number;
-  /** At or below this error, gains are not raised, and the height changes. */
+  /** At or below this error, gains are not raised. */
   readonly settledError: number;
   /** How much the height moves for each second the vector moves; 1 is the gradient of the distance. */
   readonly heightShare: number;
@@ -49,7 +49,7 @@ export interface RefinementOptions {
   readonly forceLimitRtts: number;
   /** A new adjustment counts half after this many observations, so that it begins gently. */
   readonly adjustmentPrior: number;
-  /** For this many observations of a new member, its height is half the shortest RTT so far. */
+  /** @deprecated It has no effect: the height of a new member is learnt from `heightMinSeconds` on. */
   readonly heightGuesses: number;
 }
 
@@ -123,12 +123,12 @@ export const defaultVivaldiOptions: VivaldiOptions = Object.freeze({
     replayGain: 0.08,
     gainBoost: 0.3,
     settledError: 0.15,
-    heightShare: 0.15,
-    sampleErrorMax: 1,
+    heightShare: 0.1,
+    sampleErrorMax: 2,
     outlierFactor: 1,
     forceLimitRtts: 1,
     adjustmentPrior: 40,
-    heightGuesses: 16,
+    heightGuesses: 0,
   }),
 });
 
@@ -164,7 +164,6 @@ function checkRefinement(refinement: RefinementOptions): void {
   requireWithin("refinement.outlierFactor", refinement.outlierFactor, Number.MIN_VALUE, 1e6);
   requireWithin("refinement.forceLimitRtts", refinement.forceLimitRtts, Number.MIN_VALUE, 1e6);
   requireWithin("refinement.adjustmentPrior", refinement.adjustmentPrior, 0, 65_536);
-  requireWhole("refinement.heightGuesses", refinement.heightGuesses, 0, 65_536);
 }
 
 function requireWhole(name: string, value: number, min: number, max: number): void {

@@ -136,13 +136,17 @@ describe("With the default settings", { timeout: 300_000 }, () => {
   });
 
   it("a restored member estimates as well as before at once, a new one does not (§10 no. 9)", () => {
-    const isOwn = (member: number): boolean => member === 0;
+    // Four samples of a single member say more about chance than about its start.
+    const restarted = Array.from({ length: 25 }, (_, member) => member);
+    const isOwn = (member: number): boolean => member < restarted.length;
     const restart = (hasSaved: boolean): readonly [before: number, at: number, after: number] => {
       const population = populationOf(allDefault);
       population.run(200);
       const before = population.accuracy(isOwn).median;
-      const saved = population.restart(0);
-      if (hasSaved) population.clients[0]?.restore(saved);
+      for (const member of restarted) {
+        const saved = population.restart(member);
+        if (hasSaved) population.clients[member]?.restore(saved);
+      }
       const at = population.accuracy(isOwn).median;
       population.run(4);
       return [before, at, population.accuracy(isOwn).median];

@@ -260,7 +260,7 @@ describe("CoordinateClient takes up a saved coordinate", () => {
     expect(client.stats.rejected).toBe(1);
   });
 
-  it("and keeps its height and adjustment at the next observation, where a new member guesses", () => {
+  it("and keeps its height and adjustment at the next observation", () => {
     const client = clientOf();
     client.restore(elsewhere);
 
@@ -301,5 +301,25 @@ describe("CoordinateClient can be put anywhere", () => {
 
   it("and then to measure to another space throws, which is a mistake of the caller", () => {
     expect(() => clientOf().distanceTo({ ...elsewhere, vector: [0, 0] })).toThrow(RangeError);
+  });
+});
+
+describe("measuredRttSeconds", () => {
+  it("is the median of the last accepted samples of one member, until that is forgotten", () => {
+    const client = new CoordinateClient();
+    const { coordinate } = new CoordinateClient();
+    const after = (...rtts: number[]): number | undefined => {
+      for (const rtt of rtts) client.observe("eu-west-1", coordinate, rtt);
+      client.observe("us-east-1", coordinate, 0.08);
+      return client.measuredRttSeconds("eu-west-1");
+    };
+
+    const unmeasured = [after(), after(11)];
+    const measured = [after(0.017), after(0.9), after(0.018), after(0.05, 0.05, 0.05)];
+    client.forget("eu-west-1");
+
+    expect(unmeasured).toEqual([undefined, undefined]);
+    expect(measured).toEqual([0.017, 0.017, 0.018, 0.05]);
+    expect(after()).toBeUndefined();
   });
 });

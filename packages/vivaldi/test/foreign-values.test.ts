@@ -4,6 +4,7 @@ import {
   type Coordinate,
   CoordinateClient,
   defaultVivaldiOptions,
+  isCoordinate,
   isFiniteCoordinate,
   referenceVivaldiOptions,
 } from "@x/vivaldi";
@@ -44,7 +45,22 @@ describe.each([
     expect(areCompatible(valid, sent)).toBe(reason === "not-finite");
     expect(areCompatible(sent, valid)).toBe(reason === "not-finite");
     expect(isFiniteCoordinate(sent)).toBe(false);
+    expect(isCoordinate(value, options)).toBe(false);
   });
+});
+
+it("isCoordinate passes what a client accepts, also as the callback of filter", () => {
+  const sent: unknown = JSON.parse(JSON.stringify(valid));
+  const [flat, far] = [
+    { ...valid, vector: [0, 0] },
+    { ...valid, height: 11 },
+  ];
+
+  expect([null, sent, flat, far].filter(isCoordinate as (value: unknown) => boolean)).toEqual([
+    valid,
+  ]);
+  expect(isCoordinate(flat, { ...defaultVivaldiOptions, dimensionality: 2 })).toBe(true);
+  expect(isCoordinate(far, referenceVivaldiOptions)).toBe(true);
 });
 
 it.each([null, "0.02"])("refuses the RTT %j", (rtt) => {

@@ -9,6 +9,7 @@ describe("@x/vivaldi", () => {
       "defaultVivaldiOptions",
       "estimatedRttNanoseconds",
       "estimatedRttSeconds",
+      "isCoordinate",
       "isFiniteCoordinate",
       "rawDistanceSeconds",
       "referenceVivaldiOptions",

@@ -123,6 +123,26 @@ describe("RecentSamples", () => {
     expect(samples.residualSumSeconds).toBe(0);
   });
 
+  it("drops the samples of members that are no longer measured, and keeps those measured in turn", () => {
+    const samples = new RecentSamples(128, 2);
+    const other = { vector: [0, 0], error: 1, adjustment: 0, height: 0 };
+    const measure = (members: readonly number[], rounds: number): void => {
+      for (let round = 0; round < rounds; round++) {
+        // The longest wait of a shuffled round robin: first in one round, last in the next.
+        for (const each of round % 2 === 0 ? members : members.toReversed()) {
+          samples.hold(each, other, 1, each);
+          samples.expire();
+        }
+        if (round > 0) expect(rttsOf(samples)).toEqual(expect.arrayContaining([...members]));
+      }
+    };
+
+    measure([1, 2, 3, 4, 5, 6], 10);
+    measure([2, 5], 20);
+
+    expect(rttsOf(samples)).toEqual([2, 5]);
+  });
+
   it("replaces the samples in the order in which they came", () => {
     const samples = new RecentSamples(3, 2);
     const other = { vector: [0, 0], error: 1, adjustment: 0, height: 0 };

@@ -125,7 +125,7 @@ describe("RefinedMotion", () => {
     const { refinement: base, ...chosen } = { ...defaultVivaldiOptions, positionGain: 0 };
     if (base === undefined) throw new Error("the default rule is the refined one");
     // One replay each time, and nobody moves: what changes is the adjustment.
-    const still = { replaysPerObservation: 1, heightGuesses: 0, replayGain: 0, gainBoost: 0 };
+    const still = { replaysPerObservation: 1, replayGain: 0, gainBoost: 0 };
     // Nothing is taken for an outlier.
     const credulous = { forceLimitRtts: 1e18, outlierFactor: 1e18 };
     const refined = { ...base, ...still, ...credulous };

@@ -42,6 +42,24 @@ describe("TypicalRtt", () => {
     expect(typical.seconds).toBeLessThan(0.002);
   });
 
+  it("reaches far members soon after a first sample from the same rack", () => {
+    const typical = new TypicalRtt();
+
+    typical.observe(0.0003);
+    for (let sample = 0; sample < 10; sample++) typical.observe(0.1);
+
+    expect(typical.seconds).toBeGreaterThan(0.05);
+  });
+
+  it("hardly follows a few late acks, once it is known", () => {
+    const typical = new TypicalRtt();
+
+    for (let sample = 0; sample < 20; sample++) typical.observe(0.001);
+    for (let sample = 0; sample < 5; sample++) typical.observe(10);
+
+    expect(typical.seconds).toBeLessThan(0.002);
+  });
+
   it("never falls to zero", () => {
     const typical = new TypicalRtt();
 

@@ -28,7 +28,6 @@ const BOUNDS: readonly (readonly [path: string, least: number, most: number])[] 
   ["refinement.outlierFactor", 0, 1e6],
   ["refinement.forceLimitRtts", 0, 1e6],
   ["refinement.adjustmentPrior", 0, 65_536],
-  ["refinement.heightGuesses", 0, 65_536],
 ];
 
 /** Those whose least value is anything above 0. */

@@ -5,6 +5,7 @@ interface Sample {
   readonly other: Coordinate;
   readonly error: number;
   readonly rtt: number;
+  readonly vote: number;
   residual: number;
 }
 
@@ -29,7 +30,6 @@ export class NaiveRefinedMotion {
   #nextToReplace = 0;
   #cursor = 0;
   #observations = 0;
-  #guessesLeft: number;
   #adjustmentBefore = 0;
   #typical = 0;
   #votes = 0;
@@ -44,24 +44,17 @@ export class NaiveRefinedMotion {
     this.#refinement = refinement;
     this.#random = random;
     this.#errorMin = options.defence?.errorMin ?? 1e-6;
-    this.#guessesLeft = refinement.heightGuesses;
     this.at = start;
   }
 
   observe(member: number, other: Coordinate, measured: number): void {
-    const { positionGain, errorMax, heightMinSeconds } = this.#options;
-    const { memorySize, replaysPerObservation, replayGain, heightGuesses } = this.#refinement;
+    const { positionGain, errorMax } = this.#options;
+    const { memorySize, replaysPerObservation, replayGain } = this.#refinement;
     const rtt = Math.max(measured, 1e-6);
     this.#vote(rtt);
     this.#observations += 1;
-    if (this.#guessesLeft > 0) {
-      const guess = Math.max(rtt / 2, heightMinSeconds);
-      const isFirst = this.#guessesLeft === heightGuesses;
-      this.at.height = isFirst ? guess : Math.min(guess, this.at.height);
-      this.#guessesLeft -= 1;
-    }
     const error = clamp(other.error, this.#errorMin, errorMax);
-    const sample: Sample = { member, other, error, rtt, residual: 0 };
+    const sample: Sample = { member, other, error, rtt, vote: this.#votes, residual: 0 };
     const known = this.#samples.findIndex((held) => held.member === member);
     if (known >= 0) this.#samples[known] = sample;
     else if (this.#samples.length < memorySize) this.#samples.push(sample);
@@ -71,6 +64,8 @@ export class NaiveRefinedMotion {
     }
 
     this.#step(sample, Math.min(positionGain + this.#boost(), 1), true);
+    const inTurn = this.#samples[this.#votes % this.#samples.length] as Sample;
+    if (this.#votes - inTurn.vote > 3 * this.#samples.length) this.forget(inTurn.member);
     const gain = Math.min(replayGain + this.#boost(), 1);
     for (let count = Math.min(replaysPerObservation, this.#samples.length); count > 0; count -= 1) {
       this.#cursor = this.#cursor + 1 < this.#samples.length ? this.#cursor + 1 : 0;
@@ -93,13 +88,11 @@ export class NaiveRefinedMotion {
     this.#nextToReplace = 0;
     this.#cursor = 0;
     this.#observations = 0;
-    this.#guessesLeft = this.#refinement.heightGuesses;
     this.#adjustmentBefore = 0;
   }
 
   handlePlaced(): void {
     this.#observations = 0;
-    this.#guessesLeft = 0;
     this.#adjustmentBefore = this.at.adjustment;
   }
 
@@ -110,8 +103,10 @@ export class NaiveRefinedMotion {
 
   #vote(rtt: number): void {
     this.#votes += 1;
-    const ratio = Math.max(1 / (this.#votes + 1), 1 / 16);
-    const moved = this.#typical * (rtt > this.#typical ? 1 + ratio : 1 - ratio);
+    const moved =
+      this.#votes <= 16
+        ? clamp(rtt, this.#typical / 2, this.#typical * 2)
+        : this.#typical * (rtt > this.#typical ? 17 / 16 : 15 / 16);
     this.#typical = this.#votes === 1 ? rtt : Math.max(moved, 1e-6);
   }
 
@@ -143,7 +138,7 @@ export class NaiveRefinedMotion {
       : difference.map((value) => value / length);
     const along = isCoincident ? move : move / (1 + refinement.heightShare);
     at.vector = at.vector.map((value, axis) => value + along * (direction[axis] ?? 0));
-    if (!isCoincident && at.error <= refinement.settledError) {
+    if (!isCoincident) {
       at.height = Math.max(at.height + refinement.heightShare * along, heightMinSeconds);
     }
     const residual = sample.rtt - sample.other.height - Math.abs(length + along) - at.height;

@@ -1,0 +1,27 @@
+/** The table in the README is from `bench/accuracy-table.ts`. */
+import { describe, expect, it } from "vitest";
+import { defaultVivaldiOptions, referenceVivaldiOptions } from "@x/vivaldi";
+import { resultOf, shapes } from "./support/regions.ts";
+
+describe.each([20, 100])("After %i samples, the default settings", (samples) => {
+  it.each(shapes)("are about as good as the reference's, or better: $title", (shape) => {
+    const ours = resultOf(shape, { options: defaultVivaldiOptions, samples });
+    const theirs = resultOf(shape, { options: referenceVivaldiOptions, samples });
+
+    expect(ours.error).toBeLessThan(1.25 * theirs.error + 0.02);
+    expect(ours.lostMs).toBeLessThan(1.25 * theirs.lostMs + 1);
+  });
+});
+
+describe("A client that prefers the measured RTT", () => {
+  const choosing = shapes.filter(({ clientCount, hasMoves }) => clientCount && !hasMoves);
+
+  it.each(choosing)("finds the nearest server after one sample of each: $title", (shape) => {
+    const trial = { options: defaultVivaldiOptions, samples: shape.regionCount };
+
+    const { lostMs } = resultOf(shape, { ...trial, prefersMeasured: true });
+
+    expect(lostMs).toBeLessThan(0.2);
+    expect(lostMs).toBeLessThan(resultOf(shape, trial).lostMs);
+  });
+});
