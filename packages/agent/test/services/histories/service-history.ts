@@ -280,7 +280,9 @@ class History {
     if (state === "complete" && (this.#lostMs.get(machine) ?? 0) >= FORGET_MS)
       this.#sawDbMs.delete(machine);
     const has = (name: string): boolean => (catalogue.service(name)?.serving.length ?? 0) > 0;
-    const isDue = this.#nowMs >= (this.#dueMs.get(machine) ?? 0);
+    // A machine that reaches no seed knows no more than its image.
+    const hasOnlyImage = state === "remembered" && this.#lostMs.get(machine) === Infinity;
+    const isDue = this.#nowMs >= (this.#dueMs.get(machine) ?? 0) && !hasOnlyImage;
     if (isDue && !has("web")) this.#fail(`${machine.name} has an empty list of web`);
     if ((isDue || this.#sawDbMs.has(machine)) && !has("db"))
       this.#fail(`${machine.name} has an empty list of db`);
