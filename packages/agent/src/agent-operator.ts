@@ -17,7 +17,7 @@ export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): Opera
     async diagnose(rpcAddress) {
       // Most agents never need this code.
       const { AgentDoctor } = await import("./doctor/agent-doctor.ts");
-      doctor ??= new AgentDoctor(agent);
+      doctor ??= new AgentDoctor(agent, parts.metrics);
       return doctor.diagnose(rpcAddress);
     },
   };

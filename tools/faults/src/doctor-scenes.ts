@@ -109,6 +109,14 @@ export const scenes: Readonly<Record<string, Scene>> = {
   "large packets dropped": afterStart(({ sick }) =>
     sick.drop("input", "meta l4proto udp meta length > 1200"),
   ),
+  "large packets dropped, and no TCP in": {
+    ...afterStart(async ({ sick }) => {
+      await sick.drop("input", "meta l4proto udp meta length > 1200");
+      await sick.drop("input", "tcp dport 7946");
+    }),
+    repair: async ({ sick }) =>
+      void (await sick.shell("nft insert rule inet filter input meta l4proto udp accept")),
+  },
   "wrong key": outsider(`-encrypt=${CLUSTER_KEY}`, () => `-encrypt=${OTHER_KEY}`),
   "no key": outsider(`-encrypt=${CLUSTER_KEY}`, () => "-profile=lan"),
   "wrong keyring": outsider(

@@ -27,6 +27,7 @@ export const expected: Readonly<Record<string, Found>> = {
   "MTU 1100, repaired": both("large-packets-lost sick"),
   "own MTU 1100": both("large-packets-lost sick"),
   "large packets dropped": both("large-packets-lost sick"),
+  "large packets dropped, and no TCP in": { sick: ["tcp-blocked sick", "large-packets-lost sick"] },
   "wrong key": { sick: ["other-key sick"], seed: [`other-key ${STRANGER}`] },
   "no key": { sick: ["other-key sick"], seed: [`other-key ${STRANGER}`] },
   "wrong keyring": { sick: ["other-key sick"], seed: [`other-key ${STRANGER}`] },

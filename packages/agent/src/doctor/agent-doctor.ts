@@ -8,6 +8,7 @@ import { followedServices } from "@x/services/node/internal";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import type { Readiness } from "../readiness.ts";
 import type { OwnCatalogue } from "../services/reader/own-catalogue.ts";
+import type { Metrics } from "../telemetry/metrics.ts";
 import { examine } from "./collect/examine.ts";
 import type { Ask } from "./collect/gossiped-pings.ts";
 import type { Patient } from "./collect/patient.ts";
@@ -16,6 +17,8 @@ import { proberOf } from "./collect/prober.ts";
 import type { Examination } from "./facts/examination.ts";
 import { diagnosisOf } from "./rules/diagnosis.ts";
 import type { Diagnosis } from "./rules/finding.ts";
+
+const ACCEPTED_METRIC = "serf-agent.memberlist.tcp.accept";
 
 /** What the doctor uses of its agent. */
 export interface ExaminedAgent {
@@ -34,10 +37,12 @@ export interface ExaminedAgent {
 /** Examines one agent. A failure is the caller's error, and does not touch the agent. */
 export class AgentDoctor {
   readonly #agent: ExaminedAgent;
+  readonly #metrics: Metrics;
   #running: Promise<Examination> | undefined;
 
-  constructor(agent: ExaminedAgent) {
+  constructor(agent: ExaminedAgent, metrics: Metrics) {
     this.#agent = agent;
+    this.#metrics = metrics;
   }
 
   /**
@@ -46,16 +51,20 @@ export class AgentDoctor {
    * @param rpcAddress - where the operator reaches the agent.
    */
   async diagnose(rpcAddress?: string): Promise<Diagnosis> {
-    this.#running ??= examine(patientOf(this.#agent)).finally(() => (this.#running = undefined));
+    this.#running ??= examine(patientOf(this.#agent, this.#metrics)).finally(
+      () => (this.#running = undefined),
+    );
     return diagnosisOf(await this.#running, rpcAddress);
   }
 }
 
-function patientOf(agent: ExaminedAgent): Patient {
+function patientOf(agent: ExaminedAgent, metrics: Metrics): Patient {
   const { backend, config, serf } = agent;
   const ask: Ask = ({ name, payload, ...options }) => serf.query(name, payload, options);
   // The log keeps only its last lines, and the tests write many.
   const earlier = readMarkedLog(backend);
+  const acceptedCount = (): number =>
+    metrics.snapshot().counters.find(({ name }) => name === ACCEPTED_METRIC)?.sum ?? 0;
   const isLinux = process.platform === "linux";
   return {
     isHere: true,
@@ -80,7 +89,10 @@ function patientOf(agent: ExaminedAgent): Patient {
       return [...earlier.filter((line) => !kept.has(line)), ...now];
     },
     testPaths: (input) =>
-      probePaths({ probe: proberOf(serf), ask, packetSizeBytes: config.packetSizeBytes }, input),
+      probePaths(
+        { probe: proberOf(serf), ask, packetSizeBytes: config.packetSizeBytes, acceptedCount },
+        input,
+      ),
   };
 }
 

@@ -335,6 +335,16 @@ describe("findings about IPv4 and IPv6", () => {
   });
 });
 
+describe("an agent that has restarted under a new name", () => {
+  it("blames no firewall while its former name still counts as alive", () => {
+    const former = path(member("former", 1), { udp: "outward-lost" });
+
+    expect(brief({ paths: [path(b), former] })).toEqual([
+      "unreachable-address former: serf force-leave former",
+    ]);
+  });
+});
+
 describe("the remedy for many dead members", () => {
   const dead = Array.from({ length: 40 }, (_, at) =>
     member(`dead-${at}`, 10 + at, { status: "failed" }),
@@ -465,6 +475,15 @@ describe("findings from the log", () => {
   ];
   const kinds = (...log: readonly string[]): string[] =>
     find(logOf(...log)).map(({ kind, member: who }) => `${kind} ${who}`);
+
+  it("name a namesake of this agent only if one answers, since it may have moved", () => {
+    const own = logOf(conflict.replace("for b.", "for a."));
+
+    expect(find(own)).toEqual([]);
+    expect(find({ ...own, answeringAddresses: new Set(["10.0.0.9:7946"]) })).toMatchObject([
+      { kind: "duplicate-name" },
+    ]);
+  });
 
   it("are in the words of both programs, and are marked as quoting it", () => {
     expect(kinds(...lines)).toEqual([

@@ -8,13 +8,17 @@ import { fetchInstanceDetails } from "../../services/instance-query.ts";
 import {
   type Examination,
   isLiving,
-  type JoinAttempt,
   type OwnNetwork,
   type Path,
   type PathTests,
   type SeenMember,
 } from "../facts/examination.ts";
-import { frequentCallers, loggedJoinAttempts, readLog } from "../facts/log-lines.ts";
+import {
+  frequentCallers,
+  loggedJoinAttempts,
+  namesakeAddresses,
+  readLog,
+} from "../facts/log-lines.ts";
 import { at, someNames } from "../facts/wording.ts";
 import { contact, contactAll, type ContactTarget } from "./contact.ts";
 import { readFirewallChains } from "./firewall-chains.ts";
@@ -37,11 +41,11 @@ export async function examine(patient: Patient): Promise<Examination> {
   const { examination, returned } =
     first.returned.length === 0 ? first : await examineOnce(patient);
   if (returned.length === 0) return examination;
-  const note = `The paths to ${someNames(returned)}: came back during the tests. Run serf doctor again.`;
+  const note = `The paths to ${someNames(returned)}: stopped or came back during the tests. Run serf doctor again.`;
   return { ...examination, unchecked: [...examination.unchecked, note] };
 }
 
-/** @returns the facts, and the members that are left out of them since they have come back. */
+/** @returns the facts, and the members that are left out of them since they have stopped or come back. */
 async function examineOnce(
   patient: Patient,
 ): Promise<{ readonly examination: Examination; readonly returned: readonly string[] }> {
@@ -65,18 +69,23 @@ async function examineOnce(
   const readiness = patient.readiness();
   const log = readLog(patient.log());
   const joinAttempts = readiness?.joinAddresses ?? loggedJoinAttempts(log);
-  const strangers = patient.isHere ? strangersOf(members, paths, joinAttempts, callers) : [];
+  const strangers = patient.isHere
+    ? strangersOf(members, paths, { joinAttempts, callers, log })
+    : [];
   const isTroubled =
     tests.acceptsTcp === false ||
     paths.some(({ udp, tcp }) => udp !== "works" || tcp !== "answers");
-  const [contacted, services, own, chains] = await Promise.all([
+  const [contacted, restarted, services, own, chains] = await Promise.all([
     contactAll(strangers),
+    findRestarted(paths),
     examineServices(patient),
     patient.isHere ? contact(self) : undefined,
     patient.isHere && isTroubled ? readFirewallChains() : [],
   ]);
   const now = new Map(members.map((member) => [member.name, member]));
-  const changed = paths.filter(({ member }) => !isStill(member, now.get(member.name)));
+  const changed = paths.filter(
+    ({ member }) => restarted.has(member.name) || !isStill(member, now.get(member.name)),
+  );
   const examination: Examination = {
     ...tests,
     nowMs: Date.now(),
@@ -101,7 +110,7 @@ async function examineOnce(
   };
   const returned = changed
     .map(({ member }) => member.name)
-    .filter((name) => now.get(name)?.status === "alive");
+    .filter((name) => restarted.has(name) || now.get(name)?.status === "alive");
   return { examination, returned };
 }
 
@@ -162,6 +171,23 @@ async function testNetwork(
   };
 }
 
+/**
+ * A member stays alive during a quick restart. But some tests reach its agent and others do not, which
+ * looks like a firewall.
+ *
+ * @returns the members with a fault whose agent has stopped or started since the tests began.
+ */
+async function findRestarted(paths: readonly Path[]): Promise<ReadonlySet<string>> {
+  const faulty = paths.filter(
+    ({ member, tcp, udp }) =>
+      isLiving(member) && (tcp === "refused" || (tcp === "answers" && udp !== "works")),
+  );
+  const again = await contactAll(faulty.map(({ member, tcp }) => ({ ...member, before: tcp })));
+  const hasChanged = ({ before, tcp }: (typeof again)[number]): boolean =>
+    tcp === (before === "refused" ? "answers" : "refused");
+  return new Set(again.filter(hasChanged).map(({ name }) => name));
+}
+
 async function findUnsavedKeys(
   patient: Patient,
   members: readonly SeenMember[],
@@ -191,19 +217,19 @@ function endpointOf(text: string): readonly ContactTarget[] {
   return isIP(address) === 0 || port === undefined ? [] : [{ address, port }];
 }
 
-/** Where a join has failed, and where a silent member may really be. */
+/** Where a join has failed, where a silent member may really be, and where a namesake was. */
 function strangersOf(
   members: readonly SeenMember[],
   paths: readonly Path[],
-  attempts: readonly JoinAttempt[],
-  callers: readonly string[],
+  { joinAttempts, callers, log }: Pick<Examination, "joinAttempts" | "callers" | "log">,
 ): readonly ContactTarget[] {
   const silent = paths.filter(({ member, udp }) => member.status !== "left" && udp !== "works");
   const ports = [...new Set(silent.map(({ member }) => member.port))];
   const known = new Set(members.filter(isLiving).map(at));
   return [
+    ...namesakeAddresses(log).flatMap(endpointOf),
     ...callers.flatMap((address) => ports.map((port) => ({ address, port }))),
-    ...attempts.flatMap(({ kind, address }) =>
+    ...joinAttempts.flatMap(({ kind, address }) =>
       kind === "refused" || kind === "unanswered" ? endpointOf(address) : [],
     ),
   ]

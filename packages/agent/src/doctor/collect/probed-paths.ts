@@ -17,6 +17,8 @@ export interface ProbeParts {
   readonly ask: Ask;
   /** The agent's `packet_size`. */
   readonly packetSizeBytes: number;
+  /** How many TCP connections the member has accepted so far. */
+  readonly acceptedCount: () => number;
 }
 
 type Programs = () => Promise<ReadonlyMap<string, MemberProgram>>;
@@ -31,10 +33,11 @@ const KEY_FAILURE = new RegExp(`^(?:malformed|remote-error): .*(?:${KEY_ERRORS})
 
 /** @throws if the member has shut down. */
 export async function probePaths(
-  { probe, ask, packetSizeBytes }: ProbeParts,
+  { probe, ask, packetSizeBytes, acceptedCount }: ProbeParts,
   { members, targets, heard, contacts }: PathTestInput,
 ): Promise<PathTests> {
   const alive = members.filter(isLiving).map(({ name }) => name);
+  const acceptedBefore = acceptedCount();
   let asked: ReturnType<Programs> | undefined;
   const programs: Programs = () => (asked ??= fetchPrograms(ask, alive));
   const living = targets.filter(isLiving).map(({ name }) => name);
@@ -82,11 +85,20 @@ export async function probePaths(
   };
   const tested = targets.filter(({ status }) => status !== "missing");
   const paths = new Map(tested.map(({ name }) => [name, pathOf(name)]));
-  // Long messages over TCP may be lost where large datagrams are.
-  const callers = living
-    .filter((name) => answers(name) && !passing.has(name) && !undecided.includes(name))
-    .slice(0, CALLER_LIMIT);
-  const acceptsTcp = await testInwardTcp(probe, programs, callers, inward);
+  const isLossy = (name: string): boolean => passing.has(name) || undecided.includes(name);
+  const callers = living.filter(answers);
+  const [clear, lossy] = [callers.filter((name) => !isLossy(name)), callers.filter(isLossy)];
+  const testCalls = (names: readonly string[]): Promise<boolean | undefined> =>
+    testInwardTcp(probe, programs, names.slice(0, CALLER_LIMIT), inward);
+  let acceptsTcp = await testCalls(clear);
+  if (acceptsTcp === undefined && lossy.length > 0 && acceptedCount() === acceptedBefore) {
+    // Long messages over TCP may be lost where large datagrams are. So only a member that gets the
+    // request can be asked, and a connection that it opens counts without its message.
+    const request: Probe = { path: "stream", packetBytes: STREAM_BYTES };
+    const reached = await probe(lossy.slice(0, CALLER_LIMIT), request);
+    const hasCalled = await testCalls([...reached.keys()]);
+    acceptsTcp = acceptedCount() > acceptedBefore || hasCalled;
+  }
   const known = passing.size === 0 ? undefined : await programs();
   // A member relays nothing to an agent that it does not know under this name and address.
   const untested = [

@@ -58,6 +58,13 @@ export function heldMembers(log: readonly LogLine[]): ReadonlyMap<string, number
   return countRecent(log, /^\[WARN\] serf: (.+) has failed [\w ]+: it counts as failed until /);
 }
 
+/** Where a second member of some name has recently been heard of, as `ip:port`. */
+export function namesakeAddresses(log: readonly LogLine[]): readonly string[] {
+  const line =
+    /^\[\w+\] memberlist: Conflicting address for .+\. Mine: \S+ Theirs: (\S+)(?: Old state: \d)?$/;
+  return [...countRecent(log, line).keys()];
+}
+
 /** Whether this machine has just refused to send a datagram, as its firewall does. */
 export function isSendingForbidden(log: readonly LogLine[]): boolean {
   const pattern =

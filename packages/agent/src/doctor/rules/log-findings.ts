@@ -31,7 +31,13 @@ const RULES: readonly LogRule[] = [
   {
     pattern: String.raw`memberlist: Conflicting address for (.+)\. Mine: (\S+) Theirs: (\S+)(?: Old state: \d)?`,
     withinSeconds: RECENT_SECONDS,
-    finding([name = "", mine = "", theirs = ""], { members, paths, self }) {
+    finding(
+      [name = "", mine = "", theirs = ""],
+      { answeringAddresses, members, network, paths, self },
+    ) {
+      // This agent has come back at a new address, and has heard of its old one.
+      if (name === self.name && network !== undefined && !answeringAddresses.has(theirs))
+        return undefined;
       // The newcomer has been accepted, under this name or another one.
       if (members.some((member) => isLiving(member) && at(member) === theirs)) return undefined;
       // A member that has come back at a new address is accepted when its old one has failed.

@@ -131,8 +131,10 @@ function goneFindings(
   serf: AgentCommand,
 ): readonly Finding[] {
   const living = new Map(examination.members.filter(isLiving).map((each) => [at(each), each]));
-  const heirOf = ({ member }: Path): SeenMember | undefined =>
-    isLiving(member) ? undefined : living.get(at(member));
+  const heirOf = ({ member }: Path): SeenMember | undefined => {
+    if (at(member) === at(examination.self)) return examination.self;
+    return isLiving(member) ? undefined : living.get(at(member));
+  };
   const replaced = groupsOf(paths.filter(heirOf)).map(
     ({ paths: own, member, names, places }): Finding => {
       const heirs = someNames([...new Set(own.flatMap((path) => heirOf(path)?.name ?? []))]);

@@ -44,6 +44,8 @@ export function symptomsOf(examination: Examination): readonly (readonly [Sympto
       return tcp === "answers" && refusal === undefined && isSame ? "apart" : undefined;
     }
     if (member.status === "leaving") return undefined;
+    // This agent has taken its address, and the cluster has not noticed yet.
+    if (at(member) === at(examination.self)) return "gone";
     if (refusal !== undefined) return `other-${refusal}`;
     // What answers through others is not down.
     if (udp === "lost" && path.worksWithOthers === true) return "lost";
