@@ -4,7 +4,7 @@
  *     NAME     TAG.NAME     _NAME._tcp     _NAME._udp     _NAME._TAG
  */
 import type { CatalogueService } from "@x/serf/services";
-import { isIpAddress, mostTrusted } from "@x/services/internal";
+import { isIpAddress, mostTrusted, shownFields } from "@x/services/internal";
 import { addressBytes } from "@x/swim/wire/internal";
 import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
 import type { ClusterInstance } from "../agent/served-instances.ts";
@@ -112,8 +112,21 @@ export class ServiceBranch {
   #recordsOf(instance: ClusterInstance): readonly DnsRecord[] {
     let records = this.#instanceRecords.get(instance);
     if (records === undefined) {
-      const { port, weight } = instance;
-      const { target, address } = this.#hostOf(instance);
+      const { address, port, target, weight } = shownFields({
+        ownAddress: this.#hostOf(instance),
+        port: { port: instance.port },
+        weight: { weight: instance.weight },
+        // These choose the instances of an answer.
+        service: {},
+        serviceTags: {},
+        failOpen: {},
+        // No record has a place for these.
+        id: {},
+        meta: {},
+        taggedAddresses: {},
+        warningWeight: {},
+        enablesTagOverride: {},
+      });
       records = [
         ...(address.length > 0
           ? addressRecords(address)

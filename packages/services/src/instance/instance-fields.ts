@@ -1,6 +1,7 @@
 /** The defaults and limits of an instance's fields: the same where it is declared and where it is read. */
 import { addressBytes, nameByteLength } from "@x/swim/wire/internal";
 import type { InstanceFields } from "./instance.ts";
+import { shownFields } from "./shown-fields.ts";
 
 /** How many instances a member may have. */
 export const INSTANCE_LIMIT = 256;
@@ -51,19 +52,20 @@ export function instanceFields(input: InstanceFieldsInput): InstanceFields {
 export function withDefaults(input: InstanceFieldsInput): InstanceFields {
   const weight = input.weight ?? 1;
   const warningWeight = input.warningWeight ?? weight;
-  return {
-    service: input.service,
-    id: input.id ?? input.service,
-    ownAddress: input.ownAddress,
-    port: input.port,
-    serviceTags: input.serviceTags ?? [],
-    meta: input.meta ?? {},
-    ...(input.taggedAddresses && { taggedAddresses: input.taggedAddresses }),
-    weight,
-    ...(warningWeight !== weight && { warningWeight }),
-    ...(input.enablesTagOverride === true && { enablesTagOverride: true }),
-    failOpen: input.failOpen ?? false,
-  };
+  const { service, ownAddress, port, taggedAddresses } = input;
+  return shownFields({
+    service: { service },
+    id: { id: input.id ?? service },
+    ownAddress: { ownAddress },
+    port: { port },
+    serviceTags: { serviceTags: input.serviceTags ?? [] },
+    meta: { meta: input.meta ?? {} },
+    taggedAddresses: { ...(taggedAddresses && { taggedAddresses }) },
+    weight: { weight },
+    warningWeight: { ...(warningWeight !== weight && { warningWeight }) },
+    enablesTagOverride: { ...(input.enablesTagOverride === true && { enablesTagOverride: true }) },
+    failOpen: { failOpen: input.failOpen ?? false },
+  });
 }
 
 /** @throws {RangeError} if one member cannot have all these instances. */
