@@ -94,6 +94,9 @@ importers:
       '@x/dashboard':
         specifier: workspace:^
         version: link:../dashboard
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
 
   apps/cli:
     devDependencies:
@@ -109,6 +112,9 @@ importers:
       '@x/dashboard':
         specifier: workspace:^
         version: link:../dashboard
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
 
   apps/dashboard:
     dependencies:
@@ -128,6 +134,9 @@ importers:
         specifier: ^1.6.32
         version: 1.6.32
     devDependencies:
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
       axe-core:
         specifier: ^4.14.1
         version: 4.14.1
@@ -199,6 +208,9 @@ importers:
       '@x/simulator':
         specifier: workspace:^
         version: link:../../tools/simulator
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
       serf-rpc:
         specifier: 0.2.1
         version: 0.2.1
@@ -217,6 +229,10 @@ importers:
       '@x/vivaldi':
         specifier: workspace:^
         version: link:../vivaldi
+    devDependencies:
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
 
   packages/gateway:
     dependencies:
@@ -248,6 +264,9 @@ importers:
       '@types/dns-packet':
         specifier: ^5.6.5
         version: 5.6.5
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
       ajv:
         specifier: ^8.20.0
         version: 8.20.0
@@ -285,6 +304,9 @@ importers:
       '@x/simulator':
         specifier: workspace:^
         version: link:../../tools/simulator
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
 
   packages/services:
     dependencies:
@@ -324,6 +346,9 @@ importers:
       '@x/simulator':
         specifier: workspace:^
         version: link:../../tools/simulator
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../../tools/test-support
 
   packages/vivaldi:
     devDependencies:
@@ -336,12 +361,19 @@ importers:
       '@x/agent':
         specifier: workspace:^
         version: link:../../packages/agent
+    devDependencies:
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../test-support
 
   tools/faults:
     devDependencies:
       '@x/agent':
         specifier: workspace:^
         version: link:../../packages/agent
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../test-support
 
   tools/interop:
     devDependencies:
@@ -354,6 +386,9 @@ importers:
       '@x/serf':
         specifier: workspace:^
         version: link:../../packages/serf
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../test-support
       consul:
         specifier: 2.0.1
         version: 2.0.1
@@ -404,6 +439,9 @@ importers:
 
   tools/run:
     devDependencies:
+      '@x/test-support':
+        specifier: workspace:^
+        version: link:../test-support
       typescript-5:
         specifier: npm:typescript@5.9.3
         version: typescript@5.9.3
@@ -452,6 +490,8 @@ importers:
       '@x/cli':
         specifier: workspace:^
         version: link:../../packages/cli
+
+  tools/test-support: {}
 
   tools/tidy: {}
 

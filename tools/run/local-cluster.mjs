@@ -50,7 +50,7 @@ function isFree(port) {
 }
 
 /** @returns the first free port from `from` on that is not in `taken`. */
-async function freePort(from, taken) {
+async function nextPort(from, taken) {
   for (let port = from; port < from + portTries; port += 1) {
     if (!taken.has(port) && (await isFree(port))) {
       taken.add(port);
@@ -78,13 +78,13 @@ export async function runCluster(program) {
   const taken = new Set();
   const nodes = [];
   for (const name of members) {
-    const bind = `127.0.0.1:${await freePort(firstPorts.bind, taken)}`;
-    const rpc = `127.0.0.1:${await freePort(firstPorts.rpc, taken)}`;
-    const webPort = await freePort(firstPorts.web, taken);
+    const bind = `127.0.0.1:${await nextPort(firstPorts.bind, taken)}`;
+    const rpc = `127.0.0.1:${await nextPort(firstPorts.rpc, taken)}`;
+    const webPort = await nextPort(firstPorts.web, taken);
     await serveWeb(name, webPort);
     nodes.push({ name, bind, rpc, webPort });
   }
-  const http = `127.0.0.1:${await freePort(firstPorts.http, taken)}`;
+  const http = `127.0.0.1:${await nextPort(firstPorts.http, taken)}`;
   console.log(`Starting a cluster of ${nodes.length} full nodes on this machine ...\n`);
   let leaving = false;
   const running = new Set();

@@ -2,6 +2,7 @@
  * Runs the programs of docs/library.md as their reader does: in a project that has installed the packed
  * libraries. Each check throws if its program does not do what the page says.
  */
+import { freePort, until } from "@x/test-support";
 import assert from "node:assert/strict";
 import { execFile, spawn } from "node:child_process";
 import { once } from "node:events";
@@ -92,7 +93,7 @@ async function ownership(start) {
   );
   const writers = () =>
     members.filter(({ output }) => /writes the report(?![^]*stops)/.test(output));
-  await until(
+  await waitBeside(
     () =>
       writers().length === 1 &&
       members.every(({ output }) => output.includes("user:42 belongs to")),
@@ -102,7 +103,7 @@ async function ownership(start) {
 
   writer.killGroup();
 
-  await until(() => writers().some((member) => member !== writer), members);
+  await waitBeside(() => writers().some((member) => member !== writer), members);
 }
 
 async function health(start) {
@@ -132,7 +133,7 @@ async function workers(start) {
   const seed = await freeAddress();
   const watcher = await startWatcher(start, seed);
   const primary = start("workers.mjs", "127.0.0.1", seed);
-  await until(
+  await waitBeside(
     () => watcher.output.match(/^member-join .*-\d+$/gm)?.length === 2,
     [watcher, primary],
   );
@@ -140,25 +141,25 @@ async function workers(start) {
   for (const [, pid] of watcher.output.matchAll(/^member-join .*-(\d+)$/gm))
     process.kill(Number(pid), "SIGINT");
 
-  await until(() => watcher.output.match(/^member-leave/gm)?.length === 2, [watcher, primary]);
+  await waitBeside(() => watcher.output.match(/^member-leave/gm)?.length === 2, [watcher, primary]);
 }
 
 async function service(start) {
   const seed = await freeAddress();
   const watcher = await startWatcher(start, seed);
   const program = start("service.mjs", "web", "127.0.0.1:0", seed);
-  await until(() => program.output.includes("serves"), [program]);
+  await waitBeside(() => program.output.includes("serves"), [program]);
 
   program.killGroup("SIGTERM");
 
   await program.succeeds();
-  await until(() => watcher.output.includes("member-leave web\n"), [watcher]);
+  await waitBeside(() => watcher.output.includes("member-leave web\n"), [watcher]);
 }
 
 async function client(start) {
   const bind = await freeAddress();
   const server = start("service.mjs", "web", bind);
-  await until(() => server.output.includes("serves"), [server]);
+  await waitBeside(() => server.output.includes("serves"), [server]);
 
   const program = start("client.mjs", bind);
 
@@ -188,7 +189,7 @@ async function values(start, project) {
 /** Starts a member that prints what happens to the others. */
 export async function startWatcher(start, bind) {
   const watcher = start("watcher.mjs", bind);
-  await until(() => watcher.output.includes("member-join watcher"), [watcher]);
+  await waitBeside(() => watcher.output.includes("member-join watcher"), [watcher]);
   return watcher;
 }
 
@@ -205,7 +206,7 @@ export function startProgram([command, ...words], cwd) {
   const program = {
     output: "",
     async succeeds() {
-      await until(() => status !== undefined, [program]);
+      await waitBeside(() => status !== undefined, [program]);
       assert.equal(status, 0, program.output);
     },
     killGroup(signal = "SIGKILL") {
@@ -225,23 +226,14 @@ export function startProgram([command, ...words], cwd) {
 }
 
 /** @param condition - may be async. @throws with the output of the programs if it stays false. */
-export async function until(condition, programs) {
-  const endMs = performance.now() + WAIT_LIMIT_MS;
-  while (!(await condition())) {
+export function waitBeside(condition, programs) {
+  return until(condition, WAIT_LIMIT_MS).catch((cause) => {
     const outputs = programs.map(({ output }) => output).join("\n---\n");
-    assert.ok(
-      performance.now() < endMs,
-      `${condition} stays false. The programs said:\n${outputs}`,
-    );
-    await setTimeout(50);
-  }
+    throw new Error(`${cause.message}. The programs said:\n${outputs}`, { cause });
+  });
 }
 
 /** A free port of the loopback address, as `address:port`. */
 export async function freeAddress() {
-  const server = createServer();
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
-  return `127.0.0.1:${port}`;
+  return `127.0.0.1:${await freePort()}`;
 }

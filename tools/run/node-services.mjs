@@ -6,7 +6,8 @@ import assert from "node:assert/strict";
 import { cpSync, mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { setTimeout } from "node:timers/promises";
-import { freeAddress, startProgram, startWatcher, until } from "./node-program.mjs";
+import { freePort } from "@x/test-support";
+import { freeAddress, startProgram, startWatcher, waitBeside } from "./node-program.mjs";
 import { root } from "./prepare.mjs";
 
 const NAMES = ["ip-10-0-1-185.eu-west-1.compute.internal", "second", "third"];
@@ -74,13 +75,13 @@ async function cache({ project, start, seed, watcher }) {
 }
 
 async function nearest({ start, seed, watcher }) {
-  const port = await freePort();
+  const port = String(await freePort());
   await listening(start("nearest.mjs", "nearest", await freeAddress(), port, seed), port);
   return throughFaults({
     watcher,
     async start(name, bind) {
       const program = start("service.mjs", name, bind, seed);
-      await until(() => program.output.includes("serves"), [program]);
+      await waitBeside(() => program.output.includes("serves"), [program]);
       return program;
     },
     request: async () => assert.ok(NAMES.includes((await call(port, "/")).trim())),
@@ -99,7 +100,7 @@ async function throughFaults(service) {
     processes.push({
       name,
       bind: await freeAddress(),
-      port: await freePort(),
+      port: String(await freePort()),
       requests: Promise.resolve(),
     });
     await start(processes.at(-1));
@@ -119,7 +120,7 @@ async function throughFaults(service) {
     each.program.killGroup(signal);
   };
   const hasFailed = ({ name }) =>
-    until(() => watcher.output.includes(`member-failed ${name}\n`), [watcher]);
+    waitBeside(() => watcher.output.includes(`member-failed ${name}\n`), [watcher]);
   try {
     for (const each of processes) {
       each.isUp = false;
@@ -138,7 +139,7 @@ async function throughFaults(service) {
     await service.duringPause?.(ports);
     paused.program.killGroup("SIGCONT");
     paused.isUp = true;
-    await until(() => service.hasCaughtUp?.(ports) ?? true, [paused.program]);
+    await waitBeside(() => service.hasCaughtUp?.(ports) ?? true, [paused.program]);
     // The load goes on while the paused one comes back.
     await setTimeout(2_000);
   } finally {
@@ -157,7 +158,7 @@ async function call(port, path, options = {}) {
 }
 
 async function listening(program, port) {
-  await until(
+  await waitBeside(
     () =>
       fetch(`http://127.0.0.1:${port}/`)
         .then(
@@ -168,8 +169,4 @@ async function listening(program, port) {
     [program],
   );
   return program;
-}
-
-async function freePort() {
-  return (await freeAddress()).split(":")[1];
 }

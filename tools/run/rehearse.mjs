@@ -10,6 +10,7 @@ import { copyFileSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort } from "@x/test-support";
 import { installExtra, toolScript } from "./prepare.mjs";
 import { manifestOf, npmCommand, root } from "./workspace.mjs";
 
@@ -87,14 +88,6 @@ function step(title, cwd, [command, words], env = process.env) {
   } catch (error) {
     throw new Error(`${title}: ${error.message}${error.stdout ?? ""}`);
   }
-}
-
-async function freePort() {
-  const server = createServer();
-  await once(server.listen(0, "127.0.0.1"), "listening");
-  const { port } = server.address();
-  await once(server.close(), "close");
-  return port;
 }
 
 /** A registry that asks no other one, and lets everybody publish. */

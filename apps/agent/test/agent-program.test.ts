@@ -3,6 +3,7 @@ import { mkdtempSync, rmSync, truncateSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { Agent } from "@x/agent";
+import { freePort } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { runAgentProgram } from "../src/agent-program.ts";
 import { FakeWorld } from "./support/fake-world.ts";
@@ -27,14 +28,6 @@ async function refused(...more: string[]): Promise<FakeWorld> {
   const world = new FakeWorld();
   expect(await runAgentProgram([...words, ...more], world)).toBe(1);
   return world;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as AddressInfo;
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }
 
 describe("runAgentProgram", () => {

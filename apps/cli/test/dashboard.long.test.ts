@@ -1,5 +1,6 @@
+import { freePort } from "@x/test-support";
 import { expect, it } from "vitest";
-import { AgentProcess, freePort } from "../../../tools/interop/src/agent-process.ts";
+import { AgentProcess } from "../../../tools/interop/src/agent-process.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 
 it("the program brings its dashboard along, also as one file", async () => {

@@ -4,13 +4,10 @@ import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort } from "@x/test-support";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  AgentGroup,
-  freePort,
-  type AgentProcess,
-} from "../../../tools/interop/src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../../../tools/interop/src/agent-process.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 import { PANEL, seriousFindings } from "./support/accessibility.ts";
 import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";

@@ -2,14 +2,10 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort, until } from "@x/test-support";
 import { type Browser, chromium } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  AgentGroup,
-  type AgentProcess,
-  freePort,
-  until,
-} from "../../../tools/interop/src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../../../tools/interop/src/agent-process.ts";
 import { ourProgram, programOnPath } from "../../../tools/interop/src/programs.ts";
 import { curl, RunningProgram } from "../../../tools/interop/src/running-program.ts";
 import { chromiumPath } from "./support/browser.ts";

@@ -1,12 +1,9 @@
 /** What a person does with the page, on real agents and the real gateway. */
 import { randomBytes } from "node:crypto";
+import { freePort } from "@x/test-support";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  AgentGroup,
-  freePort,
-  type AgentProcess,
-} from "../../../tools/interop/src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../../../tools/interop/src/agent-process.ts";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
 import { PANEL, seriousFindings } from "./support/accessibility.ts";
 import { chromiumPath, closePanel, headline, TestBrowser } from "./support/browser.ts";

@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import { runCli } from "../src/main.ts";
 import { FakeAgent, member } from "./support/fake-agent.ts";
@@ -17,15 +18,6 @@ async function start(name: string, authKey = ""): Promise<FakeAgent> {
   agent.memberList = [member(name)];
   agents.push(agent);
   return agent;
-}
-
-async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const address = server.address();
-  await new Promise<void>((resolve) => server.close(() => resolve()));
-  if (address === null || typeof address === "string") throw new Error("no port");
-  return address.port;
 }
 
 describe("the connection of a command (CLI specification §3)", () => {

@@ -3,7 +3,8 @@
  */
 import { setMaxListeners } from "node:events";
 import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
-import { AgentGroup, type AgentProcess, until } from "../../interop/src/agent-process.ts";
+import { until } from "@x/test-support";
+import { AgentGroup, type AgentProcess } from "../../interop/src/agent-process.ts";
 import type { Program } from "../../interop/src/programs.ts";
 
 /** One agent and a connection to it. */

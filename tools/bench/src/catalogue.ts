@@ -7,7 +7,8 @@
 import { Resolver } from "node:dns/promises";
 import { setTimeout as delay } from "node:timers/promises";
 import { connectRpc } from "@x/agent/rpc-client";
-import { AgentGroup, AgentProcess, freePort } from "../../interop/src/agent-process.ts";
+import { freePort } from "@x/test-support";
+import { AgentGroup, AgentProcess } from "../../interop/src/agent-process.ts";
 import { ourProgram } from "../../interop/src/programs.ts";
 import { releasedProgram } from "../../interop/src/released-program.ts";
 import { RunningProgram } from "../../interop/src/running-program.ts";

@@ -7,7 +7,8 @@
 import { execFileSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
-import { AgentProcess, freePort } from "../../interop/src/agent-process.ts";
+import { freePort } from "@x/test-support";
+import { AgentProcess } from "../../interop/src/agent-process.ts";
 import { RunningProgram } from "../../interop/src/running-program.ts";
 import { installedProgram, temporaryFolder, useNodeDefaults } from "./installed.ts";
 import { wait } from "./measure/measurement.ts";

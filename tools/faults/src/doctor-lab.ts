@@ -9,7 +9,7 @@ import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { setTimeout as delay } from "node:timers/promises";
+import { until } from "@x/test-support";
 import { createHosts, type TestHost } from "./test-network.ts";
 
 /** The executables, and who runs which. */
@@ -37,16 +37,8 @@ export interface DoctorReport {
 export const CLUSTER_KEY = Buffer.alloc(32, 1).toString("base64");
 export const CLUSTER_LABEL = "production";
 
-const PATIENCE_MS = 120_000;
-
-/** Waits until a condition holds. @throws after two minutes. */
-export async function until(what: string, holds: () => Promise<boolean> | boolean): Promise<void> {
-  const deadlineMs = performance.now() + PATIENCE_MS;
-  while (!(await holds())) {
-    if (performance.now() > deadlineMs) throw new Error(`not in time: ${what}`);
-    await delay(500);
-  }
-}
+/** A scene may wait for a failure and then for a reconnect. */
+export const PATIENCE_MS = 120_000;
 
 /** A host and its agent. */
 export class Machine {
@@ -124,11 +116,15 @@ export class Machine {
     this.#agent = agent;
     const start = this.output.length;
     agent.stdout?.on("data", (chunk: Buffer) => (this.output += chunk.toString()));
-    await until(`the agent of ${this.role} runs`, () => {
-      if (agent.exitCode !== null)
-        throw new Error(`the agent of ${this.role} has ended: ${this.output.slice(start)}`);
-      return this.output.includes("Log data will now stream in", start);
-    });
+    await until(
+      `the agent of ${this.role} runs`,
+      () => {
+        if (agent.exitCode !== null)
+          throw new Error(`the agent of ${this.role} has ended: ${this.output.slice(start)}`);
+        return this.output.includes("Log data will now stream in", start);
+      },
+      PATIENCE_MS,
+    );
   }
 
   signal(signal: NodeJS.Signals): void {
@@ -150,17 +146,21 @@ export class Machine {
 
   /** Waits until its agent has so many members of a status. */
   sees(count: number, status = "alive"): Promise<void> {
-    return until(`${this.role} has ${count} members that are ${status}`, async () => {
-      return (
-        (await this.shell(`serf members -status=${status}`)).split("\n").filter(Boolean).length ===
-        count
-      );
-    });
+    return until(
+      `${this.role} has ${count} members that are ${status}`,
+      async () => {
+        return (
+          (await this.shell(`serf members -status=${status}`)).split("\n").filter(Boolean)
+            .length === count
+        );
+      },
+      PATIENCE_MS,
+    );
   }
 
   /** Waits until its agent has printed a text. */
   prints(wanted: string): Promise<void> {
-    return until(`${this.role} prints ${wanted}`, () => this.output.includes(wanted));
+    return until(`${this.role} prints ${wanted}`, () => this.output.includes(wanted), PATIENCE_MS);
   }
 
   /** @throws if the exit code does not fit the findings. */

@@ -6,7 +6,14 @@
  *     unshare --net node --import tsx doctor-play.ts \
  *       '{"scene":"paused","by":"seed","at":["seed"],"ours":["./serf"]}'
  */
-import { DoctorLab, type DoctorReport, type LabSetup, type Machine, until } from "./doctor-lab.ts";
+import { until } from "@x/test-support";
+import {
+  DoctorLab,
+  type DoctorReport,
+  type LabSetup,
+  type Machine,
+  PATIENCE_MS,
+} from "./doctor-lab.ts";
 import { scenes } from "./doctor-scenes.ts";
 
 /** What to play. */
@@ -48,10 +55,14 @@ try {
   const fix = reports[play.by]?.findings[0]?.fix;
   if (fix !== undefined) {
     await lab.apply(fix, lab[play.by]);
-    await until("the doctor finds nothing", async () => {
-      reports = await examine([lab.seed, lab.sick].filter(({ isRunning }) => isRunning));
-      return Object.values(reports).every(({ findings }) => findings.length === 0);
-    });
+    await until(
+      "the doctor finds nothing",
+      async () => {
+        reports = await examine([lab.seed, lab.sick].filter(({ isRunning }) => isRunning));
+        return Object.values(reports).every(({ findings }) => findings.length === 0);
+      },
+      PATIENCE_MS,
+    );
   }
 } catch (error) {
   process.stderr.write(`The last reports: ${JSON.stringify(reports, null, 2)}\n`);

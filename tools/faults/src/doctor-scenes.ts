@@ -1,5 +1,12 @@
 /** The faults that `serf doctor` is tested with. `doctor-play.ts` plays one. */
-import { CLUSTER_KEY, CLUSTER_LABEL, type DoctorLab, type Machine, until } from "./doctor-lab.ts";
+import { until } from "@x/test-support";
+import {
+  CLUSTER_KEY,
+  CLUSTER_LABEL,
+  type DoctorLab,
+  type Machine,
+  PATIENCE_MS,
+} from "./doctor-lab.ts";
 
 /** One fault. */
 export interface Scene {
@@ -56,8 +63,10 @@ function withService(fault: string): Scene {
       await lab.start();
       await lab.sick.shell(`cd ${lab.folder} && ${fault}`);
       for (const machine of [lab.seed, lab.sick]) {
-        await until("no instance is usable", async () =>
-          (await machine.tryShell("serf services")).output.includes("0/1"),
+        await until(
+          "no instance is usable",
+          async () => (await machine.tryShell("serf services")).output.includes("0/1"),
+          PATIENCE_MS,
         );
       }
     },
@@ -169,6 +178,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
       await until(
         "it keeps connecting",
         () => seed.output.split(new RegExp(`connection from=\\[?${sick.address}`)).length > 4,
+        PATIENCE_MS,
       );
     },
   },

@@ -3,8 +3,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
+import { until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup, until } from "../../interop/src/agent-process.ts";
+import { AgentGroup } from "../../interop/src/agent-process.ts";
 import { ourProgram } from "../../interop/src/programs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "partition-event-"));

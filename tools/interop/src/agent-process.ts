@@ -3,11 +3,9 @@
  */
 import { execFile } from "node:child_process";
 import { connectRpc } from "@x/agent/rpc-client";
-import { freePort } from "./free-port.ts";
+import { freePort, patienceMs, until } from "@x/test-support";
 import type { Program } from "./programs.ts";
-import { cleanEnvironment, patienceMs, RunningProgram, until } from "./running-program.ts";
-
-export { freePort, patienceMs, until };
+import { cleanEnvironment, RunningProgram } from "./running-program.ts";
 
 export interface CommandResult {
   readonly exitCode: number;

@@ -2,7 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { AgentGroup, type AgentProcess, freePort, until } from "./agent-process.ts";
+import { freePort, until } from "@x/test-support";
+import { AgentGroup, type AgentProcess } from "./agent-process.ts";
 import { quietConsul } from "./conda-programs.ts";
 import { ourProgram } from "./programs.ts";
 import { RunningProgram } from "./running-program.ts";

@@ -2,7 +2,8 @@
  * Remembers everything an agent, ours or the reference's, tells one RPC client.
  */
 import { connectRpc, type RpcClient, type RpcEvent } from "@x/agent/rpc-client";
-import { type AgentProcess, until } from "./agent-process.ts";
+import { until } from "@x/test-support";
+import { type AgentProcess } from "./agent-process.ts";
 
 /** A user event as it was heard; the payload in Latin-1, so that any bytes can be compared. */
 export interface HeardEvent {

@@ -2,7 +2,8 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
-import { type AgentGroup, type AgentProcess, allList, freePort } from "./agent-process.ts";
+import { freePort } from "@x/test-support";
+import { type AgentGroup, type AgentProcess, allList } from "./agent-process.ts";
 import { ourProgram, type Program } from "./programs.ts";
 import { RunningProgram } from "./running-program.ts";
 

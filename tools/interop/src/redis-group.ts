@@ -4,10 +4,10 @@
  */
 import { mkdirSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { canRunPods, type Pod, PodNetwork, type PodProcess } from "./pod-network.ts";
 import { ourProgram, type Program, programOnPath, referenceProgram } from "./programs.ts";
 import { commandsOf, recipes, root } from "./recipe-cluster.ts";
-import { until } from "./running-program.ts";
 
 const PASSWORD = "choose-a-long-one";
 const TOKEN = "a-token";

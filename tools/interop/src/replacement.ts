@@ -1,9 +1,9 @@
 /** The steps of docs/migration.md: one agent is replaced by another program, among HashiCorp's agents. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { patienceMs, until } from "@x/test-support";
 import { PodNetwork, type Family, type Pod, type PodProcess } from "./pod-network.ts";
 import type { Program } from "./programs.ts";
-import { patienceMs, until } from "./running-program.ts";
 
 const NAME = "ip-10-0-1-185.eu-west-1.compute.internal";
 const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";

@@ -1,23 +1,7 @@
 /** Programs that a test starts, reads, and ends. */
 import { type ChildProcess, execFile, spawn } from "node:child_process";
+import { patienceMs, until } from "@x/test-support";
 import type { Program } from "./programs.ts";
-
-const POLL_MS = 20;
-/** How long anything may take before a test gives up; generous, since the machine may be busy. */
-export const patienceMs = 45_000;
-
-/** Polls until the condition holds. @throws {Error} naming what was waited for. */
-export async function until(
-  what: string,
-  holds: () => boolean | Promise<boolean>,
-  withinMs: number = patienceMs,
-): Promise<void> {
-  const deadline = performance.now() + withinMs;
-  while (!(await holds())) {
-    if (performance.now() > deadline) throw new Error(`not within ${withinMs} ms: ${what}`);
-    await new Promise((resolve) => setTimeout(resolve, POLL_MS));
-  }
-}
 
 /** The environment of this process, without the address of the user's own agent. */
 export function cleanEnvironment(extra: Record<string, string> = {}): NodeJS.ProcessEnv {

@@ -1,6 +1,6 @@
 /** A web server in the test's own process, which can be made to fail in several ways. */
 import { createServer, type Server } from "node:http";
-import { freePort } from "./free-port.ts";
+import { freePort } from "@x/test-support";
 
 /** Answers every request with its name. */
 export class WebService {

@@ -5,8 +5,9 @@
 import { chmodSync, existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort, until } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
-import { AgentGroup, freePort, runCommand, until } from "../src/agent-process.ts";
+import { AgentGroup, runCommand } from "../src/agent-process.ts";
 import { type OutputForm, outputForm } from "../src/output-form.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 

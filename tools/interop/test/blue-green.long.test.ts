@@ -1,11 +1,11 @@
 /** The deployment of `docs/services.md`, word for word but for the names, on a good day and on two bad ones. */
 import { mkdirSync, symlinkSync } from "node:fs";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { describe, it } from "vitest";
 import { canRunPods, type Pod, PodNetwork } from "../src/pod-network.ts";
 import { ourProgram } from "../src/programs.ts";
 import { commandsOf, root } from "../src/recipe-cluster.ts";
-import { until } from "../src/running-program.ts";
 
 const BALANCER = "ip-10-77-0-2.eu-west-1.compute.internal";
 const EXAMPLE = (commandsOf("docs/services.md").find((block) => block.includes("green.json")) ?? "")

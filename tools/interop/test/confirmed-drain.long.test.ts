@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { describe, it } from "vitest";
-import { AgentGroup, type AgentProcess, type CommandResult, until } from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess, type CommandResult } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 import { releasedProgram } from "../src/released-program.ts";
 import { RunningProgram } from "../src/running-program.ts";

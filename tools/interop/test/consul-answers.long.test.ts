@@ -4,8 +4,8 @@
  */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { patienceMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { patienceMs } from "../src/agent-process.ts";
 import { type ApiAnswer, type ConsulApi, ConsulLab } from "../src/consul-api.ts";
 import { condaProgram } from "../src/conda-programs.ts";
 import { outputOf } from "../src/running-program.ts";

@@ -3,9 +3,9 @@
  * After each request both must answer alike, and the same waiting readers must wake. What this test
  * leaves out on purpose stands in docs/consul.md.
  */
+import { patienceMs } from "@x/test-support";
 import fc from "fast-check";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { patienceMs } from "../src/agent-process.ts";
 import { condaProgram } from "../src/conda-programs.ts";
 import { type ApiAnswer, type ConsulApi, ConsulLab } from "../src/consul-api.ts";
 

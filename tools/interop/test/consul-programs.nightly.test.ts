@@ -2,8 +2,8 @@
 import { Resolver } from "node:dns/promises";
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { freePort, patienceMs } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
-import { freePort, patienceMs } from "../src/agent-process.ts";
 import { condaProgram } from "../src/conda-programs.ts";
 import { ConsulApi, ConsulLab, type OurMember } from "../src/consul-api.ts";
 import type { RunningProgram } from "../src/running-program.ts";

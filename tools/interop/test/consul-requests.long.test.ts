@@ -2,8 +2,8 @@
  * Tools that no package registry of the tests has. These are the requests that their source sends,
  * as of August 2026, and the fields that it reads.
  */
+import { patienceMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { patienceMs } from "../src/agent-process.ts";
 import { type ConsulApi, ConsulLab, idsIn, type OurMember } from "../src/consul-api.ts";
 import { WebService } from "../src/web-service.ts";
 

@@ -2,8 +2,9 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort, until } from "@x/test-support";
 import { afterAll, describe, it, type onTestFinished } from "vitest";
-import { AgentGroup, type AgentProcess, allList, freePort, until } from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess, allList } from "../src/agent-process.ts";
 import { EventRecorder } from "../src/event-recorder.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 import { releasedProgram } from "../src/released-program.ts";

@@ -4,8 +4,8 @@ import { createServer, type Server } from "node:net";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { freePort } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
 
 describe("the last line after a mistake", () => {

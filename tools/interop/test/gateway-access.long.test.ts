@@ -2,9 +2,10 @@
 import { copyFileSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
 import { writeCertificate } from "../../../packages/gateway/test/support/certificates.ts";
-import { AgentGroup, freePort, runCommand } from "../src/agent-process.ts";
+import { AgentGroup, runCommand } from "../src/agent-process.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
 import { curl, RunningProgram } from "../src/running-program.ts";
 

@@ -1,8 +1,9 @@
 /**
  * Every request of the gateway, asked with `curl`: in our agent, and beside the reference's.
  */
+import { freePort, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, freePort, until } from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { curl, type CurlAnswer, RunningProgram } from "../src/running-program.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
 

@@ -4,8 +4,9 @@
  */
 import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
+import { freePort, until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup, freePort, until } from "../src/agent-process.ts";
+import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
 
 const streamCount = 200;

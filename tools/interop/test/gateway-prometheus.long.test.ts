@@ -3,15 +3,10 @@ import { spawnSync } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort, patienceMs, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
 import { UNKNOWN_METRIC_HELP } from "../../../packages/gateway/src/metrics/metric-help.ts";
-import {
-  AgentGroup,
-  type AgentProcess,
-  freePort,
-  patienceMs,
-  until,
-} from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { curl, outputOf, RunningProgram } from "../src/running-program.ts";
 import { ourProgram, programOnPath } from "../src/programs.ts";
 

@@ -11,8 +11,9 @@ import {
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startSerf } from "@x/serf/node";
+import { until } from "@x/test-support";
 import { afterAll, beforeAll, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, runCommand, until } from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.ts";
 import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
 import { RunningProgram } from "../src/running-program.ts";
 import { ourProgram } from "../src/programs.ts";

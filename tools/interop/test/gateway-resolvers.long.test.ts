@@ -7,11 +7,12 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { type RpcServer, startRpcServer } from "@x/agent";
+import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { member, ScriptedBackend } from "../../../packages/agent/test/support/scripted-backend.ts";
 import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
 import { ourProgram, programOnPath } from "../src/programs.ts";
-import { type RunningProgram, until } from "../src/running-program.ts";
+import { type RunningProgram } from "../src/running-program.ts";
 
 const ours = ourProgram();
 const hasPrograms = ["dig", "haproxy", "prometheus", "curl", "perl"].every(

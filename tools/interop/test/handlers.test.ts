@@ -6,8 +6,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "no
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { RpcClient } from "@x/agent/rpc-client";
+import { patienceMs, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, patienceMs, until } from "../src/agent-process.ts";
+import { AgentGroup } from "../src/agent-process.ts";
 import { EventRecorder } from "../src/event-recorder.ts";
 import { allList } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";

@@ -5,11 +5,11 @@
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
 import { ourProgram, programOnPath } from "../src/programs.ts";
 import { recipes } from "../src/recipe-cluster.ts";
-import { until } from "../src/running-program.ts";
 
 const ours = ourProgram();
 const hasPrograms = ["dnsmasq", "nginx", "haproxy", "nutcracker", "curl"].every(

@@ -8,8 +8,9 @@ import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
+import { freePort, until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup, AgentProcess, freePort, until } from "../src/agent-process.ts";
+import { AgentGroup, AgentProcess } from "../src/agent-process.ts";
 import { allList } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
 

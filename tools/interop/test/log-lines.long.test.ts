@@ -8,14 +8,9 @@ import { createSocket } from "node:dgram";
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join as joinPath } from "node:path";
+import { freePort, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
-import {
-  AgentGroup,
-  type AgentProcess,
-  freePort,
-  runCommand,
-  until,
-} from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const programs = [ourProgram(), referenceProgram()].filter((program) => program !== undefined);

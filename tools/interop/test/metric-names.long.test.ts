@@ -2,8 +2,9 @@
  * The metrics of both programs after the same story: whoever has dashboards for the reference finds
  * every name in our agent too, with the same counts where those are certain.
  */
+import { until } from "@x/test-support";
 import { expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, until } from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();

@@ -3,8 +3,9 @@
  * queries, keys and coordinates, each begun once from either side.
  */
 import type { RpcAnswer, RpcQuery } from "@x/agent/rpc-client";
+import { patienceMs, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, patienceMs, until } from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { EventRecorder, type HeardEvent } from "../src/event-recorder.ts";
 import { allList } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";

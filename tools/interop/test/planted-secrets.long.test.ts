@@ -4,10 +4,11 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { diagnose } from "@x/agent/doctor";
 import { connectRpc } from "@x/agent/rpc-client";
+import { freePort, patienceMs, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, freePort, runCommand } from "../src/agent-process.ts";
+import { AgentGroup, runCommand } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
-import { patienceMs, RunningProgram, until } from "../src/running-program.ts";
+import { RunningProgram } from "../src/running-program.ts";
 
 /** Only letters, so that it survives as part of a key in base64 or of a metric's name. */
 const MARK = "planted";

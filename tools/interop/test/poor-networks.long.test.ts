@@ -2,8 +2,8 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { afterAll, describe, it } from "vitest";
-import { until } from "../src/agent-process.ts";
 import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 import type { RunningProgram } from "../src/running-program.ts";

@@ -1,11 +1,11 @@
 /** `docs/production.md`, word for word, on two machines with their own `/etc` and a real HAProxy. */
 import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { canRunPods, type Pod, PodNetwork } from "../src/pod-network.ts";
 import { programOnPath } from "../src/programs.ts";
 import { commandsOf, recipes, root } from "../src/recipe-cluster.ts";
-import { until } from "../src/running-program.ts";
 
 const [SECRETS = "", EVERY = "", WEB = "", BALANCER = "", CHECK = ""] =
   commandsOf("docs/production.md");

@@ -9,14 +9,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { connectRpc } from "@x/agent/rpc-client";
+import { freePort, patienceMs, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import {
-  AgentGroup,
-  type AgentProcess,
-  freePort,
-  patienceMs,
-  until,
-} from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { ourProgram, programOnPath, referenceProgram } from "../src/programs.ts";
 import {
   recipeEnvironment,

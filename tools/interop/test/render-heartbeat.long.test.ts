@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentGroup, until } from "../src/agent-process.ts";
+import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
 

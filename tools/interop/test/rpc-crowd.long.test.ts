@@ -5,8 +5,9 @@
 import { readFileSync } from "node:fs";
 import { connect, type Socket } from "node:net";
 import { connectRpc } from "@x/agent/rpc-client";
+import { until } from "@x/test-support";
 import { expect, it } from "vitest";
-import { AgentGroup, until } from "../src/agent-process.ts";
+import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
 
 const clientCount = 200;

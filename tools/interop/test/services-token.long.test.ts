@@ -7,14 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
 import { startSerf } from "@x/serf/node";
+import { freePort, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import {
-  AgentGroup,
-  type AgentProcess,
-  freePort,
-  runCommand,
-  until,
-} from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
 

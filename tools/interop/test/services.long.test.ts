@@ -5,14 +5,9 @@ import { createServer } from "node:https";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
+import { freePort, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it, onTestFinished } from "vitest";
-import {
-  AgentGroup,
-  type AgentProcess,
-  freePort,
-  runCommand,
-  until,
-} from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess, runCommand } from "../src/agent-process.ts";
 import { ourProgram, type Program, programOnPath, referenceProgram } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
 import { WebService } from "../src/web-service.ts";

@@ -2,8 +2,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort, until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
-import { AgentGroup, freePort, until } from "../src/agent-process.ts";
+import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram, referenceProgram } from "../src/programs.ts";
 import { recipes, ServerGroup } from "../src/recipe-cluster.ts";
 import { releasedProgram } from "../src/released-program.ts";

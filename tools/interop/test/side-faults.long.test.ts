@@ -7,8 +7,9 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
-import { AgentGroup, until } from "../src/agent-process.ts";
+import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram, type Program } from "../src/programs.ts";
 import { RunningProgram } from "../src/running-program.ts";
 

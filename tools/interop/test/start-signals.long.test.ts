@@ -3,10 +3,11 @@ import { spawn } from "node:child_process";
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { delimiter, join } from "node:path";
+import { freePort, patienceMs } from "@x/test-support";
 import { afterAll, afterEach, expect, it, onTestFinished } from "vitest";
-import { AgentGroup, freePort } from "../src/agent-process.ts";
+import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
-import { cleanEnvironment, patienceMs, RunningProgram } from "../src/running-program.ts";
+import { cleanEnvironment, RunningProgram } from "../src/running-program.ts";
 
 const ours = ourProgram();
 const folder = mkdtempSync(join(tmpdir(), "serf-start-"));

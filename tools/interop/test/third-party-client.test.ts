@@ -3,8 +3,9 @@
  */
 import type { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
+import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { AgentGroup, type AgentProcess, until } from "../src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { allList } from "../src/agent-process.ts";
 import { ourProgram } from "../src/programs.ts";
 

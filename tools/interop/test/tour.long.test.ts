@@ -8,8 +8,8 @@ import { tmpdir } from "node:os";
 import { delimiter, dirname, join } from "node:path";
 import type { Readable, Writable } from "node:stream";
 import { fileURLToPath } from "node:url";
+import { freePort, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
-import { freePort, until } from "../src/agent-process.ts";
 import { condaProgram } from "../src/conda-programs.ts";
 import { ourProgram, programOnPath } from "../src/programs.ts";
 

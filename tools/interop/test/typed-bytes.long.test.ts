@@ -6,8 +6,9 @@ import { execFile } from "node:child_process";
 import { existsSync, mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { patienceMs, until } from "@x/test-support";
 import { afterAll, describe, expect, it } from "vitest";
-import { AgentGroup, patienceMs, until } from "../src/agent-process.ts";
+import { AgentGroup } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
 const ours = ourProgram();

@@ -6,11 +6,11 @@ import { mkdtempSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startRpcServer } from "@x/agent";
+import { until } from "@x/test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { member, ScriptedBackend } from "../../../packages/agent/test/support/scripted-backend.ts";
 import { canMakeNetworks, PrivateNetwork } from "../src/private-network.ts";
 import { ourProgram } from "../src/programs.ts";
-import { until } from "../src/running-program.ts";
 
 const ours = ourProgram();
 const tags = Object.fromEntries(

@@ -1,9 +1,10 @@
 /** `npm start`, with the commands that it prints. It takes the default ports, so it gets a network of its own. */
 import { spawnSync } from "node:child_process";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { root } from "../../interop/src/recipe-cluster.ts";
-import { outputOf, RunningProgram, until } from "../../interop/src/running-program.ts";
+import { outputOf, RunningProgram } from "../../interop/src/running-program.ts";
 
 const hasNamespaces = spawnSync("unshare", ["--net", "true"]).status === 0;
 if (!hasNamespaces) console.warn("SKIPPED: network namespaces need Linux and root");

@@ -13,10 +13,10 @@ import {
   writeFileSync,
 } from "node:fs";
 import { join } from "node:path";
+import { freePort, patienceMs } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
-import { freePort } from "../../interop/src/free-port.ts";
 import { ourProgram } from "../../interop/src/programs.ts";
-import { outputOf, patienceMs, RunningProgram } from "../../interop/src/running-program.ts";
+import { outputOf, RunningProgram } from "../../interop/src/running-program.ts";
 import { root } from "../workspace.mjs";
 import { Wine, type WineProgram } from "./support/wine.ts";
 

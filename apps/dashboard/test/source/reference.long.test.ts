@@ -1,6 +1,7 @@
 /** The page's data from HashiCorp's agent, through `serf ui`. */
+import { until } from "@x/test-support";
 import { afterAll, describe, expect, it, onTestFinished } from "vitest";
-import { AgentGroup, until } from "../../../../tools/interop/src/agent-process.ts";
+import { AgentGroup } from "../../../../tools/interop/src/agent-process.ts";
 import { ourProgram, referenceProgram } from "../../../../tools/interop/src/programs.ts";
 import { RunningProgram } from "../../../../tools/interop/src/running-program.ts";
 import { ClusterModel } from "../../src/model/cluster-model.ts";

@@ -1,8 +1,8 @@
+import { until } from "@x/test-support";
 import { expect, it } from "vitest";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { completeConfig } from "../../src/config/complete-config.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
-import { until } from "../support/until.ts";
 
 it("leaves out a misspelt field of a program's configuration, and warns of it", async () => {
   const warnings: string[] = [];

@@ -1,5 +1,6 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
+import { freePort, until } from "@x/test-support";
 import { decode, encode, type Packet, type Question } from "dns-packet";
 import { afterEach, describe, expect, it } from "vitest";
 import type { ResponsePacket } from "multicast-dns";
@@ -9,7 +10,6 @@ import {
   type MdnsOptions,
 } from "../../src/discovery/mdns.ts";
 import { announcedHost, answersTo } from "../../src/discovery/service-records.ts";
-import { until } from "../support/until.ts";
 
 const me = {
   cluster: "clus",
@@ -69,15 +69,6 @@ describe("announcedHost", () => {
     expect(announcedHost({ type: "response" } as ResponsePacket, "clus")).toBeUndefined();
   });
 });
-
-/** A free UDP port, so that neither a daemon of the machine nor another test is heard. */
-async function freePort(): Promise<number> {
-  const socket = createSocket("udp4");
-  await new Promise<void>((resolve) => socket.bind(0, "127.0.0.1", resolve));
-  const { port } = socket.address();
-  await new Promise<void>((resolve) => socket.close(() => resolve()));
-  return port;
-}
 
 /** Sends one packet of questions, and waits for the answer. */
 async function ask(port: number, questions: readonly Question[]): Promise<Packet> {

@@ -1,8 +1,8 @@
+import { until } from "@x/test-support";
 import { afterEach, expect, it } from "vitest";
 import { diagnose } from "../../src/doctor/index.ts";
 import { connectRpc } from "../../src/rpc/client/connect-rpc.ts";
 import { RunningAgents } from "../support/running-agents.ts";
-import { until } from "../support/until.ts";
 
 const agents = new RunningAgents();
 afterEach(() => agents.close());

@@ -1,13 +1,13 @@
 import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort, until } from "@x/test-support";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { PACKET_BYTES } from "../../src/config/settings/network.ts";
 import { diagnoseOverRpc } from "../../src/doctor/client-doctor.ts";
 import { diagnose, fetchPrograms } from "../../src/doctor/index.ts";
 import { connectRpc } from "../../src/rpc/client/connect-rpc.ts";
-import { freePort, type RunningAgent, RunningAgents } from "../support/running-agents.ts";
-import { until } from "../support/until.ts";
+import { type RunningAgent, RunningAgents } from "../support/running-agents.ts";
 
 const agents = new RunningAgents();
 afterEach(() => agents.close());

@@ -2,12 +2,12 @@ import { mkdtempSync, readFileSync, rmSync, existsSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Member, SerfEvent } from "@x/serf";
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { HANDLER_QUEUE_LIMIT, HandlerRunner } from "../../src/handler/handler-runner.ts";
 import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
 import { SCRIPT_OUTPUT_LIMIT } from "../../src/handler/script-runner.ts";
 import { joinOf, member, query, userEvent } from "../support/members.ts";
-import { until } from "../support/until.ts";
 
 let folder = "";
 beforeEach(() => {

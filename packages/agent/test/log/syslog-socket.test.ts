@@ -3,12 +3,12 @@ import { writeFileSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import type { LogSink } from "../../src/log/agent-log.ts";
 import { PENDING_BYTES_LIMIT } from "../../src/log/line-output.ts";
 import type { LogLevel } from "../../src/log/log-level.ts";
 import { openSyslog } from "../../src/log/syslog.ts";
-import { until } from "../support/until.ts";
 
 let folder = "";
 beforeEach(() => {

@@ -2,6 +2,7 @@ import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
@@ -9,7 +10,6 @@ import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
 import { connectRpc } from "../../src/rpc/client/index.ts";
 import { Metrics } from "../../src/telemetry/metrics.ts";
-import { until } from "../support/until.ts";
 
 let folder = "";
 const agents: Agent[] = [];

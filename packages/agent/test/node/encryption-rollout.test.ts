@@ -1,10 +1,10 @@
+import { until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
 import { Metrics } from "../../src/telemetry/metrics.ts";
-import { until } from "../support/until.ts";
 
 const agents = new Map<string, Agent>();
 afterEach(async () => {

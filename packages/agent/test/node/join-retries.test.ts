@@ -1,9 +1,9 @@
 import { mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort, until } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it } from "vitest";
-import { freePort, type RunningAgent, RunningAgents } from "../support/running-agents.ts";
-import { until } from "../support/until.ts";
+import { type RunningAgent, RunningAgents } from "../support/running-agents.ts";
 
 const HOUR_MS = 3_600_000;
 

@@ -1,4 +1,5 @@
 /** An event that the agent drops for somebody who is too slow is in the log, and in `serf.lost_events`. */
+import { until } from "@x/test-support";
 import { expect, it, onTestFinished } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
@@ -6,7 +7,6 @@ import { HANDLER_QUEUE_LIMIT } from "../../src/handler/handler-runner.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
 import { Metrics } from "../../src/telemetry/metrics.ts";
 import { RawRpcClient } from "../support/raw-rpc-client.ts";
-import { until } from "../support/until.ts";
 
 async function start(eventHandlers: readonly string[]) {
   const metrics = new Metrics(() => Date.now(), "host");

@@ -3,10 +3,10 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { connect, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort, until } from "@x/test-support";
 import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { connectRpc } from "../../src/rpc/client/index.ts";
-import { freePort, RunningAgents } from "../support/running-agents.ts";
-import { until } from "../support/until.ts";
+import { RunningAgents } from "../support/running-agents.ts";
 
 const KEY = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
 const OTHER_KEY = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";

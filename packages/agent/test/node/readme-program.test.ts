@@ -1,12 +1,12 @@
 import { execFileSync, spawn } from "node:child_process";
 import { readFileSync } from "node:fs";
 import { fileURLToPath } from "node:url";
+import { until } from "@x/test-support";
 import { expect, it } from "vitest";
 import { Agent } from "../../src/agent.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
 import { AgentLog } from "../../src/log/agent-log.ts";
 import { Metrics } from "../../src/telemetry/metrics.ts";
-import { until } from "../support/until.ts";
 
 const path = (name: string): string => fileURLToPath(new URL(`../../${name}`, import.meta.url));
 const program = path("examples/watch-events.mjs");

@@ -7,10 +7,9 @@ import { spawn, spawnSync } from "node:child_process";
 import type { ChildProcess } from "node:child_process";
 import { once } from "node:events";
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
-import { createServer } from "node:net";
-import type { AddressInfo } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { freePort } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { connectRpc } from "../../src/rpc/client/index.ts";
 import type { RpcClient, RpcEvent } from "../../src/rpc/client/index.ts";
@@ -30,15 +29,6 @@ let directory: string;
 let agent: ChildProcess;
 let address: string;
 let client: RpcClient;
-
-async function freePort(): Promise<number> {
-  const server = createServer().listen(0, "127.0.0.1");
-  await once(server, "listening");
-  const { port } = server.address() as AddressInfo;
-  server.close();
-  await once(server, "close");
-  return port;
-}
 
 /** Starts an agent on free ports and waits until it takes commands. */
 async function startAgent(): Promise<void> {

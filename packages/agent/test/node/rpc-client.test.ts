@@ -1,11 +1,11 @@
 import { createServer } from "node:net";
 import type { AddressInfo, Server } from "node:net";
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { RpcError, connectRpc } from "../../src/rpc/client/index.ts";
 import type { RpcClient } from "../../src/rpc/client/index.ts";
 import { startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
 import type { RpcServer } from "../../src/rpc/server/session/rpc-server.ts";
-import { until } from "../support/until.ts";
 import {
   ScriptedBackend,
   keyOutcome,

@@ -1,7 +1,7 @@
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
 import type { RpcServer, RpcServerOptions } from "../../src/rpc/server/session/rpc-server.ts";
-import { until } from "../support/until.ts";
 import { RawRpcClient } from "../support/raw-rpc-client.ts";
 import { ScriptedBackend, member, runningQuery, userEvent } from "../support/scripted-backend.ts";
 

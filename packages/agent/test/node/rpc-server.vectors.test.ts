@@ -8,6 +8,7 @@
  * order. Not compared: the order between different sequence numbers, which the protocol leaves
  * open. `improvements` lists the conversations where we do better, and how.
  */
+import { until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import { startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
 import type { RpcServer } from "../../src/rpc/server/session/rpc-server.ts";
@@ -24,7 +25,6 @@ import type { Conversation } from "../support/recorded-conversations.ts";
 import { expectedCalls, publishRecorded, scriptAgent } from "../support/recorded-agent.ts";
 import { ScriptedBackend } from "../support/scripted-backend.ts";
 import { toRecords } from "../support/raw-rpc-client.ts";
-import { until } from "../support/until.ts";
 
 let server: RpcServer | undefined;
 afterEach(() => server?.close());

@@ -1,10 +1,10 @@
 /** The registry's `serf-rpc`, a client that no one here wrote, against our server. */
 import type { EventEmitter } from "node:events";
 import { createRequire } from "node:module";
+import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
 import type { RpcServer } from "../../src/rpc/server/session/rpc-server.ts";
-import { until } from "../support/until.ts";
 import {
   ScriptedBackend,
   keyOutcome,

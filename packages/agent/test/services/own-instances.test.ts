@@ -23,13 +23,13 @@ import {
   instanceOn,
   type ServiceCalls,
 } from "@x/agent/services";
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, onTestFinished } from "vitest";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { rpcEnvironment } from "../../src/handler/rpc-environment.ts";
 import { askMember } from "../../src/rpc/client/check-query.ts";
 import { checkServices, savedFileWarnings } from "../../src/services/member/check-services.ts";
 import { type RunningAgent, RunningAgents } from "../support/running-agents.ts";
-import { until } from "../support/until.ts";
 
 const NODE = "ip-10-0-1-185.eu-west-1.compute.internal";
 const agents = new RunningAgents();

@@ -7,8 +7,8 @@ import { connectRpc } from "@x/agent/rpc-client";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import type { Agent } from "../../src/agent.ts";
 import type { ServiceEntry } from "@x/services/internal";
+import { until } from "@x/test-support";
 import { RunningAgents } from "../support/running-agents.ts";
-import { until } from "../support/until.ts";
 
 const agents = new RunningAgents();
 let folder = "";

@@ -9,8 +9,7 @@ import { afterAll, afterEach, describe, expect, it, onTestFinished } from "vites
 import { addressesInHosts } from "../../src/services/checks/host-connection.ts";
 import { RunningCheck } from "../../src/services/checks/running-check.ts";
 import { readDefinitions } from "@x/services/internal";
-import { freePort } from "../support/running-agents.ts";
-import { until } from "../support/until.ts";
+import { freePort, until } from "@x/test-support";
 
 const folder = mkdtempSync(join(tmpdir(), "checks-"));
 const checks: RunningCheck[] = [];

@@ -1,7 +1,7 @@
 import { connect } from "node:net";
 import type { Socket } from "node:net";
 import { Decoder, encode } from "@msgpack/msgpack";
-import { until } from "./until.ts";
+import { until } from "@x/test-support";
 
 /** Text → value; integers of 64 bits are bigints. */
 export type WireValue = Readonly<Record<string, unknown>>;

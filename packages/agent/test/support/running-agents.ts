@@ -1,5 +1,4 @@
 /** Real agents on free ports of this machine, in the test's own process. */
-import { createServer } from "node:net";
 import { Agent } from "../../src/agent.ts";
 import type { AgentConfig } from "../../src/config/agent-config.ts";
 import { defaultAgentConfig } from "../../src/config/config-keys.ts";
@@ -59,13 +58,4 @@ export class RunningAgents {
   async close(): Promise<void> {
     await Promise.all(this.#agents.splice(0).map((agent) => agent.close()));
   }
-}
-
-/** A port on which nothing listens at the moment. */
-export async function freePort(): Promise<number> {
-  const server = createServer();
-  await new Promise<void>((resolve) => server.listen(0, "127.0.0.1", resolve));
-  const { port } = server.address() as { readonly port: number };
-  await new Promise((resolve) => server.close(resolve));
-  return port;
 }

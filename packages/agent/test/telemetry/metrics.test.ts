@@ -1,6 +1,7 @@
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
+import { until } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import {
   METRIC_INTERVAL_LIMIT,
@@ -17,7 +18,6 @@ import {
   STATSD_WAITING_LIMIT,
   STATSITE_PENDING_LIMIT,
 } from "../../src/telemetry/statsd.ts";
-import { until } from "../support/until.ts";
 
 describe("Metrics (agent specification §12)", () => {
   it("dumps counters, samples and gauges of each interval", () => {

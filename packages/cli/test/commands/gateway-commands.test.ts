@@ -1,10 +1,11 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { overviewLines } from "../../src/commands/top.ts";
 import { runCli } from "../../src/main.ts";
-import { FakeAgent, member, until } from "../support/fake-agent.ts";
+import { FakeAgent, member } from "../support/fake-agent.ts";
 
 let agent: FakeAgent;
 let folder: string;

@@ -1,7 +1,8 @@
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { runCli } from "../../src/main.ts";
 import type { FakeTerminal } from "../support/fake-terminal.ts";
-import { FakeAgent, member, until } from "../support/fake-agent.ts";
+import { FakeAgent, member } from "../support/fake-agent.ts";
 
 let agent: FakeAgent;
 beforeEach(async () => {

@@ -1,8 +1,9 @@
+import { until } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { queryCommand } from "../../src/commands/query.ts";
 import { runCli } from "../../src/main.ts";
 import { usage } from "../../src/usage.ts";
-import { ack, FakeAgent, response, until } from "../support/fake-agent.ts";
+import { ack, FakeAgent, response } from "../support/fake-agent.ts";
 
 let agent: FakeAgent;
 beforeEach(async () => {

@@ -10,8 +10,6 @@ import {
 import { runCli } from "../../src/main.ts";
 import { FakeTerminal, type FakeTerminalOptions } from "./fake-terminal.ts";
 
-export { until } from "../../../agent/test/support/until.ts";
-
 type Member = ScriptedBackend["memberList"][number];
 type Query = ReturnType<ScriptedBackend["query"]>;
 type Answer = Query extends AsyncIterable<infer Item> ? Item : never;

@@ -2,8 +2,9 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
 import { startRpcServer } from "@x/agent";
+import { freePort } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
-import { freePort, RunningAgents } from "../../../agent/test/support/running-agents.ts";
+import { RunningAgents } from "../../../agent/test/support/running-agents.ts";
 import {
   member as agentMember,
   ScriptedBackend,

@@ -9,8 +9,8 @@ import { connectRpc } from "@x/agent/rpc-client";
 import { followServices } from "@x/agent/services";
 import { RemoteAgent, TemplateJob, TemplateRunner } from "@x/gateway";
 import { startNode } from "@x/gateway/node";
+import { freePort } from "@x/test-support";
 import { expect, it, onTestFinished, vi } from "vitest";
-import { freePort } from "../../../agent/test/support/running-agents.ts";
 
 type Node = Awaited<ReturnType<typeof startNode>>;
 

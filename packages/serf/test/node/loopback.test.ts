@@ -16,7 +16,7 @@ import {
 } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
 import type { Transport } from "@x/swim/node";
-import { until } from "./support/until.ts";
+import { until } from "@x/test-support";
 
 const KEY = new Uint8Array(16).fill(1);
 const running: RunningSerf[] = [];
@@ -214,7 +214,7 @@ describe("startSerf on loopback", () => {
   it("forces a failed member out", async () => {
     const [a, , c] = (await cluster(3)) as [RunningSerf, RunningSerf, RunningSerf];
     await c.close();
-    await until(() => a.members.some(({ status }) => status === "failed"), { withinMs: 40_000 });
+    await until(() => a.members.some(({ status }) => status === "failed"), 40_000);
 
     await a.forceLeave("n2", { prune: true });
 
@@ -242,9 +242,7 @@ describe("startSerf on loopback", () => {
         onEvent: (event) => heard.push(event),
       });
       // Gossip may bring the members before the answer to the join does.
-      await until(() => reports.includes("rejoined") && aliveCount(second) === 3, {
-        withinMs: 40_000,
-      });
+      await until(() => reports.includes("rejoined") && aliveCount(second) === 3, 40_000);
 
       expect(second.members.map(({ name }) => name).toSorted()).toEqual(["late", "n0", "n1"]);
       expect(heard.filter(({ kind }) => kind === "user")).toEqual([]);

@@ -2,7 +2,7 @@
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { SerfEvent } from "@x/serf";
 import { startSerf, type RunningSerf } from "@x/serf/node";
-import { until } from "./support/until.ts";
+import { until } from "@x/test-support";
 
 /** What plain JavaScript sees: anything may be given. */
 type Unchecked = Record<string, (...given: unknown[]) => unknown>;

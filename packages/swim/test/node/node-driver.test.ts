@@ -1,3 +1,4 @@
+import { until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryTransport, type MemoryNetwork } from "../../examples/memory-transport.ts";
 import { InvariantError } from "../../src/errors.ts";
@@ -6,7 +7,7 @@ import { SocketTransport } from "../../src/node/transport/socket-transport.ts";
 import type { TransportReport } from "../../src/node/transport/transport.ts";
 import { HandTransport } from "./support/hand-transport.ts";
 import { ToyCore } from "./support/toy-core.ts";
-import { turns, until } from "./support/until.ts";
+import { turns } from "./support/turns.ts";
 
 type Driver = NodeDriver<string, string>;
 
@@ -134,7 +135,7 @@ describe("NodeDriver", () => {
     driver.call((nowMs) => (core.deadlineMs = nowMs + 3_600_000));
     driver.call((nowMs) => (core.deadlineMs = nowMs + 5));
 
-    await until(() => core.timeoutCount === 1, { withinMs: 10_000 });
+    await until(() => core.timeoutCount === 1, 10_000);
     expect(core.deadlineMs).toBe(Infinity);
   });
 

@@ -1,8 +1,8 @@
 /** Calls as they come from plain JavaScript, where no compiler checks them. */
+import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import type { RunningSwim } from "../../src/node/running-swim.ts";
 import { startSwim } from "../../src/node/start-swim.ts";
-import { until } from "./support/until.ts";
 
 /** What a program without types may pass. */
 type Untyped = (...words: readonly unknown[]) => Promise<unknown>;

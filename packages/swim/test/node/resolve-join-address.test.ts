@@ -1,6 +1,7 @@
 import { mkdtemp, rm, writeFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { SwimError } from "../../src/errors.ts";
 import {
@@ -10,7 +11,6 @@ import {
 import { firstNameServer } from "../../src/node/lookup/resolver-file.ts";
 import type { JoinTarget } from "../../src/exchange/join.ts";
 import { A, AAAA, CNAME, FakeDnsServer, type Answer } from "./support/dns-server.ts";
-import { until } from "./support/until.ts";
 
 const FD00_1 = [0xfd, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 0, 1];
 

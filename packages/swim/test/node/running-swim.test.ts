@@ -1,6 +1,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { networkInterfaces } from "node:os";
+import { freePort, until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryTransport, type MemoryNetwork } from "../../examples/memory-transport.ts";
 import { SwimError } from "../../src/errors.ts";
@@ -10,7 +11,6 @@ import type { RunningSwim } from "../../src/node/running-swim.ts";
 import { startSwim, type StartSwimOptions } from "../../src/node/start-swim.ts";
 import type { SwimEvent } from "../../src/swim-event.ts";
 import type { Overflow } from "../../src/node/driver/event-buffer.ts";
-import { until } from "./support/until.ts";
 
 /** The local profile, ten times as fast: a crash is known within a second. */
 const QUICK: StartSwimOptions = {
@@ -349,12 +349,6 @@ function socketCount(): number {
 }
 
 const NOWHERE = { address: "127.0.0.1", port: 1 };
-
-async function freePort(): Promise<number> {
-  const swim = await startSwim({ ...QUICK, name: "port" });
-  await swim.close();
-  return swim.localEndpoint.port;
-}
 
 function addressOf(swim: RunningSwim | undefined): string {
   return endpointText(swim?.localEndpoint ?? NOWHERE);

@@ -1,13 +1,14 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
+import { until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import {
   SocketTransport,
   type SocketTransportOptions,
 } from "../../src/node/transport/socket-transport.ts";
 import { record, type Recorded } from "./support/recorder.ts";
-import { turns, until } from "./support/until.ts";
+import { turns } from "./support/turns.ts";
 
 describe("SocketTransport", () => {
   const opened: SocketTransport[] = [];

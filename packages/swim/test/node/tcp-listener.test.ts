@@ -1,8 +1,8 @@
 import { once } from "node:events";
 import { connect, createServer, type Server } from "node:net";
+import { until } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { TcpListener } from "../../src/node/transport/tcp-listener.ts";
-import { until } from "./support/until.ts";
 
 describe("TcpListener", () => {
   it("backs off when accepting fails, doubles the wait, and listens again (§15)", async () => {

@@ -6,8 +6,9 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { until } from "@x/test-support";
 import type { Program } from "../../../interop/src/programs.ts";
-import { AgentGroup, type AgentProcess, until } from "../../../interop/src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../../../interop/src/agent-process.ts";
 import { RESTART_LIMIT_MS } from "../figures.ts";
 import { wait, type Measurement } from "./measurement.ts";
 

@@ -1,7 +1,8 @@
 /** Measures a single agent: its start, one short command, and its memory when it is idle. */
 import { connect } from "node:net";
 import { connectRpc } from "@x/agent/rpc-client";
-import { AgentProcess, freePort } from "../../../interop/src/agent-process.ts";
+import { freePort } from "@x/test-support";
+import { AgentProcess } from "../../../interop/src/agent-process.ts";
 import { residentMib } from "../process-figures.ts";
 import { type Figures, type Measurement, patienceMs, type Turn, wait } from "./measurement.ts";
 

@@ -1,6 +1,6 @@
 /** What the keys and flags of `serf agent` do. */
 import { connectRpc } from "@x/agent/rpc-client";
-import { freePort, until } from "../../src/agent-process.ts";
+import { freePort, until } from "@x/test-support";
 import { answerTo, bytes, listen, memberOf, worked } from "./observe.ts";
 import type { Scene } from "./scene.ts";
 

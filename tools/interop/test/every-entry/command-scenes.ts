@@ -1,5 +1,6 @@
 /** What the commands and flags do that `../../src/command-lines.ts` cannot show. */
-import { runCommand, until } from "../../src/agent-process.ts";
+import { until } from "@x/test-support";
+import { runCommand } from "../../src/agent-process.ts";
 import type { Scene } from "./scene.ts";
 
 const plain: Scene = {

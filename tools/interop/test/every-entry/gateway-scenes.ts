@@ -1,7 +1,8 @@
 /** What the gateway does, inside an agent and beside one. Only ours has it. */
 import { Resolver } from "node:dns/promises";
 import { request } from "node:http";
-import { type AgentProcess, freePort, until } from "../../src/agent-process.ts";
+import { freePort, until } from "@x/test-support";
+import { type AgentProcess } from "../../src/agent-process.ts";
 import type { Scene } from "./scene.ts";
 import type { Stage } from "./stage.ts";
 

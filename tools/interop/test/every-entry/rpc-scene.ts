@@ -1,6 +1,6 @@
 /** What the commands of the RPC port do. */
 import { connectRpc } from "@x/agent/rpc-client";
-import { until } from "../../src/agent-process.ts";
+import { until } from "@x/test-support";
 import type { Scene } from "./scene.ts";
 
 const keys = ["YWFhYWFhYWFhYWFhYWFhYQ==", "YmJiYmJiYmJiYmJiYmJiYg=="];

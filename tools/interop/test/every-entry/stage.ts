@@ -7,9 +7,10 @@ import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "nod
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { connectRpc, type RpcClient } from "@x/agent/rpc-client";
+import { freePort } from "@x/test-support";
 import { configKeys } from "../../../../packages/agent/src/config/config-keys.ts";
 import { flagName } from "../../../../packages/agent/src/config/settings/setting.ts";
-import { AgentGroup, type AgentProcess, freePort } from "../../src/agent-process.ts";
+import { AgentGroup, type AgentProcess } from "../../src/agent-process.ts";
 import type { Program } from "../../src/programs.ts";
 
 /** How settings are given: by their keys in a file, or by flags where there are some. */

@@ -1,5 +1,6 @@
 /** What the keys and flags of `serf agent` do that say how long and how often. */
-import { type AgentProcess, until } from "../../src/agent-process.ts";
+import { until } from "@x/test-support";
+import { type AgentProcess } from "../../src/agent-process.ts";
 import { listen, worked } from "./observe.ts";
 import type { Scene } from "./scene.ts";
 

@@ -3,7 +3,8 @@ import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { closeSync, mkdirSync, mkdtempSync, openSync, readFileSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { cleanEnvironment, until } from "../../../interop/src/running-program.ts";
+import { until } from "@x/test-support";
+import { cleanEnvironment } from "../../../interop/src/running-program.ts";
 
 /** A Windows program that a test has started. */
 export class WineProgram {

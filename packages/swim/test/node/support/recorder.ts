@@ -1,4 +1,5 @@
 /** A handler of a transport that records all events, so that tests can wait for them. */
+import { until } from "@x/test-support";
 import type {
   Datagram,
   DatagramFailure,
@@ -10,7 +11,6 @@ import type {
   TransportHandler,
   TransportReport,
 } from "../../../src/node/transport/transport.ts";
-import { until } from "./until.ts";
 
 export class Recorder implements TransportHandler {
   readonly datagrams: Datagram[] = [];

@@ -1,10 +1,11 @@
 /** The test suite that every implementation of a transport must pass. */
+import { until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import type { Endpoint } from "../../../src/core/protocol-core.ts";
 import { systemClock } from "../../../src/node/runtime/clock.ts";
 import type { Transport } from "../../../src/node/transport/transport.ts";
 import { record, type Recorded } from "./recorder.ts";
-import { turns, until } from "./until.ts";
+import { turns } from "./turns.ts";
 
 export interface TransportCase {
   readonly name: string;

@@ -2,9 +2,9 @@ import { expect, it, vi } from "vitest";
 
 it("never gives a port twice, even to two users that ask at once and choose the same block", async () => {
   const random = vi.spyOn(Math, "random").mockReturnValue(0.5);
-  const first = await import("../src/free-port.ts");
+  const first = await import("../src/index.mjs");
   vi.resetModules();
-  const second = await import("../src/free-port.ts");
+  const second = await import("../src/index.mjs");
 
   const ports = await Promise.all(
     [first, second].flatMap(({ freePort }) => Array.from({ length: 150 }, () => freePort())),

@@ -6,7 +6,7 @@
  * first port until it ends.
  */
 import { createSocket } from "node:dgram";
-import { createServer, type Server } from "node:net";
+import { createServer } from "node:net";
 
 /** The blocks lie below 32,768, where the system takes no ports for outgoing connections. */
 const FIRST_PORT = 20_000;
@@ -16,14 +16,13 @@ const BLOCK_COUNT = 120;
 /** An async generator answers one call after the other, so calls at the same time get different ports. */
 const ports = ownPorts();
 
-/** A port that is free for TCP and UDP on 127.0.0.1. No other caller gets it while this process runs. */
-export async function freePort(): Promise<number> {
+export async function freePort() {
   const next = await ports.next();
   if (next.done === true) throw new Error(`all ports from ${FIRST_PORT} on are taken on 127.0.0.1`);
   return next.value;
 }
 
-async function* ownPorts(): AsyncGenerator<number, void> {
+async function* ownPorts() {
   // A random start avoids the ports of the previous test, to which packets may still be on their way.
   const firstBlock = Math.floor(Math.random() * BLOCK_COUNT);
   for (let step = 0; step < BLOCK_COUNT; step += 1) {
@@ -37,7 +36,7 @@ async function* ownPorts(): AsyncGenerator<number, void> {
   }
 }
 
-function listenIfFree(port: number): Promise<Server | undefined> {
+function listenIfFree(port) {
   return new Promise((resolve) => {
     const server = createServer();
     server.once("error", () => resolve(undefined));
@@ -45,7 +44,7 @@ function listenIfFree(port: number): Promise<Server | undefined> {
   });
 }
 
-async function isFree(port: number): Promise<boolean> {
+async function isFree(port) {
   const server = await listenIfFree(port);
   if (server === undefined) return false;
   await new Promise((resolve) => server.close(resolve));
