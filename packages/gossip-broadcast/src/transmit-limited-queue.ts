@@ -8,9 +8,8 @@
  * Source: broadcast queue specification; SWIM (Das, Gupta, Motivala 2002) §4.1.
  * Read next: `transmit-tier.ts`.
  */
-import type { Broadcast } from "./broadcast.ts";
+import type { Broadcast, FinishReason } from "./broadcast.ts";
 import { InvariantError } from "./errors.ts";
-import { notifyAll } from "./finish-hooks.ts";
 import { retransmitLimit } from "./retransmit-limit.ts";
 import { QueuedBroadcast, TransmitTier } from "./transmit-tier.ts";
 
@@ -392,3 +391,27 @@ function checkWhole(name: string, value: number, least: number): void {
 }
 
 const NOTHING: readonly QueuedBroadcast[] = Object.freeze([]);
+
+/** Rumours that have left the queue for the same reason. */
+interface Ending {
+  readonly items: readonly QueuedBroadcast[];
+  readonly reason: FinishReason;
+}
+
+/**
+ * Calls all `finished` hooks, even if one of them throws. Otherwise one error would make other callers wait
+ * for ever. The first error is thrown at the end.
+ */
+function notifyAll(...endings: readonly Ending[]): void {
+  const mistakes: unknown[] = [];
+  for (const { items, reason } of endings) {
+    for (const item of items) {
+      try {
+        item.broadcast.finished?.(reason);
+      } catch (error) {
+        mistakes.push(error);
+      }
+    }
+  }
+  if (mistakes.length > 0) throw mistakes[0];
+}

@@ -55,7 +55,6 @@ import {
 import type { SerfEvent } from "./serf-event.ts";
 import { checkedTags, type ResolvedSerfOptions, type SerfOptions } from "./serf-options.ts";
 import type { QueueName, SerfReport } from "./serf-report.ts";
-import { serfStatistics } from "./statistics.ts";
 import { swimHooks, type HookParts } from "./inbound/swim-hooks.ts";
 import { UserEvents } from "./events/user-event.ts";
 import { Upkeep } from "./upkeep.ts";
@@ -393,4 +392,28 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     outbox.report({ kind: "shut-down", reason });
     if (unsentCount > 0) onUnsent?.(unsentCount);
   }
+}
+
+/** Source: Serf specification §16 rule 7. */
+function serfStatistics(
+  context: SerfContext,
+  coordinates: CoordinateExchange | undefined,
+): Readonly<Record<string, string>> {
+  const { registry, swim, clocks, queues } = context;
+  const isEncrypted = swim.keyring !== undefined && !swim.keyring.isEmpty;
+  const statistics: Record<string, string> = {
+    members: String(registry.size),
+    failed: String(registry.failed.size),
+    left: String(registry.left.size),
+    health_score: String(swim.healthScore),
+    member_time: String(clocks.member.time),
+    event_time: String(clocks.event.time),
+    query_time: String(clocks.query.time),
+    intent_queue: String(queues.depth("intent")),
+    event_queue: String(queues.depth("event")),
+    query_queue: String(queues.depth("query")),
+    encrypted: String(isEncrypted),
+  };
+  if (coordinates !== undefined) statistics["coordinate_resets"] = String(coordinates.resetCount);
+  return statistics;
 }

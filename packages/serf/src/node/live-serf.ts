@@ -6,7 +6,7 @@
  *
  * Read next: `running-serf.ts` (the interface), `start-serf.ts` (creates one).
  */
-import type { JoinOutcome, SwimReport } from "@x/swim";
+import { type JoinOutcome, type SwimReport, SwimError, type JoinTarget } from "@x/swim";
 import {
   addressOutcomes,
   type ClusterWait,
@@ -14,6 +14,7 @@ import {
   type NodeDriver,
   PauseRecovery,
   PendingCalls,
+  unresolvedOutcome,
 } from "@x/swim/internal";
 import { type AddressOutcome, type Clock, endpointText, type Overflow } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
@@ -23,8 +24,9 @@ import {
   checkOptions,
   type Payload,
   type TagsInput,
+  payloadBytes,
 } from "../core/arguments.ts";
-import { SerfError } from "../errors.ts";
+import { SerfError, type SerfErrorCode } from "../errors.ts";
 import type { KeyOutcome } from "../keys/key-manager.ts";
 import type { Member, Tags } from "../member.ts";
 import type { MissingMember } from "../members/missing-members.ts";
@@ -33,9 +35,8 @@ import type { SerfEvent } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
 import type { Serf } from "../serf.ts";
 import type { TagChange } from "@x/services/internal";
-import { withAdvice } from "./advice.ts";
+import { shownValue } from "@x/swim/core/internal";
 import type { DeliveryGate } from "./delivery-gate.ts";
-import { resolveAll, type Resolve } from "./join-targets.ts";
 import { tellOfUnsent, type SerfOverflow } from "./lost-events.ts";
 import { QueryAnswers } from "./query-answers.ts";
 import type {
@@ -374,4 +375,44 @@ export class LiveSerf implements LocalSerf {
 
 function closedError(): SerfError {
   return new SerfError("not-alive", "this member is shut down: start another one");
+}
+
+/** Looks one address up. */
+type Resolve = (text: string, signal: AbortSignal | undefined) => Promise<readonly JoinTarget[]>;
+
+/** An address that cannot be looked up does not stop the others. */
+async function resolveAll(
+  resolve: Resolve,
+  texts: readonly string[],
+  signal: AbortSignal | undefined,
+): Promise<{ targets: JoinTarget[]; unresolved: AddressOutcome[] }> {
+  const targets: JoinTarget[] = [];
+  const unresolved: AddressOutcome[] = [];
+  for (const text of texts) {
+    try {
+      targets.push(...(await resolve(text, signal)));
+    } catch (error) {
+      signal?.throwIfAborted();
+      if (!(error instanceof SwimError)) throw error;
+      unresolved.push(unresolvedOutcome(text, error.message));
+    }
+  }
+  return { targets, unresolved };
+}
+
+const REMEDIES: Partial<Record<SerfErrorCode, string>> = {
+  "event-too-large": "send less, or raise the option userEventSizeLimit (at most 9216)",
+  "query-too-large":
+    "send less. A query for up to 8 living members in filterNodes may have 96 KiB with its headers; the option querySizeLimit limits others",
+};
+
+/**
+ * Adds to the error of an event or a query what a program can do about it. The core uses the reference's words,
+ * which clients of an agent depend on. They stay at the start of the message, and the `cause` has them alone.
+ */
+function withAdvice(error: unknown, name: string, payload: Payload | undefined): unknown {
+  if (!(error instanceof SerfError) || REMEDIES[error.code] === undefined) return error;
+  const size = `${shownValue(name)} has a payload of ${payloadBytes(payload)?.length ?? 0} bytes`;
+  const message = `${error.message}. ${size}: ${REMEDIES[error.code]}`;
+  return new SerfError(error.code, message, { cause: error });
 }

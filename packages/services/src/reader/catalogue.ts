@@ -28,7 +28,6 @@ import {
   recalled,
   recalledFacts,
 } from "./member-memory.ts";
-import { isEqual } from "./plain-equal.ts";
 import { ServiceTable } from "./service-table.ts";
 import type { CatalogueService, LastResort } from "./traffic-rule.ts";
 
@@ -392,4 +391,15 @@ export class Catalogue<
     this.#revision += 1;
     for (const listener of this.#listeners) listener(change);
   }
+}
+
+/** Compares plain data. HashiCorp's agent sends the tags of a member in another order each time. */
+function isEqual(left: unknown, right: unknown): boolean {
+  if (left === right) return true;
+  if (typeof left !== "object" || typeof right !== "object" || !left || !right) return false;
+  const entries = Object.entries(left);
+  return (
+    entries.length === Object.keys(right).length &&
+    entries.every(([key, value]) => isEqual(value, Reflect.get(right, key)))
+  );
 }

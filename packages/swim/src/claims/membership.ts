@@ -21,13 +21,13 @@ import { Reminders } from "./reminders.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
 import { SuspicionTable, type SendAccusation } from "./suspicion-table.ts";
 import type { SwimEvent } from "../swim-event.ts";
-import { topicOfAlive } from "./topic.ts";
 import {
   encodeMessage,
   type AliveMessage,
   type DeadMessage,
   type SuspectMessage,
 } from "../wire/index.ts";
+import type { MemberState } from "../member.ts";
 
 /** Where a claim came from. */
 export interface ClaimOrigin {
@@ -396,4 +396,16 @@ function heardIn({ encoded }: ClaimOrigin): HeardIn {
 
 function refuseByVeto(reason: string | undefined): Refusal | undefined {
   return reason === undefined ? undefined : { reason: "vetoed", message: reason };
+}
+
+/**
+ * What a claim is about. The spread policy decides from this how soon others hear of it.
+ *
+ * @param previous - the state of the member before this alive claim; `undefined` if it is new.
+ */
+function topicOfAlive(previous: MemberState | undefined, isMetaChanged: boolean): Topic {
+  if (previous === undefined) return "join";
+  if (previous === "left") return "change";
+  if (isMetaChanged) return previous === "alive" ? "update" : "change";
+  return previous === "dead" ? "return" : "suspicion";
 }

@@ -29,8 +29,8 @@ import {
   type AddressOutcome,
   addressOutcomes,
   unresolvedOutcome,
+  type AddressOutcomeKind,
 } from "./joining/address-outcome.ts";
-import { noSeedAnswered } from "./joining/no-seed-answered.ts";
 import type { EventBuffer, Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
 import type { JoinResolver } from "./lookup/join-resolver.ts";
 import type { LoopDelay } from "./driver/loop-delay.ts";
@@ -389,5 +389,35 @@ function broadcastTimeout(what: string, timeoutMs: number): SwimError {
   return new SwimError(
     "timed-out",
     `${what} broadcast was not told within ${timeoutMs} ms: the others may learn it later or never`,
+  );
+}
+
+const TO_CHECK: Partial<Record<AddressOutcomeKind, string>> = {
+  "wrong-key": "that all members have the same key",
+  "other-label": "that all members have the same label",
+  failed: "what the seed has answered",
+};
+
+/**
+ * The error of a join that has reached nobody, with advice that fits the reasons.
+ *
+ * @param addresses - as they were given. The error lists its failures in this order.
+ */
+function noSeedAnswered(
+  addresses: readonly string[],
+  unsorted: readonly SeedFailure[],
+  outcomes: readonly AddressOutcome[],
+): SwimError {
+  const places = new Map(addresses.map((text, place) => [text, place]));
+  const failures = unsorted.toSorted(
+    (a, b) => (places.get(a.text) ?? 0) - (places.get(b.text) ?? 0),
+  );
+  const advice = new Set(outcomes.map(({ kind }) => TO_CHECK[kind] ?? "the addresses"));
+  const [first] = failures;
+  const reason = first === undefined ? "" : `; ${first.text}: ${first.message}`;
+  return new SwimError(
+    "no-seed-answered",
+    `no seed answered (${failures.length} tried): check ${[...advice].join(", and ")}${reason}`,
+    { failures },
   );
 }
