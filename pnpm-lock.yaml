@@ -155,9 +155,9 @@ importers:
       '@x/services':
         specifier: workspace:^
         version: link:../../packages/services
-      '@x/simulate':
+      '@x/scenarios':
         specifier: workspace:^
-        version: link:../../tools/simulate
+        version: link:../../tools/scenarios
       '@x/simulator':
         specifier: workspace:^
         version: link:../../tools/simulator
@@ -446,7 +446,7 @@ importers:
         specifier: npm:typescript@5.9.3
         version: typescript@5.9.3
 
-  tools/simulate:
+  tools/scenarios:
     dependencies:
       '@x/dashboard':
         specifier: workspace:^

@@ -40,7 +40,7 @@ jobs:
       - run: .ci/run
       - name: The digest of a whole scenario
         run: |
-          npm run --silent sim -- tools/simulate/examples/bad-day.json --out timeline
+          npm run --silent sim -- tools/scenarios/examples/bad-day.json --out timeline
           node -p 'JSON.parse(require("fs").readFileSync("timeline/figures.json", "utf8")).digest' > digest-${{ matrix.node }}.txt
       - uses: actions/upload-artifact@bbbca2ddaa5d8feaa63e36b76fdaad77386f024f # v7.0.0
         with:

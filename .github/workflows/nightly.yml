@@ -32,7 +32,7 @@ jobs:
           - what: hostile bytes
             run: npm run sim -- fuzz --cases 20000000 --seed $GITHUB_RUN_NUMBER
           - what: stories from a thousand seeds
-            run: SIM_SEEDS=1000 npx vitest run packages/swim/test/simulation packages/serf/test/simulation tools/simulate/test/every-fault.sim.test.ts --testTimeout=3600000
+            run: SIM_SEEDS=1000 npx vitest run packages/swim/test/simulation packages/serf/test/simulation tools/scenarios/test/every-fault.sim.test.ts --testTimeout=3600000
           - what: the promise about events from 200 seeds
             run: npx vitest run event-promise.sim.nightly
           - what: whole histories of events from 500 seeds
@@ -40,7 +40,7 @@ jobs:
           - what: whole histories of services from 500 seeds
             run: npx vitest run service-history.sim.nightly
           - what: default members beside plain ones on poor networks
-            run: npx vitest run simulate/test/networks.nightly
+            run: npx vitest run scenarios/test/networks.nightly
           - what: whole histories of members from 500 seeds
             run: npx vitest run member-history.sim.nightly
           - what: every earlier release replaced by this one, and back

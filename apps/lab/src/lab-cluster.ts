@@ -5,9 +5,9 @@
  * It does not depend on the page or the worker. Read next: `simulation-worker.ts`.
  */
 import { Serf, type Member, type SerfEvent } from "@x/serf";
-import { Cluster, type CoreEvent, type SwimKnobs } from "@x/simulate/cluster";
-import { introduce } from "@x/simulate/formed-at-once";
-import { toyCipher } from "@x/simulate/toy-cipher";
+import { Cluster, type CoreEvent, type SwimKnobs } from "@x/scenarios/cluster";
+import { introduce } from "@x/scenarios/formed-at-once";
+import { toyCipher } from "@x/scenarios/toy-cipher";
 import type { Outage } from "@x/simulator";
 import { Keyring } from "@x/swim";
 import type { Aead } from "@x/swim/wire";

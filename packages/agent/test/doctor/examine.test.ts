@@ -1,10 +1,11 @@
 import { createServer } from "node:net";
 import { followServices } from "@x/serf/services/node";
+import { freePort } from "@x/test-support";
 import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { examine } from "../../src/doctor/collect/examine.ts";
 import type { UdpState } from "../../src/doctor/facts/examination.ts";
 import { diagnosisOf } from "../../src/doctor/rules/diagnosis.ts";
-import { freePort, RunningAgents } from "../support/running-agents.ts";
+import { RunningAgents } from "../support/running-agents.ts";
 
 const agents = new RunningAgents();
 afterEach(() => agents.close());

@@ -81,7 +81,7 @@ class Day {
       onReport: (_name, { kind }) => {
         if (kind === "refuting") this.#count("refutations");
       },
-      replayHint: () => "npx vitest run tools/simulate/test/day.nightly.test.ts",
+      replayHint: () => "npx vitest run tools/scenarios/test/day.nightly.test.ts",
     });
   }
 

@@ -3,7 +3,7 @@ import { describe, expect, it } from "vitest";
 import { FAULT_KINDS, playSeed, scenarioOf } from "../src/explore/random-scenario.ts";
 
 const campaign = new Campaign({
-  file: "tools/simulate/test/every-fault.sim.test.ts",
+  file: "tools/scenarios/test/every-fault.sim.test.ts",
   seedCount: 100,
   environment: process.env,
 });

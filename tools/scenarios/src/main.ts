@@ -21,7 +21,7 @@ const USAGE = `Usage: pnpm sim [scenario.json] [flags]         run a scenario
        pnpm sim explore [--seeds N] [--from SEED]
        pnpm sim explore --exhaustive [--states N]
        pnpm sim fuzz [--cases N]
-All keys of a scenario, and all flags: tools/simulate/README.md
+All keys of a scenario, and all flags: tools/scenarios/README.md
 `;
 
 async function main(args: readonly string[]): Promise<number> {
