@@ -8,6 +8,13 @@ const portTries = 200;
 const leaveLimitMs = 15_000;
 const starterLookMs = 500;
 const restMs = 1_500;
+/** The last lines of an agent that are shown if it fails. */
+const keptLinesLimit = 30;
+/** A line of an agent's log: its time, level and text. */
+const logLine = /^ *\S+ (\d\d:\d\d:\d\d) \[(\w+)\] [\w.]+: (.*)/;
+/** The texts about what a user's command does to the cluster. Built-in queries are not among them. */
+const news =
+  /^(?:Received event: (?:user-event:|query: (?!serf\.))|EventMember(?:Join|Leave|Failed)|Service |Drain )/;
 const isWindows = process.platform === "win32";
 /** Works in every shell, while Windows has no command `uptime`. */
 const uptime = `node -p "'up ' + Math.round(os.uptime() / 60) + ' minutes'"`;
@@ -85,8 +92,11 @@ export async function runCluster(program) {
     nodes.push({ name, bind, rpc, webPort });
   }
   const http = `127.0.0.1:${await nextPort(firstPorts.http, taken)}`;
-  console.log(`Starting a cluster of ${nodes.length} full nodes on this machine ...\n`);
+  console.log(`Starting a cluster of ${nodes.length} full nodes on this machine ...`);
   let leaving = false;
+  let hasStarted = false;
+  const isShown = (level, text) =>
+    !leaving && (level === "WARN" || level === "ERR" || (hasStarted && news.test(text)));
   const running = new Set();
   const killed = [];
   // Set before the first agent starts, so that Ctrl-C during the start stops all of them.
@@ -109,10 +119,11 @@ export async function runCluster(program) {
     args.push(`-service=web:${node.webPort}:/health`);
     args.push(`-event-handler=query:uptime=${uptime}`);
     args.push(index > 0 ? `-join=${nodes[0].bind}` : `-http-addr=${http}`);
-    const child = startNode(program, node, args);
+    const child = startNode(program, node, args, isShown);
     running.add(child);
-    child.on("exit", (code) => {
+    child.on("close", (code) => {
       running.delete(child);
+      if (!leaving && code !== 0) for (const line of child.lastLines) say(node, line);
       if (!leaving) console.log(`${node.name} ended with exit code ${code}.`);
       else if (code !== 0) killed.push(node.name);
       if (running.size > 0) return;
@@ -122,14 +133,22 @@ export async function runCluster(program) {
     });
     await child.ready;
   }
-  // The members still tell of each other. What to do next comes after that.
+  // The members still tell of each other, which no command has caused.
   await new Promise((resolve) => setTimeout(resolve, restMs));
   if (leaving) return;
   sayHowToTalk(nodes, http);
+  hasStarted = true;
 }
 
-/** Starts an agent in a separate process group, so that Ctrl-C reaches only this process. */
-function startNode(program, node, args) {
+function say({ name }, line) {
+  console.log(`${name.padEnd(5)} | ${line}`);
+}
+
+/**
+ * Starts an agent in a separate process group, so that Ctrl-C reaches only this process. Of its log,
+ * it prints the lines for which `isShown(level, text)` is true.
+ */
+function startNode(program, node, args, isShown) {
   const apart = { detached: true, windowsHide: true };
   const child = spawn(process.execPath, [program, "agent", ...args], {
     ...apart,
@@ -141,14 +160,17 @@ function startNode(program, node, args) {
     const words = [program, "leave", `-rpc-addr=${node.rpc}`];
     spawn(process.execPath, words, { ...apart, stdio: "ignore" });
   };
+  child.lastLines = [];
   child.ready = new Promise((resolve) => {
-    child.once("exit", resolve);
+    child.once("close", resolve);
     let rest = "";
     const print = (chunk) => {
       const lines = (rest + chunk).split("\n");
       rest = lines.pop() ?? "";
       for (const line of lines) {
-        console.log(`${node.name.padEnd(5)} | ${line}`);
+        child.lastLines = [...child.lastLines, line].slice(-keptLinesLimit);
+        const [, time, level, text = ""] = logLine.exec(line) ?? [];
+        if (isShown(level, text)) say(node, `${time} [${level}] ${text}`);
         if (line.includes("Log data will now stream")) resolve();
       }
     };
@@ -182,6 +204,7 @@ Each member runs the service "web". Break ${second.name}'s, and watch it leave t
   curl ${web}/repair
   ${serf} drain${at(second)}        (out for maintenance, until the same with -off)
 
+What the members hear of this appears below; ${serf} monitor${address} shows a whole log.
 Ctrl-C here lets every node leave gracefully.
 `);
 }

@@ -10,7 +10,7 @@ const hasNamespaces = spawnSync("unshare", ["--net", "true"]).status === 0;
 if (!hasNamespaces) console.warn("SKIPPED: network namespaces need Linux and root");
 
 it.skipIf(!hasNamespaces)(
-  "shows a service that leaves the list when it is broken",
+  "shows its instructions, and then only what their commands cause",
   async () => {
     const inside = ["--net", "sh", "-c", 'ip link set lo up && exec "$@"', "sh"];
     const start = new RunningProgram("unshare", [
@@ -36,6 +36,14 @@ it.skipIf(!hasNamespaces)(
 
     await until("one is critical", async () => (await shown()).includes("critical"));
     expect(await shown()).toMatch(/^beta .* critical .*500.*: beta is broken$/m);
+
+    await type(/\.\/serf event deploy v1/);
+
+    await start.sees(/gamma \| .*Service web on beta is critical/);
+    await start.sees(/gamma \| .*Received event: user-event: deploy/);
+    const [before = ""] = start.output.split("The cluster is running");
+    expect(before).not.toMatch(/==>|\[INFO\]/);
+    expect(start.output).not.toMatch(/Accepted client|query: serf\./);
   },
   240_000,
 );
