@@ -173,7 +173,6 @@ export default {
         text: "Build on it",
         items: [
           { text: "In a Node program", link: "/docs/library" },
-          { text: "Examples", link: "/docs/examples" },
           { text: "The RPC port", link: "/docs/rpc" },
           ...packages.map((name) => ({ text: `@x/${name}`, link: `/packages/${name}/` })),
         ],

@@ -9,7 +9,9 @@ const file = [".ts", ".mjs"]
   .map((ending) => join(root, "packages", packageName, "examples", example + ending))
   .find((path) => example !== "" && existsSync(path));
 if (file === undefined) {
-  fail("Name an example as package/name, such as swim/three-members: see docs/examples.md.");
+  fail(
+    "Name an example as package/name, such as swim/three-members: see docs/library.md#more-examples.",
+  );
 }
 await prepare();
 process.exit(runTool("tsx", "tsx", ["--conditions=@x/source", file]));

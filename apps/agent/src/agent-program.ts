@@ -237,7 +237,7 @@ class AgentProgram {
   async #leaveGracefully(): Promise<number> {
     this.#output.say("Gracefully shutting down agent...");
     // Deviation: the reference stops waiting after 3 s, although a leave may take longer (agent
-    // specification §14). Here the limit includes both broadcasts and the pause after them.
+    // specification §7). Here the limit includes both broadcasts and the pause after them.
     const limitMs = 2 * this.#agent.config.broadcastTimeoutMs + LEAVE_MARGIN_MS;
     const giveUp = this.#hurry().then(() => 1);
     const left = this.#agent.leave().then(

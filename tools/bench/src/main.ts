@@ -7,7 +7,7 @@
  *     npm run bench:cluster -- --short         # a quick trial that prints its tables and saves nothing
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
+import { realpathSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
@@ -92,9 +92,19 @@ async function newResults(reference: Program): Promise<Results> {
     date: today(),
     machine: machine(),
     busyPercent: await busyPercent(),
-    reference: outputOf(reference.executable, "version").split("\n")[0] ?? "",
+    reference: referenceVersion(reference),
     values: {},
   };
+}
+
+/** The version of its Debian package, if it has one: several releases call themselves 0.8.2-dev. */
+function referenceVersion({ executable }: Program): string {
+  const query = (...words: string[]): string =>
+    spawnSync("dpkg-query", words, { encoding: "utf8" }).stdout ?? "";
+  const [owner = ""] = query("--search", realpathSync(executable)).split(":");
+  const packaged = owner && query("--show", "--showformat=${source:Upstream-Version}", owner);
+  // Debian marks sources that it has repacked, as in 0.9.4~ds1.
+  return packaged.replace(/[~+].*/, "") || (outputOf(executable, "version").split("\n")[0] ?? "");
 }
 
 /** New values may only join those of the same program and machine. */

@@ -35,10 +35,9 @@ export function pagesOf(results: Results): Readonly<Record<string, Blocks>> {
       cost: comparison(values, rowsOf("cost"), withRange),
       start: startTable(values),
     },
-    "docs/comparison.md": { headline: headlineTable(results, "bench/cluster.md") },
     "README.md": {
       news: newsReason(results),
-      headline: headlineTable(results, "docs/bench/cluster.md"),
+      headline: headlineTable(results),
     },
   };
 }
@@ -99,10 +98,10 @@ function newsReason({ reference, values }: Results): string {
   );
 }
 
-function headlineTable({ machine, reference, values }: Results, link: string): string {
+function headlineTable({ machine, reference, values }: Results): string {
   const rows = comparison(values, headline, median, `${REFERENCE} ${reference}`);
   const source = `Medians of one run of \`npm run bench:cluster\` on ${machine}.`;
-  return `${rows}\n\n${source} [All figures, and how they are measured](${link}).`;
+  return `${rows}\n\n${source} [All figures, and how they are measured](docs/bench/cluster.md).`;
 }
 
 type Cell = (figure: Figure, values: readonly number[]) => string;

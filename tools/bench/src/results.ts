@@ -17,7 +17,7 @@ export interface Results {
   readonly machine: string;
   /** The share of the processors that other programs used just before the run. */
   readonly busyPercent: number;
-  /** The version of HashiCorp's program. */
+  /** The version of HashiCorp's program, as `referenceVersion` gives it. */
   readonly reference: string;
   readonly values: Values;
 }

@@ -13,7 +13,7 @@ const streamCount = 200;
 const eventCount = 2_000;
 const requestCount = 10_000;
 const clientCount = 16;
-/** MiB: `docs/http.md` names it. */
+/** MiB: `docs/limits.md` names it. */
 const memoryBoundMib = 96;
 
 const group = new AgentGroup();

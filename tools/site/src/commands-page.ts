@@ -1,6 +1,5 @@
 /** `docs/commands.md`: every command with its flags, read from the tables that `serf` itself uses. */
 import type { FlagSpec } from "@x/agent/flags";
-import { agentFlags } from "@x/agent/flags/internal";
 import { type Command, commandTable } from "@x/cli";
 import { markdownTable } from "./markdown-table.ts";
 
@@ -37,9 +36,7 @@ export async function commandsPage(): Promise<string> {
     "",
     "## serf agent",
     "",
-    "Runs an agent. [configuration.md](configuration.md) has the keys for files.",
-    "",
-    ...flagTable(agentFlags),
+    "Runs an agent. [configuration.md](configuration.md) has its flags, each beside its key for files.",
     "",
     "## serf validate",
     "",

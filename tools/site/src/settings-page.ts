@@ -34,6 +34,7 @@ export function settingsPage(): string {
     "",
     "- Files are read in the order given, a directory in the order of its `*.json` files, and flags come last. A later value replaces an earlier one, lists are joined, and tags are merged by key.",
     `- As in HashiCorp's agent, \`0\`, \`false\` and \`""\` count as not set, so they take back neither a default nor an earlier value. The agent warns where that may surprise. These keys take them as values: ${exact.map(({ key }) => code(key)).join(", ")}.`,
+    "- A flag for a list or for tags may be repeated, and so may `-config-file` and `-config-dir`. Of a directory's `*.hcl` files, [services and checks](consul.md#consuls-files) are read. `serf agent -h` shows the form of each flag's value.",
     "- Durations are written as `500ms`, `30s`, `1m30s` or `24h`.",
     "- Unknown keys and wrong types stop the start, and every fault is named with its file.",
     "- A [reload](operating.md) (`serf reload` or `SIGHUP`) applies the keys that are marked so, and names every other key that has changed.",

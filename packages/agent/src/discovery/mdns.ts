@@ -5,7 +5,7 @@
  * IPv6 are independent: if one cannot be used, that is reported and the other continues.
  *
  * Deviation: the agent does not join its own address, and hosts whose join failed are tried again
- * in the next round (agent specification §14).
+ * in the next round.
  *
  * Source: agent specification §10.
  */

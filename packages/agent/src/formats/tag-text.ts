@@ -1,7 +1,7 @@
 /**
  * Parses tags on the command line: `key=value`.
  *
- * Source: agent specification §2, §13.
+ * Source: agent specification §1, §2.
  */
 
 /** The text is not a tag. `message` is the reference's. */

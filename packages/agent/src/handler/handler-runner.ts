@@ -5,7 +5,7 @@
  * other scripts nor the agent.
  *
  * Deviation: the reference runs all scripts one after the other, so a script that hangs blocks all
- * events (agent specification §14).
+ * events (agent specification §5).
  */
 import type { Member } from "@x/serf";
 import { eventBytes } from "@x/serf/internal";

@@ -19,7 +19,7 @@ function width(text: string): number {
  * row.
  *
  * Deviation: a `|` inside a cell is printed. The reference starts a new column there (CLI
- * specification §9). Line breaks inside a cell are escaped, so that each row is one line.
+ * specification §4). Line breaks inside a cell are escaped, so that each row is one line.
  *
  * @example
  * formatColumns([["a", "x"], ["bcd", "y"]]); // => "a    x\nbcd  y"
