@@ -10,11 +10,11 @@ import { respondWithin } from "@x/serf/internal";
 import { type LocalSerf, startSerf } from "@x/serf/node";
 import { searchingSerf } from "@x/serf/node/internal";
 import { prepareAead, resolveJoinAddress } from "@x/swim/internal";
-import { AgentBackend } from "./rpc/server/backend/agent-backend.ts";
+import { AgentBackend } from "./backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
 import type { AgentNetwork } from "./config/agent-network.ts";
 import { type AgentStartOptions, completeParts } from "./start/agent-defaults.ts";
-import { operatorCommands } from "./agent-operator.ts";
+import { operatorCommands } from "./backend/operator-commands.ts";
 import { openRpc } from "./agent-rpc.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
 import { type AgentFiles, agentFiles, setUpAgent } from "./start/agent-setup.ts";
@@ -140,6 +140,7 @@ export class Agent {
       readiness: () => this.readiness,
       catalogue: this.#memory.catalogue,
       onCatalogueReader: () => serviceLog.follow(this.#memory.catalogue.read().catalogue),
+      runningAgent: this,
       operator: operatorCommands(this, parts),
       leave: () => this.leave(),
       shutdown: parts.onShutdownRequest,

@@ -32,7 +32,7 @@ export type {
   RpcServerCounters,
   RpcServerOptions,
 } from "./rpc/server/session/rpc-server.ts";
-export type { RpcBackend } from "./rpc/server/backend/rpc-backend.ts";
+export type { RpcBackend } from "./compat/rpc-backend.ts";
 export type { CheckEntry, InstanceEntry, ServiceEntry, ServiceInput } from "@x/services/internal";
 export { Metrics } from "./telemetry/metrics.ts";
 export type {

@@ -1,4 +1,5 @@
 /** The way into `consul/`. It loads that folder only when its server is started. */
+import { completeAgent } from "./compat/gateway-agent.ts";
 import type { HttpServerOptions, ReloadableHttpServer } from "./http/server/http-server.ts";
 
 /** The options of `startConsulApi`. */
@@ -14,7 +15,10 @@ export interface ConsulApiOptions extends HttpServerOptions {
  */
 export async function startConsulApi(options: ConsulApiOptions): Promise<ReloadableHttpServer> {
   const { serveConsulApi } = await import("./consul/consul-server.ts");
-  return serveConsulApi(options, options.datacenter);
+  return serveConsulApi(
+    { ...options, agent: completeAgent(options.agent, "answers") },
+    options.datacenter,
+  );
 }
 
 /**

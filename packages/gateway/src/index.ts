@@ -1,7 +1,7 @@
 /**
  * HTTP API, metrics, DNS and templates for any Serf agent, ours or HashiCorp's.
  *
- * Reading order: `agent/gateway-agent.ts` (what an agent can report and do), then `http/`, `dns/`
+ * Reading order: `agent/cluster-agent.ts` (what an agent can report and do), then `http/`, `dns/`
  * or `templates/`, which use only that.
  *
  * @packageDocumentation
@@ -10,13 +10,12 @@ export type {
   AgentLink,
   ClusterCatalogue,
   ClusterMember,
-  GatewayAgent,
-  KeptCatalogue,
   MissingMember,
-  TrustedList,
-} from "./agent/gateway-agent.ts";
+} from "./agent/cluster-agent.ts";
+export type { GatewayAgent } from "./compat/gateway-agent.ts";
+export type { KeptCatalogue, TrustedList } from "./compat/released-lists.ts";
 export { LocalAgent } from "./agent/local-agent.ts";
-export type { LocalAgentParts } from "./agent/local-agent.ts";
+export type { LocalAgentParts } from "./compat/local-parts.ts";
 export { RemoteAgent } from "./agent/remote-agent.ts";
 export type { RemoteAgentOptions } from "./agent/remote-agent.ts";
 export { parseDatacenter, startConsulApi } from "./consul-api.ts";

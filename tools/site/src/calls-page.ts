@@ -2,7 +2,7 @@
  * `docs/calls.md`: every call of the HTTP API and of the RPC port, read from the definitions that
  * the program itself uses.
  */
-import { commandBodies } from "../../../packages/agent/src/rpc/codec/command.ts";
+import { commands as rpcCommands } from "../../../packages/agent/src/rpc/commands/command.ts";
 import { apiRoutes } from "../../../packages/gateway/src/http/server/http-app.ts";
 import { openApiDocument } from "../../../packages/gateway/src/http/server/openapi.ts";
 import { markdownTable } from "./markdown-table.ts";
@@ -39,6 +39,7 @@ const typeNames: Readonly<Record<string, string>> = {
   groups: "map of maps of texts",
   payload: "bytes or nil",
   members: "list of members",
+  json: "`Json` text",
   keys: "messages, keys and counts",
 };
 
@@ -52,7 +53,7 @@ export function callsPage(): string {
       httpCall(`${method.toUpperCase()} ${path}`, operation),
     ),
   );
-  const commands = Object.entries(commandBodies).map(([name, { request, response }]) => [
+  const commands = Object.entries(rpcCommands).map(([name, { request, response }]) => [
     `\`${name}\``,
     fieldList(request),
     fieldList(response),

@@ -25,7 +25,7 @@ import {
 import { joinHostPort } from "@x/swim/address/internal";
 import { readConfigFiles } from "../config/config-file.ts";
 import type { LogLevel } from "../log/log-level.ts";
-import { CHECK_QUERY } from "../rpc/client/check-query.ts";
+import { CHECK_QUERY } from "../rpc/commands/service-queries.ts";
 import { definitionWarnings } from "../services/checks/definition-warnings.ts";
 import { commandOf } from "../services/checks/probes.ts";
 import { RunningCheck } from "../services/checks/running-check.ts";

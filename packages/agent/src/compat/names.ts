@@ -2,9 +2,11 @@
 export {
   /** @deprecated Use `agent.startRpc`, or write an `RpcBackend`. */
   AgentBackend,
+} from "../backend/agent-backend.ts";
+export type {
   /** @deprecated Use `agent.startRpc`, or write an `RpcBackend`. */
-  type AgentBackendParts,
-} from "../rpc/server/backend/agent-backend.ts";
+  AgentBackendParts,
+} from "./backend-parts.ts";
 export {
   /** @deprecated Use `agent.serf.events()`. */
   EventFanout,

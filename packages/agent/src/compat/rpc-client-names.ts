@@ -6,7 +6,7 @@ export type {
 export {
   /** @deprecated Only our own packages need it. Copy it from the source. */
   NO_ROOM,
-} from "../rpc/codec/command.ts";
+} from "../rpc/commands/command.ts";
 export {
   /** @deprecated Use the `address` of a member. */
   addressText,

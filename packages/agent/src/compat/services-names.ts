@@ -87,8 +87,6 @@ export {
 } from "@x/services/internal";
 export {
   /** @deprecated Use `serf services NAME -format=json`. */
-  CHECK_QUERY,
-  /** @deprecated Use `serf services NAME -format=json`. */
   type CheckAnswers,
   /** @deprecated Use `serf services NAME -format=json`. */
   type CheckQuery,
@@ -96,10 +94,6 @@ export {
   type AskCluster,
 } from "../rpc/client/check-query.ts";
 export {
-  /** @deprecated Use `serf services NAME -format=json`. */
-  INSTANCE_QUERY,
-  /** @deprecated Use `serf services NAME -format=json`. */
-  SERVICE_QUERIES,
   /** @deprecated Use `serf services NAME -format=json`. */
   fetchCheckOutputs,
   /** @deprecated Use `serf services NAME -format=json`. */
@@ -163,3 +157,11 @@ export type {
   /** @deprecated Import it from `@x/gateway`. */
   AgentLink,
 } from "../readiness.ts";
+export {
+  /** @deprecated Use `serf services NAME -format=json`. */
+  CHECK_QUERY,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  INSTANCE_QUERY,
+  /** @deprecated Use `serf services NAME -format=json`. */
+  SERVICE_QUERIES,
+} from "../rpc/commands/service-queries.ts";

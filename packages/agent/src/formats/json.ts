@@ -40,3 +40,10 @@ export function parsedObject(line: string): Readonly<Record<string, unknown>> {
     return {};
   }
 }
+
+/** The JSON of a value that has members in it. */
+export function membersJson(value: object): string {
+  return JSON.stringify(value, (_, each: unknown) =>
+    each instanceof Uint8Array ? Array.from(each) : each,
+  );
+}

@@ -12,9 +12,7 @@ import {
   type ListState,
 } from "@x/services/internal";
 import { parsedObject } from "../formats/json.ts";
-
-/** The name of the query. */
-export const CONFIRM_QUERY = "serf.confirm";
+import { CONFIRM_QUERY } from "../rpc/commands/service-queries.ts";
 
 /** An answer names at most so many services, so that it always fits. */
 const NAME_LIMIT = 5;

@@ -5,26 +5,10 @@
  * output of the checks. Times come with the member's own clock, so they can be shifted to the reader's.
  */
 import type { ServiceInstance } from "@x/serf/services";
-import { DOCUMENT_QUERY, DOCUMENT_TAG, type Drain } from "@x/services/internal";
+import { DOCUMENT_TAG, type Drain } from "@x/services/internal";
 import { parsedObject } from "../formats/json.ts";
-import {
-  type AskCluster,
-  askMember,
-  CHECK_QUERY,
-  fetchPortTagOutputs,
-} from "../rpc/client/check-query.ts";
-import { CONFIRM_QUERY } from "./confirm-query.ts";
-
-/** The name of the query. */
-export const INSTANCE_QUERY = "serf.instance";
-
-/** The names of all queries about services. @internal */
-export const SERVICE_QUERIES: readonly string[] = [
-  CHECK_QUERY,
-  INSTANCE_QUERY,
-  DOCUMENT_QUERY,
-  CONFIRM_QUERY,
-];
+import { type AskCluster, askMember, fetchPortTagOutputs } from "../rpc/client/check-query.ts";
+import { INSTANCE_QUERY } from "../rpc/commands/service-queries.ts";
 
 /** Members of earlier releases do not answer, so this is also how long they delay a reader. */
 const ANSWER_TIMEOUT_MS = 1_000;

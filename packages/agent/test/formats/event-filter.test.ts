@@ -1,6 +1,6 @@
 import { describe, expect, it } from "vitest";
 import { isValidFilter, matchesFilter, parseEventFilters } from "../../src/formats/event-filter.ts";
-import { SERVICE_QUERIES } from "../../src/services/instance-query.ts";
+import { SERVICE_QUERIES } from "../../src/rpc/commands/service-queries.ts";
 import { VERSION_QUERY } from "../../src/telemetry/version-query.ts";
 
 describe("isValidFilter", () => {

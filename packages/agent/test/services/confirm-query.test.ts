@@ -1,8 +1,8 @@
 import type { ListState } from "@x/services";
 import { Catalogue, type Tags } from "@x/services/internal";
 import { describe, expect, it } from "vitest";
+import { CONFIRM_QUERY } from "../../src/rpc/commands/service-queries.ts";
 import {
-  CONFIRM_QUERY,
   type ConfirmAnswer,
   confirmAnswer,
   type ConfirmQuestion,

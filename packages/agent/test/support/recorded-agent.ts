@@ -1,6 +1,6 @@
 import type { Member } from "@x/serf";
 import type { KeyOutcome, QueryAnswer } from "@x/serf/node";
-import type { ResponseBody } from "../../src/rpc/codec/command.ts";
+import type { ResponseBody } from "../../src/rpc/commands/command.ts";
 import type { AgentEvent } from "../../src/events/agent-event.ts";
 import type { WireRecord, WireValue } from "./raw-rpc-client.ts";
 import { grouped, requestsOf } from "./recorded-conversations.ts";

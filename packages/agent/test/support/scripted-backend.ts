@@ -1,15 +1,18 @@
 import type { Member, QueryEvent, Tags } from "@x/serf";
 import type { KeyOutcome, QueryAnswer, RunningQuery } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
+import { forwardedCalls } from "@x/services/internal";
+import type { Readiness } from "../../src/readiness.ts";
+import { UNSUPPORTED_COMMAND } from "../../src/rpc/commands/command.ts";
 import type { LogLevel } from "../../src/log/log-level.ts";
 import type { AgentEvent } from "../../src/events/agent-event.ts";
 import type {
   BackendKeys,
   BackendQuery,
   BackendStats,
-  RpcBackend,
+  Backend,
   Unsubscribe,
-} from "../../src/rpc/server/backend/rpc-backend.ts";
+} from "../../src/rpc/server/requests/backend.ts";
 
 /** What a test says an agent does when a command reaches it. */
 export interface BackendScript {
@@ -29,8 +32,15 @@ export interface BackendScript {
 /** A command that arrived at the agent. */
 export type BackendCall = readonly [method: string, ...parameters: unknown[]];
 
-/** An agent without a cluster: it does as scripted, and remembers what it was asked. */
-export class ScriptedBackend implements RpcBackend {
+function unsupported(): never {
+  throw new Error(UNSUPPORTED_COMMAND);
+}
+
+/**
+ * An agent without a cluster: it does as scripted, and remembers what it was asked. As HashiCorp's, it
+ * refuses the calls of `calls.ts`.
+ */
+export class ScriptedBackend implements Backend {
   script: BackendScript = {};
   memberList: readonly Member[] = [];
   statsGroups: BackendStats = {};
@@ -50,6 +60,30 @@ export class ScriptedBackend implements RpcBackend {
     remove: (key) => this.#key("remove", key),
     list: () => this.#key("list", ""),
   };
+
+  readonly operator = { reload: unsupported, config: unsupported, diagnose: unsupported };
+  readonly services = forwardedCalls(unsupported);
+  readonly catalogue = { page: unsupported, waitAfter: unsupported };
+  readonly runningAgent = {
+    get serf() {
+      return unsupported();
+    },
+    get config() {
+      return unsupported();
+    },
+  };
+  readiness: () => Readiness = unsupported;
+  hasRoomForEvent = true;
+
+  noteCatalogueReader(): void {}
+
+  roomForEvent(): Promise<void> {
+    return Promise.resolve();
+  }
+
+  subscribeLosses(): Unsubscribe {
+    return () => {};
+  }
 
   emit(event: AgentEvent): void {
     for (const handler of this.#eventHandlers) handler(event);

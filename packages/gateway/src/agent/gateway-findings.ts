@@ -1,7 +1,7 @@
 /** What the doctor cannot find, since only a gateway knows it. */
 import type { Finding } from "@x/agent/doctor";
 import { harmless } from "@x/agent/formats/internal";
-import type { MissingMember } from "./gateway-agent.ts";
+import type { MissingMember } from "./cluster-agent.ts";
 
 /** How many members a sentence names. */
 const NAMED_LIMIT = 3;

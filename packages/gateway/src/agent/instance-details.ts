@@ -6,7 +6,7 @@
  */
 import { RpcError } from "@x/agent/rpc-client";
 import { fetchInstanceDetails, type InstanceDetails } from "@x/agent/readers/internal";
-import type { GatewayAgent } from "./gateway-agent.ts";
+import type { ClusterAgent } from "./cluster-agent.ts";
 import type { ClusterInstance } from "./served-instances.ts";
 
 /** How long details are used again while no state changes, in milliseconds. */
@@ -18,7 +18,7 @@ const KEPT_PER_INSTANCE_MS = 50;
 type Details = Promise<readonly (InstanceDetails | undefined)[]>;
 
 /** By the instances and their states. The first key is the same for every view of an agent. */
-const fetched = new WeakMap<GatewayAgent["events"], Map<string, Details>>();
+const fetched = new WeakMap<ClusterAgent["events"], Map<string, Details>>();
 
 /**
  * The details of those instances that do not pass or are drained. Their texts come from other members:
@@ -27,7 +27,7 @@ const fetched = new WeakMap<GatewayAgent["events"], Map<string, Details>>();
  * @returns no entry for an instance that did not answer, and none at all while the agent is away.
  */
 export async function instanceDetails(
-  agent: GatewayAgent,
+  agent: ClusterAgent,
   instances: readonly ClusterInstance[],
 ): Promise<ReadonlyMap<ClusterInstance, InstanceDetails>> {
   const notable = instances.filter(({ state }) => state !== "passing");
@@ -57,7 +57,7 @@ export async function instanceDetails(
   );
 }
 
-async function ask(agent: GatewayAgent, instances: readonly ClusterInstance[]): Details {
+async function ask(agent: ClusterAgent, instances: readonly ClusterInstance[]): Details {
   try {
     const details = await fetchInstanceDetails(instances, ({ filterTags, filterNodes, ...query }) =>
       agent.query({

@@ -1,18 +1,22 @@
 /** The agent in this process. Nothing is copied, and all data is current. */
-import type {
-  Agent,
-  AgentEvent,
-  AgentLog,
-  LogLevel,
-  Metrics,
-  MetricsSnapshot,
-  RpcBackend,
-} from "@x/agent";
+import type { AgentEvent, LogLevel, MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
-import { linkOf, OwnCatalogue, toRpcMember } from "@x/agent/readers/internal";
+import { type Backend, linkOf, toRpcMember } from "@x/agent/readers/internal";
 import { RpcError, type RpcEvent, type RpcKeyOutcome } from "@x/agent/rpc-client";
-import type { RunningSerf } from "@x/serf/node";
+import {
+  type CallFields,
+  callOf,
+  type CallResult,
+  type CallWith,
+} from "@x/agent/rpc-client/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
+import { type CompleteParts, completeParts, type LocalAgentParts } from "../compat/local-parts.ts";
+import {
+  type KeptCatalogue,
+  keptCatalogue,
+  trustedList,
+  type TrustedList,
+} from "../compat/released-lists.ts";
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord, lossRecord } from "./event-record.ts";
 import {
@@ -20,82 +24,60 @@ import {
   type ClusterAnswers,
   type ClusterMember,
   type ClusterQuery,
-  type GatewayAgent,
-  type KeptCatalogue,
+  type ClusterAgent,
   type MissingMember,
   noRoomError,
-  type TrustedList,
-} from "./gateway-agent.ts";
+} from "./cluster-agent.ts";
 import { LogFeeds, type LogSource } from "./log-feeds.ts";
 import { logRecord } from "./log-record.ts";
 import { askedMembers } from "./member-filter.ts";
-import { keptCatalogue, trustedList } from "./released-lists.ts";
 import { listedMembers } from "./service-list.ts";
-
-/** What a `LocalAgent` needs of its agent. */
-export interface LocalAgentParts {
-  readonly agent: Pick<Agent, "backend" | "rpcAddress"> & { readonly serf: RunningSerf };
-  readonly log: Pick<AgentLog, "ring"> & Partial<Pick<AgentLog, "log">>;
-  readonly metrics: Pick<Metrics, "snapshot"> & Partial<Pick<Metrics, "count">>;
-  /** Has no effect, since nothing goes through the agent's RPC port. */
-  readonly authKey: string;
-}
 
 const LEVELS: readonly LogLevel[] = ["TRACE", "DEBUG", "INFO", "WARN", "ERR"];
 
 /** The `GatewayAgent` for an agent in the same process. */
-export class LocalAgent implements GatewayAgent {
+export class LocalAgent implements ClusterAgent {
   readonly events: RecordFeed = new RecordFeed(Date.now() * 1_000);
   readonly #parts: LocalAgentParts;
   readonly #logs: LogFeeds;
-  readonly #unsubscribeLosses: (() => void) | undefined;
-  readonly #unsubscribe: () => void;
-  readonly #reader: CatalogueReader<ClusterMember>;
-  /** Only for a backend that has no catalogue. */
-  readonly #standIn: OwnCatalogue | undefined;
+  readonly #complete: CompleteParts;
+  readonly #unsubscribes: readonly (() => void)[];
 
-  readonly stats: GatewayAgent["stats"] = () => this.#do((backend) => backend.stats());
-  readonly coordinate: GatewayAgent["coordinate"] = (name) =>
+  readonly stats: ClusterAgent["stats"] = () => this.#do((backend) => backend.stats());
+  readonly coordinate: ClusterAgent["coordinate"] = (name) =>
     this.#do((backend) => backend.coordinate(name));
-  readonly userEvent: GatewayAgent["userEvent"] = (...event) =>
-    this.#do((backend: RpcBackend) => {
-      if (backend.hasRoomForEvent === false) throw noRoomError();
+  readonly userEvent: ClusterAgent["userEvent"] = (...event) =>
+    this.#do((backend) => {
+      if (!backend.hasRoomForEvent) throw noRoomError();
       return backend.userEvent(...event);
     });
-  readonly join: GatewayAgent["join"] = (address, { replay }) =>
+  readonly join: ClusterAgent["join"] = (address, { replay }) =>
     this.#do((backend) => backend.join([address], { ignoreOldEvents: !replay }));
-  readonly forceLeave: GatewayAgent["forceLeave"] = (name, options) =>
+  readonly forceLeave: ClusterAgent["forceLeave"] = (name, options) =>
     this.#do((backend) => backend.forceLeave(name, options));
-  readonly updateTags: GatewayAgent["updateTags"] = (change) =>
+  readonly updateTags: ClusterAgent["updateTags"] = (change) =>
     this.#do((backend) => backend.updateTags(change));
-  readonly listKeys: GatewayAgent["listKeys"] = () => this.#keys((keys) => keys.list());
-  readonly changeKey: GatewayAgent["changeKey"] = (action, key) =>
+  readonly listKeys: ClusterAgent["listKeys"] = () => this.#keys((keys) => keys.list());
+  readonly changeKey: ClusterAgent["changeKey"] = (action, key) =>
     this.#keys((keys) => keys[action](key));
 
   constructor(parts: LocalAgentParts) {
     this.#parts = parts;
     this.#logs = new LogFeeds((level, feed) => Promise.resolve(this.#followLog(level, feed)));
-    const { serf, backend } = parts.agent;
-    const warn = (text: string): void => parts.log.log?.("WARN", "agent", text);
-    const own =
-      backend.catalogue ??
-      (this.#standIn = new OwnCatalogue({ serf, knowledge: () => backend.readiness(), warn }));
-    this.#reader = own.read();
+    this.#complete = completeParts(parts, { stats: this.stats, updateTags: this.updateTags });
+    const { backend, count, warn } = this.#complete;
     this.events.onDrop = ({ isFirst }) => {
-      parts.metrics.count?.(["serf", "lost_events"]);
-      if (isFirst) parts.log.log?.("WARN", "agent", "Dropping events for a slow HTTP client");
+      count(["serf", "lost_events"]);
+      if (isFirst) warn("Dropping events for a slow HTTP client");
     };
-    this.#unsubscribe = parts.agent.backend.subscribeEvents((event) => {
-      if (event.kind === "query") this.#standIn?.answer(event);
-      this.events.push(eventRecord(toRpcEvent(event)));
-    });
-    this.#unsubscribeLosses = parts.agent.backend.subscribeLosses?.(({ lostCount }) =>
-      this.events.push(lossRecord(lostCount)),
-    );
+    this.#unsubscribes = [
+      backend.subscribeEvents((event) => this.events.push(eventRecord(toRpcEvent(event)))),
+      backend.subscribeLosses(({ lostCount }) => this.events.push(lossRecord(lostCount))),
+    ];
   }
 
-  get services(): GatewayAgent["services"] {
-    return this.#parts.agent.backend.services;
+  get services(): ClusterAgent["services"] {
+    return this.#complete.services;
   }
 
   get link(): AgentLink {
@@ -103,18 +85,16 @@ export class LocalAgent implements GatewayAgent {
     if (state !== "alive") {
       return { isReady: false, isAnswering: true, fault: `this member is ${state}` };
     }
-    this.#standIn?.noteKnowledge();
-    return linkOf(this.#reader);
+    return linkOf(this.#complete.reader());
   }
 
   members(): Promise<readonly ClusterMember[]> {
-    return Promise.resolve(listedMembers(this.#reader.catalogue));
+    return Promise.resolve(listedMembers(this.#complete.reader().catalogue));
   }
 
   /** @internal */
   async serviceList(): Promise<CatalogueReader<ClusterMember>> {
-    this.#standIn?.noteKnowledge();
-    return this.#reader;
+    return this.#complete.reader();
   }
 
   async catalogue(_maxAgeMs?: number): Promise<KeptCatalogue> {
@@ -126,13 +106,13 @@ export class LocalAgent implements GatewayAgent {
   }
 
   missingMembers(): Promise<readonly MissingMember[]> {
-    return Promise.resolve(this.#parts.agent.backend.readiness()?.missingMembers ?? []);
+    return this.#complete.missingMembers();
   }
 
   async leave(): Promise<void> {
     await this.#do((backend) => backend.leave());
     // Send the answer first, and then stop the program, as after `serf leave`.
-    setImmediate(() => this.#parts.agent.backend.shutdown());
+    setImmediate(() => this.#complete.backend.shutdown());
   }
 
   async query(query: ClusterQuery): Promise<ClusterAnswers> {
@@ -155,10 +135,16 @@ export class LocalAgent implements GatewayAgent {
   }
 
   diagnose(): Promise<Diagnosis> {
-    return this.#do(({ operator }) => {
-      if (operator === undefined) throw new Error("this agent has no doctor");
-      return operator.diagnose(this.#parts.agent.rpcAddress);
-    });
+    return this.#do(this.#complete.diagnose);
+  }
+
+  /** @internal */
+  call<Name extends CallWith<"json">>(
+    name: Name,
+    fields: CallFields<Name>,
+  ): Promise<CallResult<Name>> {
+    const { run } = callOf<CallWith<"json">>(name);
+    return this.#do((backend) => run(backend, { fields }, undefined) as CallResult<Name>);
   }
 
   metrics(): MetricsSnapshot {
@@ -166,15 +152,14 @@ export class LocalAgent implements GatewayAgent {
   }
 
   async close(): Promise<void> {
-    this.#unsubscribe();
-    this.#unsubscribeLosses?.();
-    this.#standIn?.close();
+    for (const unsubscribe of this.#unsubscribes) unsubscribe();
+    this.#complete.close();
     this.events.close();
     await this.#logs.close();
   }
 
   async #keys(
-    call: (keys: Agent["backend"]["keys"]) => ReturnType<Agent["backend"]["keys"]["list"]>,
+    call: (keys: Backend["keys"]) => ReturnType<Backend["keys"]["list"]>,
   ): Promise<RpcKeyOutcome> {
     const { messages, keys, ...outcome } = await this.#do((backend) => call(backend.keys));
     return {
@@ -185,9 +170,9 @@ export class LocalAgent implements GatewayAgent {
   }
 
   /** The messages of the backend's errors are meant for clients. */
-  async #do<Value>(call: (backend: Agent["backend"]) => Value | Promise<Value>): Promise<Value> {
+  async #do<Value>(call: (backend: Backend) => Value | Promise<Value>): Promise<Value> {
     try {
-      return await call(this.#parts.agent.backend);
+      return await call(this.#complete.backend);
     } catch (error) {
       throw new RpcError("remote", (error as Error).message, { cause: error });
     }

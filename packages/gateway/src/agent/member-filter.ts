@@ -7,7 +7,7 @@
 import { RpcError } from "@x/agent/rpc-client";
 import { Re2Error } from "@x/serf/internal";
 import { RequestFilters } from "@x/serf/node/internal";
-import type { ClusterMember, ClusterQuery } from "./gateway-agent.ts";
+import type { ClusterMember, ClusterQuery } from "./cluster-agent.ts";
 
 /** Longest expression, in bytes. An expression must be compiled before it can be refused. */
 export const EXPRESSION_BYTE_LIMIT = 4096;

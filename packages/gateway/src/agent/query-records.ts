@@ -5,7 +5,7 @@
 import { type RpcAnswer, RpcError } from "@x/agent/rpc-client";
 import { payloadFields } from "../records/payload-text.ts";
 import { type FeedRecord, type RecordSource, toRecord } from "../records/record-feed.ts";
-import type { ClusterAnswers } from "./gateway-agent.ts";
+import type { ClusterAnswers } from "./cluster-agent.ts";
 
 /** All answers so far, by member. */
 export interface QueryTally {

@@ -9,10 +9,18 @@ import { diagnose, type Diagnosis } from "@x/agent/doctor";
 import { namedKinds } from "@x/agent/formats/internal";
 import { missingMembersOf, RpcFollower, type WatchedConnection } from "@x/agent/readers/internal";
 import { type RpcClient, RpcError, type RpcEvent, type Subscription } from "@x/agent/rpc-client";
+import type { CallFields, CallResult, CallWith } from "@x/agent/rpc-client/internal";
 import type { ServiceCalls } from "@x/agent/services";
 import { forwardedCalls } from "@x/services/internal";
 import type { CatalogueReader } from "@x/services/node/internal";
 import type { Coordinate } from "@x/vivaldi";
+import {
+  type KeptCatalogue,
+  keptCatalogue,
+  toTrustedList,
+  trustedList,
+  type TrustedList,
+} from "../compat/released-lists.ts";
 import { RecordFeed } from "../records/record-feed.ts";
 import { confirmDrain } from "./confirm-drain.ts";
 import { eventRecord } from "./event-record.ts";
@@ -23,11 +31,10 @@ import {
   type ClusterAnswers,
   type ClusterMember,
   type ClusterQuery,
-  type GatewayAgent,
-  type KeptCatalogue,
+  type ClusterAgent,
   type MissingMember,
-  type TrustedList,
-} from "./gateway-agent.ts";
+  noCallError,
+} from "./cluster-agent.ts";
 import { missingFindings } from "./gateway-findings.ts";
 import { LastAnswers } from "./last-answers.ts";
 import { LogFeeds } from "./log-feeds.ts";
@@ -36,7 +43,6 @@ import { RemoteAnswers } from "./remote-answers.ts";
 import { RemoteEvents } from "./remote-events.ts";
 import { dialAgent, type RemoteAddress } from "./remote-address.ts";
 import { followRemoteLog } from "./remote-log.ts";
-import { keptCatalogue, toTrustedList, trustedList } from "./released-lists.ts";
 import { listedMembers, listForFiles } from "./service-list.ts";
 
 /** The address and the token of an agent, and who hears of the connection. */
@@ -56,7 +62,7 @@ const DEFAULT_AGE_MS = 5;
  *
  * While no agent answers it keeps its last data, and `link` has the reason.
  */
-export class RemoteAgent implements GatewayAgent {
+export class RemoteAgent implements ClusterAgent {
   readonly events: RecordFeed;
   readonly #remote: RemoteAgentOptions;
   readonly #follower: RpcFollower;
@@ -75,23 +81,23 @@ export class RemoteAgent implements GatewayAgent {
   #wasSilent = false;
   #isClosed = false;
 
-  readonly userEvent: GatewayAgent["userEvent"] = (...event) =>
+  readonly userEvent: ClusterAgent["userEvent"] = (...event) =>
     this.#userEvents.send(event, this.#connection?.silence);
-  readonly join: GatewayAgent["join"] = (address, options) =>
+  readonly join: ClusterAgent["join"] = (address, options) =>
     this.#command((client) => client.join([address], options));
-  readonly leave: GatewayAgent["leave"] = () => this.#command((client) => client.leave());
-  readonly forceLeave: GatewayAgent["forceLeave"] = (name, options) =>
+  readonly leave: ClusterAgent["leave"] = () => this.#command((client) => client.leave());
+  readonly forceLeave: ClusterAgent["forceLeave"] = (name, options) =>
     this.#command((client) => client.forceLeave(name, options));
-  readonly updateTags: GatewayAgent["updateTags"] = (change) =>
+  readonly updateTags: ClusterAgent["updateTags"] = (change) =>
     this.#command((client) => client.updateTags(change));
-  readonly services: ServiceCalls = {
+  readonly services: Required<ServiceCalls> = {
     ...forwardedCalls((call) => this.#command(({ services }) => call(services))),
     // It comes every few seconds and is answered at once, and the agent logs each new connection.
     heartbeat: (report) => this.#read(({ services }) => services.heartbeat(report)),
     list: () => this.#read(({ services }) => services.list()),
   };
-  readonly listKeys: GatewayAgent["listKeys"] = () => this.#command((client) => client.listKeys());
-  readonly changeKey: GatewayAgent["changeKey"] = (action, key) =>
+  readonly listKeys: ClusterAgent["listKeys"] = () => this.#command((client) => client.listKeys());
+  readonly changeKey: ClusterAgent["changeKey"] = (action, key) =>
     this.#command((client) => client[`${action}Key`](key));
 
   private constructor(remote: RemoteAgentOptions) {
@@ -208,6 +214,16 @@ export class RemoteAgent implements GatewayAgent {
     const diagnosis = await this.#command((client) => diagnose(client, { rpcAddress }));
     const { ofGateway } = await this.#findMissing();
     return { ...diagnosis, findings: [...diagnosis.findings, ...missingFindings(ofGateway)] };
+  }
+
+  /** @internal */
+  async call<Name extends CallWith<"json">>(
+    name: Name,
+    fields: CallFields<Name>,
+  ): Promise<CallResult<Name>> {
+    const result = await this.#command((client) => client.call(name, fields));
+    if (result === undefined) throw noCallError();
+    return result;
   }
 
   metrics(): MetricsSnapshot | undefined {

@@ -1,6 +1,6 @@
 /** The answers to one query of an agent in another process. */
 import type { RpcAnswer, RpcClient, Subscription } from "@x/agent/rpc-client";
-import type { ClusterAnswers } from "./gateway-agent.ts";
+import type { ClusterAnswers } from "./cluster-agent.ts";
 
 /** It owns the connection that the answers use. */
 export class RemoteAnswers implements ClusterAnswers {

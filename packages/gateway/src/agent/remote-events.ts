@@ -5,7 +5,7 @@
  * list of members, and look like an agent that hangs.
  */
 import type { RpcClient } from "@x/agent/rpc-client";
-import { type GatewayAgent, noRoomError } from "./gateway-agent.ts";
+import { type ClusterAgent, noRoomError } from "./cluster-agent.ts";
 
 /** Further events are refused while earlier ones have waited this long, in milliseconds. */
 export const EVENT_WAIT_MS = 500;
@@ -23,7 +23,7 @@ export class RemoteEvents {
 
   /** @param signal - ends the wait. It does not take the event back. */
   async send(
-    [name, payload, { coalesce }]: Parameters<GatewayAgent["userEvent"]>,
+    [name, payload, { coalesce }]: Parameters<ClusterAgent["userEvent"]>,
     signal: AbortSignal | undefined,
   ): Promise<void> {
     signal?.throwIfAborted();

@@ -1,7 +1,7 @@
 /** Turns what the catalogue has decided into what lists for traffic show. */
 import { type Instance, isDrained } from "@x/serf/services";
 import { wouldBeUsable } from "@x/services/internal";
-import type { ClusterCatalogue, ClusterMember } from "./gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "./cluster-agent.ts";
 
 export type ClusterInstance = Instance<ClusterMember>;
 

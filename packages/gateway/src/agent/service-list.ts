@@ -1,31 +1,17 @@
 /** What the views do in each state of a list. `docs/details/gateway.md` has it as a table. */
 import { RpcError } from "@x/agent/rpc-client";
-import type { ListState } from "@x/services";
-import type { ClusterCatalogue, ClusterMember, GatewayAgent } from "./gateway-agent.ts";
+import type {
+  ClusterAgent,
+  ClusterCatalogue,
+  ClusterMember,
+  ListReader,
+  ServiceList,
+} from "./cluster-agent.ts";
+
+export type { ServiceList };
 
 /** How long a request waits for the documents of an unknown list, in milliseconds. */
 const DOCUMENTS_MS = 500;
-
-/** What every view gets. Both fields change by themselves. */
-export interface ServiceList {
-  /** Always the same object for one agent. */
-  readonly catalogue: ClusterCatalogue;
-  readonly state: ListState;
-}
-
-/** A list, and how to wait for a better one. */
-export interface ListReader extends ServiceList {
-  /** A better list is likely within a minute. */
-  readonly isPending: boolean;
-  /** Resolves when only late documents are on their way, or after `limitMs`. */
-  whenFetched(limitMs: number): Promise<void>;
-}
-
-/** An agent as the views need it. */
-export interface ListingAgent extends GatewayAgent {
-  /** Call it through the functions of this file. */
-  serviceList(maxAgeMs?: number): Promise<ListReader>;
-}
 
 /** How new a list must be. */
 export interface ListWish {
@@ -40,7 +26,7 @@ export interface ListWish {
  *
  * @throws {RpcError} if the agent has never answered.
  */
-export async function currentList(agent: ListingAgent): Promise<ServiceList> {
+export async function currentList(agent: ClusterAgent): Promise<ServiceList> {
   const list = await listOf(agent, {});
   // This call has the error of an agent that cannot be reached.
   if (list.state === "unknown" && list.catalogue.members().length === 0) await agent.members();
@@ -53,14 +39,14 @@ export async function currentList(agent: ListingAgent): Promise<ServiceList> {
  *
  * @throws {RpcError} with the reason.
  */
-export async function readyList(agent: ListingAgent, wish: ListWish = {}): Promise<ServiceList> {
+export async function readyList(agent: ClusterAgent, wish: ListWish = {}): Promise<ServiceList> {
   const list = await listOf(agent, wish);
   if (list.state === "unknown" && !agent.link.isReady) requireKnown(list, agent);
   return list;
 }
 
 /** @throws {RpcError} with the reason, if the list is unknown. */
-export function requireKnown({ state }: ServiceList, { link }: GatewayAgent): void {
+export function requireKnown({ state }: ServiceList, { link }: ClusterAgent): void {
   if (state !== "unknown") return;
   const reason = link.isAnswering === false ? link.fault : (link.incomplete ?? link.fault);
   throw new RpcError("dial-failed", `The list of services is unknown: ${reason}`);
@@ -72,7 +58,7 @@ export function requireKnown({ state }: ServiceList, { link }: GatewayAgent): vo
  * @returns `undefined` while no file may be written.
  */
 export async function listForFiles(
-  agent: ListingAgent,
+  agent: ClusterAgent,
   maxAgeMs: number,
 ): Promise<ListReader | undefined> {
   const list = await listOf(agent, { maxAgeMs, waitMs: Infinity }).catch((error: unknown) => {
@@ -84,7 +70,7 @@ export async function listForFiles(
 }
 
 /** Whether it is worth waiting for a better list. */
-export async function isPending(agent: ListingAgent): Promise<boolean> {
+export async function isPending(agent: ClusterAgent): Promise<boolean> {
   const { isReady, isAnswering = isReady, incomplete } = agent.link;
   return isAnswering && incomplete !== undefined && (await agent.serviceList(0)).isPending;
 }
@@ -98,7 +84,7 @@ export function listedMembers(catalogue: ClusterCatalogue): readonly ClusterMemb
 }
 
 async function listOf(
-  agent: ListingAgent,
+  agent: ClusterAgent,
   { maxAgeMs, waitMs = DOCUMENTS_MS }: ListWish,
 ): Promise<ListReader> {
   const list = await agent.serviceList(maxAgeMs);

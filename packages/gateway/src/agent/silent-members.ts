@@ -1,6 +1,6 @@
 /** Finds members that do not answer. */
 import { RpcError } from "@x/agent/rpc-client";
-import type { GatewayAgent } from "./gateway-agent.ts";
+import type { ClusterAgent } from "./cluster-agent.ts";
 
 /** How long members have to answer, in milliseconds. */
 const ANSWER_MS = 1_500;
@@ -10,7 +10,7 @@ const ANSWER_MS = 1_500;
  *
  * @returns the members that did not answer; none if the cluster cannot be asked.
  */
-export async function silentMembers(agent: GatewayAgent): Promise<readonly string[]> {
+export async function silentMembers(agent: ClusterAgent): Promise<readonly string[]> {
   try {
     const answers = await agent.query({
       name: "_serf_ping",

@@ -1,7 +1,7 @@
 /** Makes a catalogue of the lists of members that programs may still pass. */
 import { Catalogue } from "@x/services/internal";
-import type { ClusterCatalogue, ClusterMember, TrustedList } from "../agent/gateway-agent.ts";
-import type { ServiceList } from "../agent/service-list.ts";
+import type { ClusterCatalogue, ClusterMember, ServiceList } from "../agent/cluster-agent.ts";
+import type { TrustedList } from "./released-lists.ts";
 
 /** What a template is made of. */
 export type TemplateInput = Pick<ServiceList, "catalogue"> | readonly ClusterMember[] | TrustedList;

@@ -3,6 +3,7 @@ import { joinHostPort } from "@x/agent/formats";
 import { isSameService, worstState } from "@x/services/internal";
 import { type Answer, textAnswer } from "../http/exchange.ts";
 import { HttpProblem } from "../http/problem.ts";
+import type { Need } from "../http/token-rules.ts";
 import { memberJson, nodeId, nodeMeta, serviceJson, servicesJson } from "./consul-json.ts";
 import { type ConsulCall, type ConsulRoute, plainAnswer } from "./consul-route.ts";
 import { type ItemFilter, itemFilter, type Shape } from "./filter.ts";
@@ -16,23 +17,24 @@ const CONSUL_VERSION = "1.8.0";
 /** The status of `agent/health`, which load balancers read. */
 const HEALTH_STATUSES = { passing: 200, warning: 429, critical: 503, maintenance: 503 } as const;
 
-function read(path: string, json: (call: ConsulCall) => Promise<unknown>): ConsulRoute {
-  return { method: "get", path, answer: async (call) => plainAnswer(await json(call)) };
+function get(path: string, needs: Need, json: (call: ConsulCall) => Promise<unknown>): ConsulRoute {
+  return { method: "get", path, needs, answer: async (call) => plainAnswer(await json(call)) };
 }
 
 function filtered(
   path: string,
+  needs: Need,
   shape: Shape,
   json: (call: ConsulCall, isWanted: ItemFilter) => Promise<unknown>,
 ): ConsulRoute {
   return {
-    ...read(path, (call) => json(call, itemFilter(readFilter(call.query), shape))),
+    ...get(path, needs, (call) => json(call, itemFilter(readFilter(call.query), shape))),
     takesFilter: true,
   };
 }
 
 export const agentRoutes: readonly ConsulRoute[] = [
-  read("/v1/agent/self", async ({ agent, localState, datacenter }) => {
+  get("/v1/agent/self", "read", async ({ agent, localState, datacenter }) => {
     const member = await localState.member();
     const { name } = member;
     return {
@@ -50,31 +52,33 @@ export const agentRoutes: readonly ConsulRoute[] = [
     };
   }),
   // Only Consul's servers have members in other datacenters.
-  read("/v1/agent/members", async ({ agent, query }) =>
+  get("/v1/agent/members", "read", async ({ agent, query }) =>
     query.get("wan") ? [] : (await agent.members()).map(memberJson),
   ),
-  filtered("/v1/agent/services", serviceShape, async ({ localState }, isWanted) =>
+  filtered("/v1/agent/services", "read", serviceShape, async ({ localState }, isWanted) =>
     servicesJson(await localState.list(), isWanted),
   ),
-  read("/v1/agent/service/{name}", async ({ localState, name }) =>
+  get("/v1/agent/service/{name}", "read", async ({ localState, name }) =>
     serviceJson(await localState.find(name)),
   ),
-  filtered("/v1/agent/checks", checkShape, async ({ localState }, isWanted) => {
+  filtered("/v1/agent/checks", "read", checkShape, async ({ localState }, isWanted) => {
     const checks = agentChecks(await localState.node()).filter(isWanted);
     return Object.fromEntries(checks.map((check) => [check.CheckID, check]));
   }),
   {
     method: "get",
     path: "/v1/agent/health/service/id/{name}",
+    needs: "read",
     answer: (call) => ownHealth(call, "id"),
   },
   {
     method: "get",
     path: "/v1/agent/health/service/name/{name}",
+    needs: "read",
     answer: (call) => ownHealth(call, "name"),
   },
-  { ...read("/v1/status/leader", ownAddress), isOpen: true },
-  { ...read("/v1/status/peers", async (call) => [await ownAddress(call)]), isOpen: true },
+  get("/v1/status/leader", "nothing", ownAddress),
+  get("/v1/status/peers", "nothing", async (call) => [await ownAddress(call)]),
 ];
 
 async function ownAddress({ localState }: ConsulCall): Promise<string> {

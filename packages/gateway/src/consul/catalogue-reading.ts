@@ -3,7 +3,7 @@ import type { OwnCheck } from "@x/agent/services";
 import type { CatalogueService, Instance } from "@x/serf/services";
 import { mostTrusted } from "@x/services/internal";
 import { estimatedRttSeconds } from "@x/vivaldi";
-import type { ClusterCatalogue, ClusterMember, GatewayAgent } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember, ClusterAgent } from "../agent/cluster-agent.ts";
 import { instanceMark, isNode, nodeMeta } from "./consul-json.ts";
 import type { JudgedInstance, JudgedNode } from "./health-checks.ts";
 import type { Selection } from "./parameters.ts";
@@ -144,7 +144,7 @@ export function registrationsMark(catalogue: ClusterCatalogue): string {
 export async function nearestFirst<Item extends { readonly member: ClusterMember }>(
   items: readonly Item[],
   near: string,
-  agent: GatewayAgent,
+  agent: ClusterAgent,
 ): Promise<readonly Item[]> {
   const source = near === "" ? undefined : await agent.coordinate(near);
   if (source === undefined) return items;

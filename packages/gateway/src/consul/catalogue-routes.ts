@@ -1,6 +1,6 @@
 /** The requests that read the cluster. Each of them can wait for a change. */
 import type { CatalogueChange } from "@x/serf/services";
-import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import type { ClusterInstance } from "../agent/served-instances.ts";
 import { requireKnown } from "../agent/service-list.ts";
 import {
@@ -10,6 +10,7 @@ import {
   registrationsMark,
 } from "./catalogue-reading.ts";
 import { catalogServiceJson, nodeJson, serviceJson, servicesJson } from "./consul-json.ts";
+import type { Need } from "../http/token-rules.ts";
 import { type ConsulCall, type ConsulRoute, plainAnswer } from "./consul-route.ts";
 import { everyItem, type ItemFilter, itemFilter, type Shape } from "./filter.ts";
 import { allChecksOn, entryChecks, instanceChecks } from "./health-checks.ts";
@@ -81,14 +82,16 @@ interface ReadRules {
   readonly unshown?: (catalogue: ClusterCatalogue) => string;
 }
 
-function read(
+function get(
   path: string,
+  needs: Need,
   { scopeOf, shape, takesPassing, unshown }: ReadRules,
   text: (material: Material) => string | Promise<string>,
 ): ConsulRoute {
   return {
     method: "get",
     path,
+    needs,
     takesFilter: true,
     async answer(call) {
       const { agent, name, datacenter, takeTurn } = call;
@@ -130,8 +133,9 @@ function read(
 }
 
 const readRoutes: readonly ConsulRoute[] = [
-  read(
+  get(
     "/v1/health/service/{name}",
+    "read",
     { scopeOf: oneService, shape: entryShape, takesPassing: true },
     ({ reading, listText, name, datacenter }) =>
       listText(reading.instancesOf(name), (judged) => [
@@ -142,21 +146,24 @@ const readRoutes: readonly ConsulRoute[] = [
         },
       ]),
   ),
-  read(
+  get(
     "/v1/health/checks/{name}",
+    "read",
     { scopeOf: oneService, shape: checkShape },
     ({ reading, listText, name }) => listText(reading.instancesOf(name), instanceChecks),
   ),
-  read(
+  get(
     "/v1/health/node/{name}",
+    "read",
     { scopeOf: oneNode, shape: checkShape },
     ({ reading, newFilter, name }) => {
       const node = reading.node(name);
       return JSON.stringify(node === undefined ? [] : allChecksOn(node).filter(newFilter()));
     },
   ),
-  read(
+  get(
     "/v1/health/state/{name}",
+    "read",
     { scopeOf: everything, shape: checkShape },
     ({ reading, listText, name }) =>
       listText(reading.nodes(), (node) =>
@@ -164,8 +171,9 @@ const readRoutes: readonly ConsulRoute[] = [
       ),
   ),
   // Spring Cloud looks for new instances only when the index of this list changes.
-  read(
+  get(
     "/v1/catalog/services",
+    "read",
     { scopeOf: everything, shape: catalogServiceShape, unshown: registrationsMark },
     ({ reading, newFilter, datacenter }) => {
       const isWanted = newFilter();
@@ -174,22 +182,25 @@ const readRoutes: readonly ConsulRoute[] = [
       return JSON.stringify(reading.serviceTags(hasInstance));
     },
   ),
-  read(
+  get(
     "/v1/catalog/service/{name}",
+    "read",
     { scopeOf: oneService, shape: catalogServiceShape },
     ({ reading, listText, name, datacenter }) =>
       listText(reading.instancesOf(name), ({ instance }) => [
         catalogServiceJson(instance, datacenter),
       ]),
   ),
-  read(
+  get(
     "/v1/catalog/nodes",
+    "read",
     { scopeOf: everything, shape: nodeShape },
     ({ reading, listText, datacenter }) =>
       listText(reading.nodes(), ({ member }) => [nodeJson(member, datacenter)]),
   ),
-  read(
+  get(
     "/v1/catalog/node/{name}",
+    "read",
     { scopeOf: oneNode, shape: serviceShape },
     ({ reading, newFilter, name, datacenter }) => {
       const node = reading.node(name);
@@ -215,6 +226,7 @@ function constant(key: string, body: string): Parameters<ConsulCall["block"]>[0]
 const storeRoutes = ["/v1/kv/", "/v1/kv/{name}"].map((path): ConsulRoute => ({
   method: "get",
   path,
+  needs: "read",
   async answer({ block, name, log }) {
     log.warnOnce(
       "keys",
@@ -230,7 +242,7 @@ export const catalogueRoutes: readonly ConsulRoute[] = [
   {
     method: "get",
     path: "/v1/catalog/datacenters",
-    isOpen: true,
+    needs: "nothing",
     // Strangers must not take the places of requests that wait.
     answer: async ({ block, datacenter, role }) =>
       role === undefined

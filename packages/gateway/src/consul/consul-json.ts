@@ -7,7 +7,7 @@ import { sortedKeys } from "@x/agent/formats/internal";
 import type { Instance, InstanceFields } from "@x/serf/services";
 import { isDrainTag, isStateTag, readServiceTag, shownFields } from "@x/services/internal";
 import { createHash } from "node:crypto";
-import type { ClusterMember } from "../agent/gateway-agent.ts";
+import type { ClusterMember } from "../agent/cluster-agent.ts";
 
 /** The statuses of a member, in the order of their numbers. */
 const STATUS_NUMBERS = ["none", "alive", "leaving", "left", "failed"];

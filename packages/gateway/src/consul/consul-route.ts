@@ -1,15 +1,16 @@
 /** What the answer to one of Consul's requests is made from. */
 import type { CatalogueChange } from "@x/serf/services";
-import type { ListingAgent, ServiceList } from "../agent/service-list.ts";
+import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
 import { type Answer, jsonHeaders, type Role } from "../http/exchange.ts";
 import type { ServerLog } from "../http/server-log.ts";
+import type { Need } from "../http/token-rules.ts";
 import type { Question } from "./blocking-reads.ts";
 import type { LocalState } from "./local-state.ts";
 
 /** A request that has passed the gate. */
 export interface ConsulCall {
   /** The agent, as far as this client may see it. */
-  readonly agent: ListingAgent;
+  readonly agent: ClusterAgent;
   /** `undefined` if the client has no token, which only an open route allows. */
   readonly role: Role | undefined;
   readonly localState: LocalState;
@@ -32,10 +33,8 @@ export interface ConsulCall {
 
 export interface ConsulRoute {
   readonly method: "get" | "put";
-  /** It needs no token, as in Consul. The health page of Spring Cloud sends none. */
-  readonly isOpen?: true;
-  /** Lets the token for services call it. Otherwise all but `get` need the right to change. */
-  readonly needs?: "services";
+  /** `nothing` only where Consul needs no token either. The health page of Spring Cloud sends none. */
+  readonly needs: Need;
   /** With at most one part in braces: `/v1/health/service/{name}`. */
   readonly path: string;
   /** Whether it applies `filter`. All others refuse one. */

@@ -9,7 +9,8 @@
 import { RpcError } from "@x/agent/rpc-client";
 import { ServiceError } from "@x/agent/services";
 import type { CatalogueChange } from "@x/serf/services";
-import { readyList, type ListingAgent, type ServiceList } from "../agent/service-list.ts";
+import type { ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
+import { readyList } from "../agent/service-list.ts";
 import {
   type Answer,
   headerText,
@@ -21,9 +22,9 @@ import {
 } from "../http/exchange.ts";
 import { HttpGate } from "../http/http-gate.ts";
 import {
-  type HttpServerOptions,
   type ReloadableHttpServer,
   type ServedApp,
+  type ServerOptions,
   serveHttp,
 } from "../http/server/http-server.ts";
 import { HttpProblem } from "../http/problem.ts";
@@ -60,7 +61,7 @@ const SEND_TOKEN =
  * @throws as `startHttpServer`.
  */
 export async function serveConsulApi(
-  options: HttpServerOptions,
+  options: ServerOptions,
   datacenter: string,
 ): Promise<ReloadableHttpServer> {
   const app = new ConsulApp(options, datacenter);
@@ -80,7 +81,7 @@ class ConsulApp implements ServedApp {
   #waitingCount = 0;
   #unsubscribe: (() => void) | undefined;
 
-  constructor(options: HttpServerOptions, datacenter: string) {
+  constructor(options: ServerOptions, datacenter: string) {
     this.gate = new HttpGate({ ...options, limits: { ...LIMITS, ...options.limits } });
     this.#datacenter = datacenter;
     this.#localState = new LocalState(this.gate.agent);
@@ -117,11 +118,12 @@ class ConsulApp implements ServedApp {
     const admitted = await gate
       .admit(client, authorizationOf(request, query))
       .catch((error: unknown) => {
-        if (route.isOpen && error instanceof HttpProblem && error.status === 401) return undefined;
+        const isStranger = error instanceof HttpProblem && error.status === 401;
+        if (isStranger && route.needs === "nothing") return undefined;
         throw error;
       });
     const { role, agent } = admitted ?? gate.admission("reader");
-    if (route.method !== "get") gate.tokens.checkRight(role, route.needs ?? "change");
+    gate.tokens.checkRight(role, route.needs);
     await gate.takeTurn();
     const call: ConsulCall = {
       agent,
@@ -170,7 +172,7 @@ class ConsulApp implements ServedApp {
     }
   }
 
-  async #catalogue(agent: ListingAgent): Promise<ServiceList> {
+  async #catalogue(agent: ClusterAgent): Promise<ServiceList> {
     // This waits for the documents of a gateway that starts. After a 503, tools pause for seconds.
     const list = await readyList(
       agent,

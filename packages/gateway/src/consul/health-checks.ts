@@ -16,7 +16,7 @@ import {
   shownState,
 } from "@x/serf/services";
 import { doubtText, worstState } from "@x/services/internal";
-import type { ClusterMember } from "../agent/gateway-agent.ts";
+import type { ClusterMember } from "../agent/cluster-agent.ts";
 import { instanceMark } from "./consul-json.ts";
 
 /** A check as Consul shows it. */

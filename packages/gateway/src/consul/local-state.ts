@@ -5,10 +5,10 @@
 import { RpcError } from "@x/agent/rpc-client";
 import { type ServiceCalls, ServiceError } from "@x/agent/services";
 import { type CatalogueChange, instancesOf } from "@x/serf/services";
-import { deregisterCheck, drainTagName, isSameService } from "@x/services/internal";
-import type { ClusterMember } from "../agent/gateway-agent.ts";
+import { drainTagName, isSameService } from "@x/services/internal";
+import type { ClusterAgent, ClusterMember } from "../agent/cluster-agent.ts";
 import { LastAnswers } from "../agent/last-answers.ts";
-import { currentList, type ListingAgent } from "../agent/service-list.ts";
+import { currentList } from "../agent/service-list.ts";
 import { HttpProblem } from "../http/problem.ts";
 import type { OwnChecks } from "./catalogue-reading.ts";
 import { MAINTENANCE_IDS, type OwnNode, type OwnService, summary } from "./health-checks.ts";
@@ -16,17 +16,15 @@ import { MAINTENANCE_IDS, type OwnNode, type OwnService, summary } from "./healt
 type Listing = Awaited<ReturnType<ServiceCalls["list"]>>;
 
 export class LocalState {
-  readonly #agent: ListingAgent;
+  readonly #agent: ClusterAgent;
   readonly #lastListing = new LastAnswers<Listing>(() => 1);
 
-  constructor(agent: ListingAgent) {
+  constructor(agent: ClusterAgent) {
     this.#agent = agent;
   }
 
-  /** @throws {ServiceError} for an agent that a program has made without them. */
-  get calls(): ServiceCalls {
-    if (this.#agent.services !== undefined) return this.#agent.services;
-    throw new ServiceError("unsupported", "this agent cannot change its services");
+  get calls(): Required<ServiceCalls> {
+    return this.#agent.services;
   }
 
   async member(): Promise<ClusterMember> {
@@ -113,7 +111,7 @@ export class LocalState {
     if (id === MAINTENANCE_IDS.node) return void (await this.calls.endDrain({}));
     const drained = (await this.list()).find((each) => MAINTENANCE_IDS.service + each.id === id);
     if (drained !== undefined) return this.endDrain(drained.id);
-    if (await isFound(deregisterCheck(this.calls, id))) return;
+    if (await isFound(this.calls.deregisterCheck(id))) return;
     warn(`A client has deregistered the id ${quoted(id)}, which no check has`);
   }
 

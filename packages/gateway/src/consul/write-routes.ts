@@ -4,49 +4,53 @@ import type { CheckState } from "@x/serf/services";
 import { givenValue } from "@x/services/internal";
 import { type Answer, isLimited } from "../http/exchange.ts";
 import { HttpProblem } from "../http/problem.ts";
+import type { Need } from "../http/token-rules.ts";
 import type { ConsulCall, ConsulRoute } from "./consul-route.ts";
 import { readBoolean, readSwitch } from "./parameters.ts";
 
 /** The words in the paths that report to a check. */
 const REPORTS = { pass: "passing", warn: "warning", fail: "critical" } as const;
 
-/** A change of the agent's own instances, which the token for services may make. */
-function write(path: string, change: (call: ConsulCall) => Promise<unknown>): ConsulRoute {
+function put(
+  path: string,
+  needs: Need,
+  change: (call: ConsulCall) => Promise<unknown>,
+): ConsulRoute {
   const answer = (call: ConsulCall): Promise<Answer> => change(call).then(() => ({ status: 200 }));
-  return { method: "put", path, needs: "services", answer };
+  return { method: "put", path, needs, answer };
 }
 
 export const writeRoutes: readonly ConsulRoute[] = [
   // The cast is safe: the agent checks every entry, and reads Consul's form as it does in files.
-  write("/v1/agent/service/register", async ({ localState, body, query, role }) =>
+  put("/v1/agent/service/register", "services", async ({ localState, body, query, role }) =>
     localState.calls.register([{ service: withBothWeights(await body()) as InstanceEntry }], {
       replacesChecks: readSwitch(query, "replace-existing-checks"),
       isLimited: isLimited(role),
     }),
   ),
-  write("/v1/agent/service/deregister/{name}", ({ localState, name, log }) =>
+  put("/v1/agent/service/deregister/{name}", "services", ({ localState, name, log }) =>
     localState.deregister(name, (text) => log.warn(text)),
   ),
-  write("/v1/agent/check/register", async ({ localState, body }) =>
+  put("/v1/agent/check/register", "services", async ({ localState, body }) =>
     localState.calls.register([{ check: await body() }]),
   ),
-  write("/v1/agent/check/deregister/{name}", ({ localState, name, log }) =>
+  put("/v1/agent/check/deregister/{name}", "services", ({ localState, name, log }) =>
     localState.deregisterCheck(name, (text) => log.warn(text)),
   ),
-  write("/v1/agent/service/maintenance/{name}", async ({ localState, name, query }) => {
+  put("/v1/agent/service/maintenance/{name}", "services", async ({ localState, name, query }) => {
     const { isOn, reason } = readMaintenance(query);
     await (isOn ? localState.drain(name, reason) : localState.endDrain(name));
   }),
-  write("/v1/agent/maintenance", async ({ localState, query }) => {
+  put("/v1/agent/maintenance", "services", async ({ localState, query }) => {
     const { isOn, reason } = readMaintenance(query);
     await (isOn ? localState.calls.drain({ reason }) : localState.calls.endDrain({}));
   }),
   ...Object.entries(REPORTS).map(([word, state]) =>
-    write(`/v1/agent/check/${word}/{name}`, ({ localState, name, query }) =>
+    put(`/v1/agent/check/${word}/{name}`, "services", ({ localState, name, query }) =>
       localState.calls.heartbeat({ check: name, state, output: query.get("note") ?? "" }),
     ),
   ),
-  write("/v1/agent/check/update/{name}", async ({ localState, name, body }) =>
+  put("/v1/agent/check/update/{name}", "services", async ({ localState, name, body }) =>
     localState.calls.heartbeat({ check: name, ...readUpdate(await body()) }),
   ),
 ];

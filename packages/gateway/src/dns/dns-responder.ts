@@ -1,6 +1,6 @@
 /** Turns the bytes of a question into the bytes of its answer. It has no socket. */
 import { unmappedAddress } from "@x/swim/address/internal";
-import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
 import type { ServiceList } from "../agent/service-list.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import {

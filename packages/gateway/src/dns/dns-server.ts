@@ -6,9 +6,9 @@ import { TokenBucket } from "@x/swim/core/internal";
 import { addressBytes } from "@x/swim/wire/internal";
 import { isLoopback } from "@x/swim/address/internal";
 import { AttachedNetworks } from "@x/swim/internal";
-import type { GatewayAgent } from "../agent/gateway-agent.ts";
-import { type ListingAgent, readyList, type ServiceList } from "../agent/service-list.ts";
-import { listingAgent } from "../compat/listing-agent.ts";
+import type { ClusterAgent } from "../agent/cluster-agent.ts";
+import { readyList, type ServiceList } from "../agent/service-list.ts";
+import { completeAgent, type GatewayAgent } from "../compat/gateway-agent.ts";
 import type { ListenAddress } from "../listen-address.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import { type AnswerWay, DnsResponder, type LateAnswer } from "./dns-responder.ts";
@@ -102,7 +102,7 @@ async function listen(
 /** Gives the responder the agent's list, and decides how much each client gets. */
 class Answers {
   readonly networks = new AttachedNetworks();
-  readonly #agent: ListingAgent;
+  readonly #agent: ClusterAgent;
   readonly #responder: DnsResponder;
   readonly #rate = new FarRate();
   readonly #fault: (text: string) => void;
@@ -112,7 +112,7 @@ class Answers {
     // A name, or one of the addresses 0.0.0.0 and ::, which stand for all addresses.
     const isUnknown = isIP(host) === 0 || /^[0.:]+$|%/.test(host);
     const serverAddress = isUnknown ? new Uint8Array() : addressBytes(host);
-    this.#agent = listingAgent(agent);
+    this.#agent = completeAgent(agent, "answers");
     this.#responder = new DnsResponder({ ...zone, serverAddress, lookUp });
     this.#fault = seldom(onFault);
     this.#warn = seldom((text) => onWarning?.(text));

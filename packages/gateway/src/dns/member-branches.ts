@@ -5,7 +5,7 @@
 import { sortedKeys } from "@x/agent/formats/internal";
 import { isDrained } from "@x/serf/services";
 import { readPort } from "@x/services/internal";
-import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { lastResortMembers } from "../agent/served-instances.ts";
 import {
   addressRecords,

@@ -4,8 +4,8 @@
  * A name is one text with dots, in lower case. So `web.1` and `web\.1` are the same name. The table
  * follows its catalogue member by member, so a change costs the same in a cluster of any size.
  */
-import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
-import { sortMembers } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
+import { sortMembers } from "../agent/cluster-agent.ts";
 
 const NOBODY: readonly ClusterMember[] = [];
 

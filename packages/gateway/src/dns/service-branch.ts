@@ -6,7 +6,7 @@
 import type { CatalogueService } from "@x/serf/services";
 import { isIpAddress, mostTrusted, shownFields } from "@x/services/internal";
 import { addressBytes } from "@x/swim/wire/internal";
-import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import type { ClusterInstance } from "../agent/served-instances.ts";
 import { recordType } from "./dns-message.ts";
 import {

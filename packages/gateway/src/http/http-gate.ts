@@ -3,9 +3,7 @@
  * client sees of the agent, and how much of the server it may take.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import type { GatewayAgent } from "../agent/gateway-agent.ts";
-import type { ListingAgent } from "../agent/service-list.ts";
-import { listingAgent } from "../compat/listing-agent.ts";
+import type { ClusterAgent } from "../agent/cluster-agent.ts";
 import { type HttpClient, isLimited, type Role } from "./exchange.ts";
 import { type HttpLimits, httpLimits, readersShare } from "./http-limits.ts";
 import { agentProblem, HttpProblem } from "./problem.ts";
@@ -23,7 +21,7 @@ export interface AccessRules extends Tokens {
 }
 
 export interface HttpGateOptions extends AccessRules, ServerLogOptions {
-  readonly agent: GatewayAgent;
+  readonly agent: ClusterAgent;
   readonly limits?: Partial<HttpLimits> | undefined;
 }
 
@@ -32,15 +30,15 @@ export interface Admission {
   readonly role: Role;
   readonly rights: Rights;
   /** The agent, as far as this client may see it. */
-  readonly agent: ListingAgent;
+  readonly agent: ClusterAgent;
 }
 
 export class HttpGate {
   readonly log: ServerLog;
   readonly limits: HttpLimits;
   /** As the full token sees it. */
-  readonly agent: ListingAgent;
-  readonly #readerView: ListingAgent;
+  readonly agent: ClusterAgent;
+  readonly #readerView: ClusterAgent;
   readonly #turns = new Turns();
   readonly #streams: StreamSlots;
   #sites: SiteRules;
@@ -49,7 +47,7 @@ export class HttpGate {
   constructor(options: HttpGateOptions) {
     this.log = new ServerLog(options);
     this.limits = { ...httpLimits, ...options.limits };
-    this.agent = listingAgent(options.agent);
+    this.agent = options.agent;
     this.#readerView = readerView(this.agent);
     this.#streams = new StreamSlots(this.limits.streams);
     this.#sites = new SiteRules(options.names);

@@ -7,15 +7,17 @@
 import type { MetricsSnapshot } from "@x/agent";
 import type { Finding } from "@x/agent/doctor";
 import { hasJoinCommand, withoutHandlers, withoutJoinCommand } from "@x/agent/formats/internal";
-import type { AgentLink } from "../agent/gateway-agent.ts";
-import type { ListingAgent } from "../agent/service-list.ts";
+import { callOf } from "@x/agent/rpc-client/internal";
+import type { AgentLink, ClusterAgent } from "../agent/cluster-agent.ts";
+import { HttpProblem } from "./problem.ts";
+import { rightsOf } from "./token-rules.ts";
 
 /** The metric of a handler's runs is named after its command. */
 const HANDLER_METRIC = /(?<=^[^.]*\.agent\.invoke\.).*/s;
 
 /** The agent without its commands and its log. All else is the agent's own. */
-export function readerView(agent: ListingAgent): ListingAgent {
-  const hiding: Partial<ListingAgent> = {
+export function readerView(agent: ClusterAgent): ClusterAgent {
+  const hiding: Partial<ClusterAgent> = {
     get link() {
       const { fault, doubt, incomplete, ...state } = agent.link;
       const hiddenDoubt = doubt !== undefined && { doubt: withoutJoinCommand(doubt) };
@@ -26,6 +28,14 @@ export function readerView(agent: ListingAgent): ListingAgent {
     metrics() {
       const snapshot = agent.metrics();
       return snapshot && withoutHandlerNames(snapshot);
+    },
+    async call(name, fields) {
+      const call = callOf(name);
+      // Whatever right its route asks for.
+      if (!rightsOf.service[call.needs])
+        throw new HttpProblem(403, "This token may not make this call");
+      const result = await agent.call(name, fields);
+      return (call.hide?.(result) ?? result) as never;
     },
     async diagnose() {
       const diagnosis = await agent.diagnose();

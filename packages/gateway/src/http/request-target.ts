@@ -1,5 +1,6 @@
 /** Reads the target of a request, and finds its route. */
 import { HttpProblem } from "./problem.ts";
+import type { Need } from "./token-rules.ts";
 
 /** The parts of a request's target. */
 export interface RequestTarget {
@@ -39,8 +40,8 @@ export interface RoutePlace {
   readonly method: string;
   /** With parameters in braces: `/v1/members/{name}`. */
   readonly path: string;
-  /** Whether it answers health requests. */
-  readonly isOpen?: boolean;
+  /** A route that needs `nothing` answers health requests. */
+  readonly needs: Need;
 }
 
 /** A route, and the values of the parts of its path that are in braces. */
@@ -86,9 +87,9 @@ export class RouteTable<Route extends RoutePlace> {
 }
 
 /** HAProxy's health requests use OPTIONS unless they are told another method. */
-function methodsOf({ method, isOpen = false }: RoutePlace): readonly string[] {
+function methodsOf({ method, needs }: RoutePlace): readonly string[] {
   if (method !== "get") return [method.toUpperCase()];
-  return isOpen ? ["GET", "HEAD", "OPTIONS"] : ["GET", "HEAD"];
+  return needs === "nothing" ? ["GET", "HEAD", "OPTIONS"] : ["GET", "HEAD"];
 }
 
 export function noSuchPath(path: string): HttpProblem {

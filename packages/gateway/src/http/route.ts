@@ -3,16 +3,16 @@
  * document.
  */
 import type * as z from "zod";
-import type { ListingAgent } from "../agent/service-list.ts";
+import type { ClusterAgent } from "../agent/cluster-agent.ts";
 import type { RecordSource } from "../records/record-feed.ts";
 import type { Answer } from "./exchange.ts";
 import type { HeldSource } from "./stream-slots.ts";
-import type { Rights } from "./token-rules.ts";
+import type { Need, Rights } from "./token-rules.ts";
 
 /** The validated input of a handler. */
 export interface Call<Query, Body> {
   /** The agent, as far as this client may see it. */
-  readonly agent: ListingAgent;
+  readonly agent: ClusterAgent;
   /** When the server's certificate expires, in milliseconds since 1970; `undefined` without HTTPS. */
   readonly certificateEndMs: number | undefined;
   /** The parts of the path that are in braces. */
@@ -56,10 +56,8 @@ interface Definition<Query extends z.ZodObject, Body extends z.ZodObject> {
   readonly body?: Body;
   /** The responses by status. Errors that all routes have are added. */
   readonly replies: Readonly<Record<number, Reply>>;
-  /** Whether the route needs no token, because its answer contains nothing about the cluster. */
-  readonly isOpen?: boolean;
-  /** The right that a client needs. Default: none for GET, otherwise `change`. */
-  readonly needs?: keyof Rights;
+  /** The read token may call every route that needs only `read`. */
+  readonly needs: Need;
   readonly answer: (call: Call<z.infer<Query>, z.infer<Body>>) => Promise<Answer>;
 }
 

@@ -1,5 +1,6 @@
 /** Decides from its token what a client may do. */
 import { createHash, timingSafeEqual } from "node:crypto";
+import type { Right } from "@x/agent/rpc-client/internal";
 import type { Role } from "./exchange.ts";
 import { HttpProblem } from "./problem.ts";
 
@@ -18,20 +19,17 @@ export interface Tokens {
   readonly isRpcPrivate?: boolean | undefined;
 }
 
-/** What a client may do besides reading. */
-export interface Rights {
-  readonly change: boolean;
-  /** Register, report and drain on the agent itself. */
-  readonly services: boolean;
-  readonly keys: boolean;
-  readonly logs: boolean;
-}
+/** What a client may do. */
+export type Rights = Readonly<Record<Right, boolean>>;
+
+/** What a route needs of its client. `nothing` is for answers that tell nothing about the cluster. */
+export type Need = Right | "nothing";
 
 export const rightsOf: Readonly<Record<Role, Rights>> = {
-  operator: { change: true, services: true, keys: true, logs: true },
-  neighbour: { change: true, services: true, keys: false, logs: true },
-  service: { change: false, services: true, keys: false, logs: false },
-  reader: { change: false, services: false, keys: false, logs: false },
+  operator: { read: true, change: true, services: true, keys: true, logs: true },
+  neighbour: { read: true, change: true, services: true, keys: false, logs: true },
+  service: { read: true, change: false, services: true, keys: false, logs: false },
+  reader: { read: true, change: false, services: false, keys: false, logs: false },
 };
 
 const LIMIT_TEXTS: Readonly<Record<Role, string>> = {
@@ -91,8 +89,8 @@ export class TokenRules {
   }
 
   /** @throws {HttpProblem} 403 if the role does not have this right. */
-  checkRight(role: Role, right: keyof Rights): void {
-    if (rightsOf[role][right]) return;
+  checkRight(role: Role, right: Need): void {
+    if (right === "nothing" || rightsOf[role][right]) return;
     const advice = this.#hasFullToken ? SEND_TOKEN : `${SET_TOKEN}, and send that token.`;
     const smaller = rightsOf.service[right] ? " A services_token is enough for this." : "";
     throw new HttpProblem(403, `${LIMIT_TEXTS[role]}. ${advice}${smaller}`);

@@ -7,7 +7,7 @@
 import type { MetricsSnapshot } from "@x/agent";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { type CatalogueService, INSTANCE_STATES, LAST_RESORTS, shownState } from "@x/serf/services";
-import type { AgentLink, ClusterCatalogue } from "../agent/gateway-agent.ts";
+import type { AgentLink, ClusterCatalogue } from "../agent/cluster-agent.ts";
 import { listedMembers } from "../agent/service-list.ts";
 import { metricHelp } from "./metric-help.ts";
 

@@ -6,7 +6,7 @@
 import { joinHostPort } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
 import { readPort, shownFields } from "@x/services/internal";
-import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { filterMembers } from "../agent/member-filter.ts";
 import { asServed, type ClusterInstance, lastResortMembers } from "../agent/served-instances.ts";
 

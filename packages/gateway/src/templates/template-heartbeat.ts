@@ -2,13 +2,13 @@
  * Reports to a `ttl` check whether the files follow the cluster, so that every view and alert shows it
  * when they do not. If the process dies, the reports end, and the check fails by its time.
  */
-import type { GatewayAgent } from "../agent/gateway-agent.ts";
+import type { ClusterAgent } from "../agent/cluster-agent.ts";
 
 /** How often the same state is reported again, in milliseconds. */
 const REPEAT_MS = 5_000;
 
 export class TemplateHeartbeat {
-  readonly #agent: GatewayAgent;
+  readonly #agent: ClusterAgent;
   readonly #id: string;
   readonly #report: (text: string) => void;
   #timer: NodeJS.Timeout | undefined;
@@ -19,7 +19,7 @@ export class TemplateHeartbeat {
   #isClosed = false;
 
   /** @param id - of an instance on the agent's own member. */
-  constructor(agent: GatewayAgent, id: string, report: (text: string) => void) {
+  constructor(agent: ClusterAgent, id: string, report: (text: string) => void) {
     this.#agent = agent;
     this.#id = id;
     this.#report = report;
@@ -56,7 +56,6 @@ export class TemplateHeartbeat {
     const state = fault === "" ? (waiting === "" ? "passing" : "warning") : "critical";
     let refusal = "";
     try {
-      if (services === undefined) throw new Error("this agent has no checks");
       await services.heartbeat({ id: this.#id, state, output: fault || waiting });
     } catch (error) {
       refusal = `No report to the check of ${JSON.stringify(this.#id)}: ${(error as Error).message}`;

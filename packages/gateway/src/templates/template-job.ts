@@ -4,7 +4,7 @@ import { goQuote, harmless } from "@x/agent/formats/internal";
 import { shellWord } from "@x/agent/shell/internal";
 import { replaceFile } from "@x/serf/node/internal";
 import { isDrained } from "@x/serf/services";
-import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
 import { catalogueOf, type TemplateInput } from "../compat/member-lists.ts";
 import type { TextOrigin, TextOwner } from "./member-text.ts";
 import { type CommandOutcome, runCommand } from "./shell-command.ts";

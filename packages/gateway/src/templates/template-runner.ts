@@ -5,15 +5,10 @@
  * to three seconds, and has none for becoming ready.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import type { ClusterMember, GatewayAgent } from "../agent/gateway-agent.ts";
-import {
-  isPending,
-  listForFiles,
-  type ListingAgent,
-  type ServiceList,
-} from "../agent/service-list.ts";
+import type { ClusterMember, ClusterAgent } from "../agent/cluster-agent.ts";
+import { isPending, listForFiles, type ServiceList } from "../agent/service-list.ts";
 import { silentMembers } from "../agent/silent-members.ts";
-import { listingAgentForFiles } from "../compat/listing-agent.ts";
+import { completeAgent, type GatewayAgent } from "../compat/gateway-agent.ts";
 import { TemplateHeartbeat } from "./template-heartbeat.ts";
 import { TemplateJob } from "./template-job.ts";
 
@@ -59,7 +54,7 @@ interface Look extends ServiceList {
 /** Updates the files until it is closed. */
 export class TemplateRunner {
   readonly #options: TemplateRunnerOptions;
-  readonly #agent: ListingAgent;
+  readonly #agent: ClusterAgent;
   readonly #closing = new AbortController();
   readonly #heartbeat: TemplateHeartbeat | undefined;
   /** That of the last update; `undefined` if there was no list. */
@@ -72,8 +67,9 @@ export class TemplateRunner {
   constructor(options: TemplateRunnerOptions) {
     const { agent, heartbeatId = "", report = () => {} } = options;
     this.#options = options;
-    this.#agent = listingAgentForFiles(agent);
-    if (heartbeatId !== "") this.#heartbeat = new TemplateHeartbeat(agent, heartbeatId, report);
+    this.#agent = completeAgent(agent, "files");
+    if (heartbeatId !== "")
+      this.#heartbeat = new TemplateHeartbeat(this.#agent, heartbeatId, report);
   }
 
   /** Whether the last update had a list. @internal */
@@ -155,7 +151,7 @@ export class TemplateRunner {
 
   /** Waits until no more changes follow. */
   async #waitForCalm(first: Look): Promise<void> {
-    const { agent, wait } = this.#options;
+    const { wait } = this.#options;
     const startMs = performance.now();
     let last = first;
     let changedMs = startMs;
@@ -170,7 +166,7 @@ export class TemplateRunner {
       if (nowMs - changedMs < wait.minMs && nowMs - startMs < wait.maxMs) continue;
       // Members that do not answer now will fail next. Wait for them, so that one reload is enough.
       const mayFollow = nowMs - startMs < SILENCE_MS && hasNewFailure(now, this.#last);
-      if (!mayFollow || (await silentMembers(agent)).length === 0) return;
+      if (!mayFollow || (await silentMembers(this.#agent)).length === 0) return;
     }
   }
 

@@ -1,7 +1,7 @@
 /** The members and instances that one rendering shows: those of a catalogue, or a variation of them. */
 import type { LastResort } from "@x/serf/services";
 import { isDrainTag } from "@x/services/internal";
-import type { ClusterCatalogue, ClusterMember } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../agent/cluster-agent.ts";
 import { asServed, type ClusterInstance, lastResortMembers } from "../agent/served-instances.ts";
 import type { TextOwner } from "./member-text.ts";
 

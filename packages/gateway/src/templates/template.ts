@@ -8,7 +8,7 @@
  */
 import { isDrained } from "@x/serf/services";
 import { Liquid, type Template as ParsedTemplate } from "liquidjs";
-import type { ClusterCatalogue } from "../agent/gateway-agent.ts";
+import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
 import { registerGuardedFilters } from "./guarded-filters.ts";
 import { originsIn, type TextOrigin, type TextOwner } from "./member-text.ts";
 import { MissingFields } from "./missing-fields.ts";

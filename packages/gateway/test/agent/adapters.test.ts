@@ -1,16 +1,17 @@
 import { Agent, AgentLog, defaultAgentConfig, Metrics } from "@x/agent";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { ScriptedBackend } from "../../../agent/test/support/scripted-backend.ts";
-import type { GatewayAgent } from "../../src/agent/gateway-agent.ts";
-import { LocalAgent, type LocalAgentParts } from "../../src/agent/local-agent.ts";
+import type { ClusterAgent } from "../../src/agent/cluster-agent.ts";
+import { LocalAgent } from "../../src/agent/local-agent.ts";
 import { RemoteAgent } from "../../src/agent/remote-agent.ts";
+import type { LocalAgentParts } from "../../src/compat/local-parts.ts";
 import { FEED_RECORD_LIMIT, type FeedReader } from "../../src/records/record-feed.ts";
 
 const key = "T9jncgl9mbLus+baTTa7q7nPSUrXwbDi2dhbtqir37s=";
 let agent: Agent;
 let parts: LocalAgentParts;
 let stops = 0;
-const adapters = new Map<string, GatewayAgent>();
+const adapters = new Map<string, ClusterAgent>();
 
 beforeAll(async () => {
   const log = new AgentLog({
@@ -56,11 +57,19 @@ async function next(reader: FeedReader): Promise<unknown> {
 }
 
 describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
-  const adapter = (): GatewayAgent => {
+  const adapter = (): ClusterAgent => {
     const found = adapters.get(name);
     if (found === undefined) throw new Error(name);
     return found;
   };
+
+  it("makes a call of the agent's table, and passes its refusal on", async () => {
+    expect(await adapter().call("config", null)).toMatchObject({ node_name: "own" });
+    await expect(adapter().call("reload", null)).rejects.toMatchObject({
+      code: "remote",
+      message: "the program that runs this agent has no reload",
+    });
+  });
 
   it("tells of members, figures and coordinates", async () => {
     const [member] = await adapter().members();
@@ -123,7 +132,7 @@ it("is not opened with another token", async () => {
 });
 
 it("counts and logs the events that a slow reader of this process misses", async () => {
-  const scripted = Object.assign(new ScriptedBackend(), { readiness: () => undefined });
+  const scripted = Object.assign(new ScriptedBackend(), { catalogue: agent.backend.catalogue });
   const backend = scripted as unknown as Agent["backend"];
   const { serf, rpcAddress } = agent;
   const metrics = new Metrics(() => Date.now(), "host");
@@ -150,7 +159,7 @@ it("counts and logs the events that a slow reader of this process misses", async
 it("refuses an event for which the agent in this process has no room", async () => {
   const full = Object.assign(new ScriptedBackend(), {
     hasRoomForEvent: false,
-    readiness: () => undefined,
+    catalogue: agent.backend.catalogue,
   });
   const backend = full as unknown as Agent["backend"];
   const { serf, rpcAddress } = agent;
@@ -161,6 +170,23 @@ it("refuses an event for which the agent in this process has no room", async () 
   await expect(sent).rejects.toMatchObject({ code: "remote", refusal: "no-room" });
   expect(full.calls).toEqual([]);
   await local.close();
+});
+
+it("has a list for a backend of an earlier release, which has no catalogue", async () => {
+  const lacks = { catalogue: undefined, operator: undefined, services: undefined };
+  const old = new ScriptedBackend();
+  Object.assign(old, lacks, { readiness: () => undefined });
+  const { serf, rpcAddress } = agent;
+  const backend = old as unknown as Agent["backend"];
+  const local = new LocalAgent({ ...parts, agent: { backend, serf, rpcAddress } });
+
+  await local.services.drain({ reason: "disk" });
+
+  expect((await local.trusted()).members).toMatchObject([{ name: "own" }]);
+  expect(old.calls).toEqual([["updateTags", { set: { "serf.drain": "disk" }, deleted: [] }]]);
+  await expect(local.diagnose()).rejects.toThrow("this agent has no doctor");
+  await local.close();
+  expect(old.subscriberCount).toBe(0);
 });
 
 it("has the doctor of the agent in this process, also without an RPC port", async () => {

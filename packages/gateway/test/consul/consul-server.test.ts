@@ -1,8 +1,6 @@
-import { Catalogue } from "@x/serf/services";
 import { request } from "node:http";
 import { text as readText } from "node:stream/consumers";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
 import { type ConsulApiOptions, parseDatacenter, startConsulApi } from "../../src/consul-api.ts";
 import { parseListenAddress } from "../../src/listen-address.ts";
 import { enter, hostileTexts, member } from "../support/members.ts";
@@ -17,8 +15,7 @@ interface Reply {
 
 /** A server in front of a catalogue that the test changes. The test fails if it reports a fault. */
 async function serve(more: Partial<ConsulApiOptions> = {}) {
-  const kept = { catalogue: new Catalogue<ClusterMember>(), isTrusted: true };
-  const agent = Object.assign(new ScriptedAgent(), { catalogue: () => Promise.resolve(kept) });
+  const agent = new ScriptedAgent();
   const [faults, warnings]: [string[], string[]] = [[], []];
   const server = await startConsulApi({
     agent,
@@ -49,7 +46,7 @@ async function serve(more: Partial<ConsulApiOptions> = {}) {
         .end();
     });
   const json = async (path: string): Promise<unknown> => JSON.parse((await ask(path)).text);
-  return { agent, kept, catalogue: kept.catalogue, ask, json, warnings };
+  return { agent, catalogue: agent.known, ask, json, warnings };
 }
 
 describe("the reads of Consul's API", () => {
@@ -112,8 +109,8 @@ describe("the reads of Consul's API", () => {
   });
 
   it("are 503 while the list is unknown", async () => {
-    const { agent, kept, ask } = await serve();
-    kept.isTrusted = false;
+    const { agent, ask } = await serve();
+    agent.state = "unknown";
     agent.link = { isReady: false, fault: "it has met no other member" };
 
     expect(await ask("health/service/web?index=1")).toMatchObject({

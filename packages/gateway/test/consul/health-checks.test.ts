@@ -1,7 +1,7 @@
 import { Catalogue } from "@x/serf/services";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
+import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
 import { CatalogueReading } from "../../src/consul/catalogue-reading.ts";
 import { allChecksOn, entryChecks, type HealthCheck } from "../../src/consul/health-checks.ts";
 import { readSelection } from "../../src/consul/parameters.ts";

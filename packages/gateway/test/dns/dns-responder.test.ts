@@ -1,7 +1,7 @@
 import { Catalogue, portTagCatalogue } from "@x/serf/services";
 import { type Answer, decode, type DecodedPacket, encode } from "dns-packet";
 import { describe, expect, it } from "vitest";
-import type { ClusterCatalogue, ClusterMember } from "../../src/agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../../src/agent/cluster-agent.ts";
 import { type AnswerWay, DnsResponder } from "../../src/dns/dns-responder.ts";
 import { cutOffCatalogue, enter, ip6, member } from "../support/members.ts";
 

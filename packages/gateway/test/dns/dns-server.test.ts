@@ -1,4 +1,3 @@
-import { RpcError } from "@x/agent/rpc-client";
 import { createSocket } from "node:dgram";
 import { connect } from "node:net";
 import {
@@ -242,11 +241,11 @@ describe("the DNS server", () => {
   });
 
   it("fails openly while nobody knows the members", async () => {
-    const members = agent.members.bind(agent);
-    agent.members = () => Promise.reject(new RpcError("dial-failed", "away"));
+    const { state, link } = agent;
+    Object.assign(agent, { state: "unknown", link: { isReady: false, fault: "away" } });
 
     const { rcode } = await client.ask("web-1.node.serf", "A");
-    agent.members = members;
+    Object.assign(agent, { state, link });
 
     expect(rcode).toBe("SERVFAIL");
   });
@@ -265,12 +264,15 @@ describe("the DNS server", () => {
   });
 
   it("answers with the last list while the agent is not ready", async () => {
-    const { list, link } = agent;
+    const { state, link } = agent;
     await client.ask("serf", "SOA");
-    Object.assign(agent, { list: [], link: { isReady: false, fault: "it has met nobody" } });
+    Object.assign(agent, {
+      state: "remembered",
+      link: { isReady: false, fault: "it has met nobody" },
+    });
 
     const { answers } = await client.ask("web.service.serf", "A");
-    Object.assign(agent, { list, link });
+    Object.assign(agent, { state, link });
 
     expect(dataOf(answers)).toEqual(["10.0.0.1"]);
   });

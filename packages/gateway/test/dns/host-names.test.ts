@@ -4,7 +4,7 @@ import { connect } from "node:net";
 import { Catalogue } from "@x/serf/services";
 import { decode, type DecodedPacket, encode, streamDecode, streamEncode } from "dns-packet";
 import { describe, expect, it, onTestFinished } from "vitest";
-import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
+import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
 import { dnsLimits } from "../../src/dns/dns-limits.ts";
 import { DnsResponder } from "../../src/dns/dns-responder.ts";
 import { type HostLookup, OutsideNames } from "../../src/dns/outside-names.ts";

@@ -1,6 +1,6 @@
 import { decode, encode } from "dns-packet";
 import { describe, expect, it } from "vitest";
-import type { ClusterCatalogue } from "../../src/agent/gateway-agent.ts";
+import type { ClusterCatalogue } from "../../src/agent/cluster-agent.ts";
 import { type AnswerWay, DnsResponder } from "../../src/dns/dns-responder.ts";
 import { cutOffCatalogue, member } from "../support/members.ts";
 

@@ -1,4 +1,5 @@
 import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { readerView } from "../../src/http/reader-view.ts";
 import { HttpApp } from "../../src/http/server/http-app.ts";
 import { DescribedApi } from "../support/described-api.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
@@ -57,6 +58,27 @@ describe("the read token", () => {
     }
 
     expect(agent.calls).toEqual([["diagnose"], ["diagnose"]]);
+  });
+});
+
+describe("a route that makes a call of the agent for the read token", () => {
+  it.each(["config", "reload"] as const)(
+    "is refused %s, which needs a greater right",
+    async (name) => {
+      const agent = new ScriptedAgent();
+
+      await expect(readerView(agent).call(name, null)).rejects.toMatchObject({ status: 403 });
+      expect(agent.calls).toEqual([]);
+    },
+  );
+
+  it("gets the result without the agent's commands", async () => {
+    const agent = new ScriptedAgent();
+    agent.callResult = { self: "a", knowledge: { reason: "nobody at exec:seeds -p secret" } };
+
+    const page = await readerView(agent).call("catalogue", { Cursor: "", Wait: false });
+
+    expect(page).toEqual({ self: "a", knowledge: { reason: "nobody at exec:(hidden)" } });
   });
 });
 

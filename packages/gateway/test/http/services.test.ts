@@ -1,5 +1,4 @@
 import { beforeEach, describe, expect, it } from "vitest";
-import type { GatewayAgent } from "../../src/agent/gateway-agent.ts";
 import { HttpApp } from "../../src/http/server/http-app.ts";
 import { DescribedApi } from "../support/described-api.ts";
 import { member } from "../support/members.ts";
@@ -146,6 +145,7 @@ describe("while the list is not complete", () => {
   const becomeUnready = (): void => {
     agent.link = { isReady: false, isAnswering: true, fault: "it has met no other member" };
     agent.list = [member("balancer")];
+    agent.state = "unknown";
   };
 
   it.each([
@@ -164,7 +164,8 @@ describe("while the list is not complete", () => {
   it("traffic goes where it went before", async () => {
     const before = await targets("?service=web");
 
-    becomeUnready();
+    agent.link = { isReady: false, isAnswering: true, fault: "it has met no other member" };
+    agent.state = "remembered";
 
     expect([before.length, await targets("?service=web")]).toEqual([3, before]);
     expect(await json("/v1/services/web?usable=true")).toMatchObject({ usable: 1 });
@@ -179,8 +180,7 @@ describe("while the list is not complete", () => {
 
   it("the status has the reason, and the members that are missing", async () => {
     becomeUnready();
-    (agent as GatewayAgent).missingMembers = () =>
-      Promise.resolve([{ name: LONG_NAME, address: "10.0.1.185:7946" }]);
+    agent.missing = [{ name: LONG_NAME, address: "10.0.1.185:7946" }];
 
     expect(await json("/v1/status")).toMatchObject({
       name: "balancer",

@@ -2,7 +2,7 @@ import { Metrics } from "@x/agent";
 import { portTagCatalogue } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
 import { quantityMetrics } from "../../../agent/src/telemetry/quantity-names.ts";
-import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
+import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
 import { UNKNOWN_METRIC_HELP } from "../../src/metrics/metric-help.ts";
 import { type MetricsParts, metricsText } from "../../src/metrics/metrics-text.ts";
 import { hostileTexts, member } from "../support/members.ts";

@@ -6,7 +6,7 @@ import {
   type InstanceFieldsInput,
 } from "@x/serf/services";
 import { hashedDocument } from "@x/serf/services/node";
-import type { ClusterCatalogue, ClusterMember } from "../../src/agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../../src/agent/cluster-agent.ts";
 
 /** A member with an address of its own. */
 export function member(

@@ -1,23 +1,40 @@
 import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
 import { type RpcAnswer, RpcError, type RpcKeyOutcome } from "@x/agent/rpc-client";
+import { tagDrains } from "@x/agent/readers/internal";
+import type { ListState } from "@x/services";
+import { Catalogue, forwardedCalls, ServiceError } from "@x/services/internal";
 import type { Coordinate } from "@x/vivaldi";
 import type {
   AgentLink,
   ClusterAnswers,
   ClusterMember,
   ClusterQuery,
-  GatewayAgent,
+  ClusterAgent,
   KeyAction,
-} from "../../src/agent/gateway-agent.ts";
+  ListReader,
+  MissingMember,
+} from "../../src/agent/cluster-agent.ts";
 import { RecordFeed } from "../../src/records/record-feed.ts";
 
 /** An agent that says what a test wants, and remembers what it was told to do. */
-export class ScriptedAgent implements GatewayAgent {
+export class ScriptedAgent implements ClusterAgent {
   link: AgentLink = { isReady: true, fault: "" };
   readonly events: RecordFeed = new RecordFeed(1_000);
   readonly logFeed: RecordFeed = new RecordFeed(1);
-  list: readonly ClusterMember[] = [];
+  /** What the views look up. Setting `list` changes it. */
+  readonly known = new Catalogue<ClusterMember>();
+  state: ListState = "complete";
+  missing: readonly MissingMember[] = [];
+  #list: readonly ClusterMember[] = [];
+  /** As those of `RemoteAgent` beside HashiCorp's agent. */
+  readonly services: ClusterAgent["services"] = {
+    ...forwardedCalls(() => Promise.reject(new ServiceError("unsupported", "it knows only tags"))),
+    ...tagDrains({
+      stats: () => this.stats(),
+      updateTags: ({ set = {}, deleted = [] }) => this.updateTags({ set, deleted }),
+    }),
+  };
   answers: readonly RpcAnswer[] = [];
   keyOutcome: RpcKeyOutcome = {
     messages: {},
@@ -28,16 +45,40 @@ export class ScriptedAgent implements GatewayAgent {
   };
   snapshot: MetricsSnapshot | undefined;
   diagnosis: Diagnosis = { findings: [], memberCount: 0 };
+  callResult: object = {};
   /** Method and arguments of everything that changes something. */
   readonly calls: unknown[] = [];
   /** What the next such call fails with. */
   failure: RpcError | undefined;
 
+  get list(): readonly ClusterMember[] {
+    return this.#list;
+  }
+
+  set list(members: readonly ClusterMember[]) {
+    this.#list = members;
+    this.known.update({ members, isComplete: true }, performance.now());
+  }
+
+  serviceList(): Promise<ListReader> {
+    const { known: catalogue, state } = this;
+    return Promise.resolve({ catalogue, state, isPending: false, whenFetched: async () => {} });
+  }
+
+  missingMembers(): Promise<readonly MissingMember[]> {
+    return Promise.resolve(this.missing);
+  }
+
+  async call(name: string, fields: unknown): Promise<never> {
+    await this.#note("call", name, fields);
+    return this.callResult as never;
+  }
+
   members(): Promise<readonly ClusterMember[]> {
     return Promise.resolve(this.list);
   }
 
-  stats(): ReturnType<GatewayAgent["stats"]> {
+  stats(): ReturnType<ClusterAgent["stats"]> {
     return Promise.resolve({
       agent: { name: this.list[0]?.name ?? "" },
       serf: { health_score: "0", intent_queue: "0", event_queue: "2" },
@@ -64,7 +105,7 @@ export class ScriptedAgent implements GatewayAgent {
     return this.#note("forceLeave", name, options);
   }
 
-  updateTags(change: Parameters<GatewayAgent["updateTags"]>[0]): Promise<void> {
+  updateTags(change: Parameters<ClusterAgent["updateTags"]>[0]): Promise<void> {
     return this.#note("updateTags", change);
   }
 

@@ -3,7 +3,7 @@ import { portTagCatalogue } from "@x/serf/services";
 import fc from "fast-check";
 import { Liquid } from "liquidjs";
 import { describe, expect, it } from "vitest";
-import type { ClusterMember } from "../../src/agent/gateway-agent.ts";
+import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
 import { uniqueWord } from "../../src/templates/guarded-filters.ts";
 import { Template, type TemplateOptions } from "../../src/templates/template.ts";
 import { member } from "../support/members.ts";

@@ -90,6 +90,7 @@ describe("TemplateRunner", () => {
 
   it("creates a file, but replaces none, while the agent is in doubt", async () => {
     agent.link = { isReady: true, fault: "", doubt: "10.0.0.9 does not answer" };
+    agent.state = "unknown";
     agent.list = [member("a")];
     await start({ out: "", fresh: "" });
 

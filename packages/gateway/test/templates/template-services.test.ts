@@ -1,6 +1,6 @@
 import { Catalogue, portTagCatalogue } from "@x/serf/services";
 import { describe, expect, it } from "vitest";
-import type { ClusterCatalogue, ClusterMember } from "../../src/agent/gateway-agent.ts";
+import type { ClusterCatalogue, ClusterMember } from "../../src/agent/cluster-agent.ts";
 import { uniqueWord } from "../../src/templates/guarded-filters.ts";
 import { Template } from "../../src/templates/template.ts";
 import { cutOffCatalogue, enter, ip6, member } from "../support/members.ts";

@@ -151,7 +151,7 @@ export async function deregisterCheck(
 /** Calls that each go through `run`, which may open a connection for them. */
 export function forwardedCalls(
   run: <Result>(call: (services: ServiceCalls) => Promise<Result>) => Promise<Result>,
-): ServiceCalls {
+): Required<ServiceCalls> {
   return {
     register: (entries, options) => run((services) => services.register(entries, options)),
     deregisterCheck: (id, options) => run((services) => deregisterCheck(services, id, options)),

@@ -12,7 +12,7 @@ import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
 import { agentFlags } from "../../../../packages/agent/src/config/agent-flags.ts";
 import { configKeys } from "../../../../packages/agent/src/config/config-keys.ts";
-import { commandCodecs } from "../../../../packages/agent/src/rpc/codec/command.ts";
+import { commandCodecs } from "../../../../packages/agent/src/rpc/commands/command.ts";
 import { commandTable } from "../../../../packages/cli/src/command-table.ts";
 import { lines } from "../../src/command-lines.ts";
 import { bothForms, scenes } from "./all-scenes.ts";

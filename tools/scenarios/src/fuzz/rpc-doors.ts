@@ -1,7 +1,7 @@
 /** Doors for RPC: requests to an agent, and answers to a client. */
 import { CallTable } from "../../../../packages/agent/src/rpc/client/call-table.ts";
 import { RpcError } from "../../../../packages/agent/src/rpc/client/rpc-error.ts";
-import { commandCodecs } from "../../../../packages/agent/src/rpc/codec/command.ts";
+import { commandCodecs } from "../../../../packages/agent/src/rpc/commands/command.ts";
 import { decodeValue } from "../../../../packages/agent/src/rpc/codec/rpc-values.ts";
 import { AuthGate } from "../../../../packages/agent/src/rpc/server/session/auth-gate.ts";
 import { defaultConnectionLimits } from "../../../../packages/agent/src/rpc/server/streams/connection-limits.ts";

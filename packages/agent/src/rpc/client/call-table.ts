@@ -8,7 +8,7 @@
  *
  * Source: RPC specification §3, §4, §5 (which responses have a body) and §12.
  */
-import { AUTHENTICATION_REQUIRED, decodeResponseHeader } from "../codec/command.ts";
+import { AUTHENTICATION_REQUIRED, decodeResponseHeader } from "../commands/command.ts";
 import { FrameSplitter, responseLimits } from "../codec/frame-codec.ts";
 import type { RpcError } from "./rpc-error.ts";
 

@@ -8,10 +8,8 @@
  */
 import type { CheckState, ServiceInstance } from "@x/serf/services";
 import { serviceTagName } from "@x/services/internal";
+import { CHECK_QUERY } from "../commands/service-queries.ts";
 import type { RpcAnswer } from "./client-records.ts";
-
-/** The name of the query. */
-export const CHECK_QUERY = "serf.check";
 
 /** How long the members have to answer. */
 const ANSWER_TIMEOUT_MS = 2_000;

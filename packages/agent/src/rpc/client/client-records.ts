@@ -4,14 +4,9 @@ import type { Coordinate } from "@x/vivaldi";
 import { joinHostPort } from "@x/swim/address/internal";
 import { eventKinds } from "../../formats/event-filter.ts";
 import { sortedKeys } from "../../formats/json.ts";
-import { recordCodecs } from "../codec/command.ts";
-import type {
-  AnswerRecord,
-  KeysResponse,
-  MembersResponse,
-  ResponseBody,
-  WireMember,
-} from "../codec/command.ts";
+import { recordCodecs } from "../commands/command.ts";
+import type { AnswerRecord, MembersResponse, ResponseBody } from "../commands/command.ts";
+import type { KeysResponse, WireMember } from "../codec/fields.ts";
 import { decodeValue } from "../codec/rpc-values.ts";
 
 /** A member as the agent describes it. */

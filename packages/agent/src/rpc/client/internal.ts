@@ -3,4 +3,12 @@
  *
  * @packageDocumentation
  */
-export { NO_ROOM } from "../codec/command.ts";
+export { NO_ROOM, UNSUPPORTED_COMMAND } from "../commands/command.ts";
+export {
+  type CallFields,
+  callOf,
+  type CallResult,
+  calls,
+  type CallWith,
+  type Right,
+} from "../commands/calls.ts";

@@ -1,5 +1,5 @@
 /** Calls the commands that not every agent has. */
-import type { CommandName, RequestBody, ResponseBody } from "../codec/command.ts";
+import type { CommandName, RequestBody, ResponseBody } from "../commands/command.ts";
 import { refusalOf, RpcError } from "./rpc-error.ts";
 import type { Cancellable, RpcSession } from "./rpc-session.ts";
 

@@ -9,16 +9,17 @@ import type { ReloadOutcome } from "../../config/running-config.ts";
 import type { ShownConfig } from "../../config/shown-config.ts";
 import type { Readiness } from "../../readiness.ts";
 import { forwardedCalls, type ServiceCalls } from "@x/services/internal";
+import type { KeysResponse } from "../codec/fields.ts";
 import {
   commandCodecs,
   type CommandName,
-  type KeysResponse,
   type MembersResponse,
   recordCodecs,
   type RequestBody,
   type ResponseBody,
-} from "../codec/command.ts";
-import { toReadiness } from "../codec/readiness-record.ts";
+} from "../commands/command.ts";
+import { toReadiness } from "./readiness-record.ts";
+import type { CallFields, CallResult, CallWith } from "../commands/calls.ts";
 import { decodeValue } from "../codec/rpc-values.ts";
 import {
   checkNames,
@@ -244,27 +245,38 @@ export class RpcClient implements AsyncDisposable {
    */
   async reload(options: Cancellable = {}): Promise<ReloadOutcome | undefined> {
     checkOptions("reload", options);
-    const body = await this.#optional.call("reload", null, options);
-    return body && (JSON.parse(body.Json) as ReloadOutcome);
+    return this.call("reload", null, options);
   }
 
   /** The running configuration, without secrets. `undefined` as for `reload`. */
   async config(options: Cancellable = {}): Promise<ShownConfig | undefined> {
     checkOptions("config", options);
-    const body = await this.#optional.call("config", null, options);
-    return body && (JSON.parse(body.Json) as ShownConfig);
+    return this.call("config", null, options);
+  }
+
+  /**
+   * Makes any call of `calls.ts` that answers with JSON.
+   *
+   * @returns `undefined` as for `reload`.
+   * @internal
+   */
+  async call<Name extends CallWith<"json">>(
+    name: Name,
+    fields: CallFields<Name>,
+    options: Cancellable = {},
+  ): Promise<CallResult<Name> | undefined> {
+    const body = await this.#optional.call<CallWith<"json">>(name, fields, options);
+    return body && (JSON.parse(body.Json) as CallResult<Name>);
   }
 
   /** @internal For `diagnose` of `@x/agent/doctor`, which works with every agent. */
   async selfDiagnosis(RpcAddr: string, options: Cancellable): Promise<unknown> {
-    const body = await this.#optional.call("doctor", { RpcAddr }, options);
-    return body && (JSON.parse(body.Json) as unknown);
+    return this.call("doctor", { RpcAddr }, options);
   }
 
   /** @internal For `followServices`, which works with every agent. */
   async catalogue(request: RequestBody<"catalogue">, options: Cancellable): Promise<unknown> {
-    const body = await this.#optional.call("catalogue", request, options);
-    return body && (JSON.parse(body.Json) as unknown);
+    return this.call("catalogue", request, options);
   }
 
   /** @returns `undefined` if the agent does not know that member's coordinate. */

@@ -1,4 +1,4 @@
-import { NO_ROOM, UNSUPPORTED_COMMAND } from "../codec/command.ts";
+import { NO_ROOM, UNSUPPORTED_COMMAND } from "../commands/command.ts";
 
 /** Why an RPC call failed. Use the code, not the text, to distinguish errors. */
 export type RpcErrorCode =

@@ -6,7 +6,7 @@ import {
   type ServiceErrorCode,
 } from "@x/services/internal";
 import { type TagAgent, tagDrains, unsupported } from "./tag-drains.ts";
-import type { RequestBody, ResponseBody, ServiceCommand } from "../codec/command.ts";
+import type { RequestBody, ResponseBody, ServiceCommand } from "../commands/command.ts";
 import { checkNames, nanosecondsOf, textOf } from "./arguments.ts";
 
 /** Sends a command. @returns `undefined` if the agent does not have it. */

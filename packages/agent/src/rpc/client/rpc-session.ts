@@ -6,8 +6,8 @@
 import type { Socket } from "node:net";
 import { WireError } from "@x/swim/wire";
 import type { Format } from "@x/swim/wire/internal";
-import { IPC_VERSION, commandCodecs, recordCodecs } from "../codec/command.ts";
-import type { CommandName, RequestBody, ResponseBody } from "../codec/command.ts";
+import { IPC_VERSION, commandCodecs, recordCodecs } from "../commands/command.ts";
+import type { CommandName, RequestBody, ResponseBody } from "../commands/command.ts";
 import { decodeValue, encodeValue } from "../codec/rpc-values.ts";
 import { CallTable } from "./call-table.ts";
 import type { PendingCall } from "./call-table.ts";

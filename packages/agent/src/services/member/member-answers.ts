@@ -8,8 +8,9 @@ import {
   outputOf,
   troubleSinceMs,
 } from "@x/services/internal";
-import { CHECK_QUERY, checkAnswer } from "../../rpc/client/check-query.ts";
-import { detailsAnswer, INSTANCE_QUERY } from "../instance-query.ts";
+import { checkAnswer } from "../../rpc/client/check-query.ts";
+import { CHECK_QUERY, INSTANCE_QUERY } from "../../rpc/commands/service-queries.ts";
+import { detailsAnswer } from "../instance-query.ts";
 import { now } from "./member-driver.ts";
 
 /** The parts of a query that an answer depends on. */

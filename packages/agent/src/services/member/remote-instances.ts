@@ -32,7 +32,7 @@ import { RpcError } from "../../rpc/client/rpc-error.ts";
 import type { AskCluster } from "../../rpc/client/check-query.ts";
 import { definitionWarnings } from "../checks/definition-warnings.ts";
 import { RunningCheck } from "../checks/running-check.ts";
-import { SERVICE_QUERIES } from "../instance-query.ts";
+import { SERVICE_QUERIES } from "../../rpc/commands/service-queries.ts";
 import { instanceAnswer, type Question } from "./member-answers.ts";
 import { type DeclaringChange, MemberDriver, newMember, tried } from "./member-driver.ts";
 import { ownAddress } from "./own-address.ts";

@@ -12,7 +12,8 @@ import { afterRestart, type Memories } from "@x/services/internal";
 import { longDelay } from "@x/swim/internal";
 import type { WriteLine } from "../../log/line-limit.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
-import { membersJson, withAddressBytes } from "./catalogue-page.ts";
+import { withAddressBytes } from "./catalogue-page.ts";
+import { membersJson } from "../../formats/json.ts";
 
 const VERSION = 1;
 const NEW_FILE_MODE = 0o600;

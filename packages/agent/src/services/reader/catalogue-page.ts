@@ -17,13 +17,6 @@ export interface CataloguePage extends Omit<LoggedChanges, "names"> {
   readonly verdict: ListVerdict;
 }
 
-/** The JSON of a value that has members in it. */
-export function membersJson(value: object): string {
-  return JSON.stringify(value, (_, each: unknown) =>
-    each instanceof Uint8Array ? Array.from(each) : each,
-  );
-}
-
 /** Completes memories that have come through `membersJson`. */
 export function withAddressBytes({ members, documents }: Memories<RpcMember>): Memories<RpcMember> {
   const revived = (member: RpcMember): RpcMember => {

@@ -13,7 +13,6 @@ export type { AgentLink } from "../../readiness.ts";
 export type { AskCluster } from "../../rpc/client/check-query.ts";
 export { compileMembersFilter } from "../../rpc/server/requests/members-filter.ts";
 export {
-  CONFIRM_QUERY,
   type ConfirmAnswer,
   confirmAnswer,
   type ConfirmingReader,
@@ -22,6 +21,9 @@ export {
   emptyServices,
   readConfirmAnswer,
 } from "../confirm-query.ts";
+export { CONFIRM_QUERY, SERVICE_QUERIES } from "../../rpc/commands/service-queries.ts";
+export { completeBackend } from "../../compat/rpc-backend.ts";
+export type { Backend } from "../../rpc/server/requests/backend.ts";
 export { tagDrains } from "../../rpc/client/tag-drains.ts";
-export { fetchInstanceDetails, type InstanceDetails, SERVICE_QUERIES } from "../instance-query.ts";
+export { fetchInstanceDetails, type InstanceDetails } from "../instance-query.ts";
 export { completing, linkOf, starting } from "./state-fields.ts";

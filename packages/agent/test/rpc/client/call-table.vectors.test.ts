@@ -9,7 +9,7 @@
  */
 import type { Format } from "@x/swim/wire";
 import { describe, expect, it } from "vitest";
-import { commandCodecs, isCommandName, recordCodecs } from "../../../src/rpc/codec/command.ts";
+import { commandCodecs, isCommandName, recordCodecs } from "../../../src/rpc/commands/command.ts";
 import { CallTable } from "../../../src/rpc/client/call-table.ts";
 import { decodeValue } from "../../../src/rpc/codec/rpc-values.ts";
 import type { WireRecord } from "../../support/raw-rpc-client.ts";

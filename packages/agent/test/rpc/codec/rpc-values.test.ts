@@ -7,7 +7,7 @@ import {
   decodeRequestHeader,
   decodeResponseHeader,
   recordCodecs,
-} from "../../../src/rpc/codec/command.ts";
+} from "../../../src/rpc/commands/command.ts";
 import { bin, decodeValue, encodeValue, str, textMap } from "../../../src/rpc/codec/rpc-values.ts";
 
 function hex(text: string): Uint8Array {

@@ -16,7 +16,8 @@ import type { CatalogueReader } from "@x/services/node/internal";
 import type { Clock } from "@x/swim/node";
 import { ReadinessWatch } from "../../../src/joining/readiness-watch.ts";
 import type { RpcMember } from "../../../src/rpc/client/client-records.ts";
-import { membersJson, withAddressBytes } from "../../../src/services/reader/catalogue-page.ts";
+import { membersJson } from "../../../src/formats/json.ts";
+import { withAddressBytes } from "../../../src/services/reader/catalogue-page.ts";
 import { OwnCatalogue } from "../../../src/services/reader/own-catalogue.ts";
 
 const JOIN_MS = 10_000;

@@ -3,9 +3,9 @@ import { RpcError } from "@x/agent/rpc-client";
 import type {
   AgentLink,
   AgentStats,
-  GatewayAgent,
+  ClusterAgent,
   MissingMember,
-} from "../../agent/gateway-agent.ts";
+} from "../../agent/cluster-agent.ts";
 
 export interface AgentState {
   /** Its `doubt` is empty unless the agent is ready. */
@@ -15,10 +15,10 @@ export interface AgentState {
   readonly missing: readonly MissingMember[];
 }
 
-export async function agentState(agent: GatewayAgent): Promise<AgentState> {
+export async function agentState(agent: ClusterAgent): Promise<AgentState> {
   const [stats, missing] = await Promise.all([
     unlessAway(agent.stats(), {}),
-    unlessAway(agent.missingMembers?.() ?? Promise.resolve([]), []),
+    unlessAway(agent.missingMembers(), []),
   ]);
   // Read last, since these calls may have found that the agent hangs.
   const { isReady, fault, isAnswering = isReady, doubt = "", incomplete = "" } = agent.link;

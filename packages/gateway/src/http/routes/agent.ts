@@ -13,6 +13,7 @@ const JOIN_ADDRESS_LIMIT = 64;
 const infoRoute = route({
   method: "get",
   path: "/v1/agent",
+  needs: "read",
   summary: "Statistics of the agent",
   replies: {
     200: { description: "As serf info -format=json", schema: z.record(z.string(), texts) },
@@ -30,6 +31,7 @@ const failedJoin = z.object({ address: z.string(), reason: z.string() });
 const joinRoute = route({
   method: "post",
   path: "/v1/join",
+  needs: "change",
   summary: "Join a cluster through these addresses",
   body: z.strictObject({
     addresses: z.array(z.string()).min(1).max(JOIN_ADDRESS_LIMIT),
@@ -76,6 +78,7 @@ function joinFault(error: unknown): string {
 const leaveRoute = route({
   method: "post",
   path: "/v1/leave",
+  needs: "change",
   summary: "Leave the cluster and stop the agent",
   body: z.strictObject({}),
   replies: { 204: { description: "The agent has left the cluster" } },
@@ -88,6 +91,7 @@ const leaveRoute = route({
 const forceLeaveRoute = route({
   method: "post",
   path: "/v1/members/{name}/force-leave",
+  needs: "change",
   summary: "Mark a failed member as left",
   body: z.strictObject({
     prune: z.boolean().default(false).describe("Also remove the member from the list"),
@@ -102,6 +106,7 @@ const forceLeaveRoute = route({
 const tagsRoute = route({
   method: "patch",
   path: "/v1/tags",
+  needs: "change",
   summary: "Change the tags of the agent's own member",
   body: z.strictObject({
     set: texts.default({}),

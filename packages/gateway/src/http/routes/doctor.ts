@@ -1,7 +1,7 @@
 /** The route of `serf doctor`. */
 import type { Diagnosis } from "@x/agent/doctor";
 import * as z from "zod";
-import type { GatewayAgent } from "../../agent/gateway-agent.ts";
+import type { ClusterAgent } from "../../agent/cluster-agent.ts";
 import { jsonAnswer } from "../exchange.ts";
 import { type Route, route } from "../route.ts";
 
@@ -32,10 +32,10 @@ const diagnosisSchema = z.object({
 /** How long a diagnosis is used again after its examination has ended, in milliseconds. */
 const FRESH_MS = 5_000;
 
-const fresh = new WeakMap<GatewayAgent, Promise<Diagnosis>>();
+const fresh = new WeakMap<ClusterAgent, Promise<Diagnosis>>();
 
 /** An examination sends queries to every member, so clients share it. One that fails is not kept. */
-function freshDiagnosis(agent: GatewayAgent): Promise<Diagnosis> {
+function freshDiagnosis(agent: ClusterAgent): Promise<Diagnosis> {
   const known = fresh.get(agent);
   if (known !== undefined) return known;
   const examination = agent.diagnose();
@@ -49,6 +49,7 @@ export const doctorRoutes: readonly Route[] = [
   route({
     method: "get",
     path: "/v1/doctor",
+    needs: "read",
     summary: "Find problems of the cluster; this takes some seconds",
     replies: {
       200: {

@@ -1,10 +1,8 @@
 /** Routes for draining the agent's own member. */
 import { DurationError, parseDuration } from "@x/agent/formats";
-import { tagDrains } from "@x/agent/readers/internal";
-import { type ServiceCalls, ServiceError } from "@x/agent/services";
+import { ServiceError } from "@x/agent/services";
 import { isInstanceName } from "@x/services/internal";
 import * as z from "zod";
-import type { GatewayAgent } from "../../agent/gateway-agent.ts";
 import { HttpProblem } from "../problem.ts";
 import { type Route, route } from "../route.ts";
 
@@ -40,7 +38,7 @@ const drainRoute = route({
   async answer({ agent, query, body }) {
     const { for: duration, ...drain } = oneOf(query, body);
     const forMs = duration === undefined ? undefined : lastingMs(duration);
-    await call(agent, (drains) => drains.drain({ ...drain, forMs, account: "HTTP API" }));
+    await agent.services.drain({ ...drain, forMs, account: "HTTP API" }).catch(refuse);
     return { status: 204 };
   },
 });
@@ -54,8 +52,7 @@ const endDrainRoute = route({
   body: targetSchema,
   replies,
   async answer({ agent, query, body }) {
-    const target = oneOf(query, body);
-    await call(agent, (drains) => drains.endDrain(target));
+    await agent.services.endDrain(oneOf(query, body)).catch(refuse);
     return { status: 204 };
   },
 });
@@ -78,21 +75,9 @@ function lastingMs(text: string): number {
 }
 
 /** @throws {HttpProblem} 404 for what the member does not have, and 400 for other mistakes. */
-async function call(
-  agent: GatewayAgent,
-  change: (drains: Pick<ServiceCalls, "drain" | "endDrain">) => Promise<unknown>,
-): Promise<void> {
-  const byTags = (): ReturnType<typeof tagDrains> =>
-    tagDrains({
-      stats: () => agent.stats(),
-      updateTags: ({ set = {}, deleted = [] }) => agent.updateTags({ set, deleted }),
-    });
-  try {
-    await change(agent.services ?? byTags());
-  } catch (error) {
-    if (!(error instanceof ServiceError)) throw error;
-    throw new HttpProblem(error.code === "not-found" ? 404 : 400, error.message);
-  }
+function refuse(error: unknown): never {
+  if (!(error instanceof ServiceError)) throw error;
+  throw new HttpProblem(error.code === "not-found" ? 404 : 400, error.message);
 }
 
 export const drainRoutes: readonly Route[] = [drainRoute, endDrainRoute];

@@ -44,6 +44,7 @@ const stream = (what: string): { readonly description: string; readonly type: st
 const eventsRoute = route({
   method: "get",
   path: "/v1/events",
+  needs: "read",
   summary: "Follow member events, user events and queries",
   query: z.strictObject({
     filter: z
@@ -61,6 +62,7 @@ const eventsRoute = route({
 const sendRoute = route({
   method: "post",
   path: "/v1/events",
+  needs: "change",
   summary: "Send a user event to all members",
   body: z
     .strictObject({

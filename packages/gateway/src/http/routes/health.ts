@@ -32,6 +32,7 @@ const statusSchema = z.object({
 const statusRoute = route({
   method: "get",
   path: "/v1/status",
+  needs: "read",
   summary:
     "Whether the agent answers and is ready, the state of its list, who is missing, and what this client may do",
   replies: { 200: { description: "Also while the agent is away", schema: statusSchema } },
@@ -58,8 +59,8 @@ const statusRoute = route({
 const healthRoute = route({
   method: "get",
   path: "/healthz",
+  needs: "nothing",
   summary: "Check whether the process answers",
-  isOpen: true,
   replies: { 200: { description: "The process answers", type: "text/plain" } },
   answer: () => Promise.resolve(textAnswer("ok\n")),
 });
@@ -67,8 +68,8 @@ const healthRoute = route({
 const readyRoute = route({
   method: "get",
   path: "/readyz",
+  needs: "nothing",
   summary: "Check whether the wait for a complete list is over",
-  isOpen: true,
   replies: {
     200: {
       description: "The gateway is ready. /v1/status has the state of its list",

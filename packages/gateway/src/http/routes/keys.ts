@@ -2,7 +2,7 @@
 import { sortedKeys } from "@x/agent/formats/internal";
 import type { RpcKeyOutcome } from "@x/agent/rpc-client";
 import * as z from "zod";
-import type { GatewayAgent, KeyAction } from "../../agent/gateway-agent.ts";
+import type { ClusterAgent, KeyAction } from "../../agent/cluster-agent.ts";
 import { silentMembers } from "../../agent/silent-members.ts";
 import { type Answer, jsonAnswer } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";
@@ -28,7 +28,7 @@ const REPLIES = {
  * silent now: they are probably the same.
  */
 async function namedMessages(
-  agent: GatewayAgent,
+  agent: ClusterAgent,
   { messages, memberCount, responseCount, errorCount }: RpcKeyOutcome,
 ): Promise<Readonly<Record<string, string>>> {
   const troubledCount = memberCount - responseCount + errorCount;
@@ -42,7 +42,7 @@ async function namedMessages(
  * @throws {HttpProblem} 502 if none did.
  */
 async function outcomeAnswer(
-  agent: GatewayAgent,
+  agent: ClusterAgent,
   outcome: RpcKeyOutcome,
   more: Record<string, unknown> = {},
 ): Promise<Answer> {

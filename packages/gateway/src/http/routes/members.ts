@@ -3,7 +3,7 @@ import { jsonText } from "@x/agent/formats";
 import { memberJson } from "@x/agent/rpc-client";
 import { estimatedRttSeconds } from "@x/vivaldi";
 import * as z from "zod";
-import type { ClusterMember, GatewayAgent } from "../../agent/gateway-agent.ts";
+import type { ClusterMember, ClusterAgent } from "../../agent/cluster-agent.ts";
 import { filterMembers } from "../../agent/member-filter.ts";
 import { type Answer, jsonHeaders, jsonAnswer } from "../exchange.ts";
 import { HttpProblem } from "../problem.ts";
@@ -21,6 +21,7 @@ const expression = z
 const membersRoute = route({
   method: "get",
   path: "/v1/members",
+  needs: "read",
   summary: "List all members, or those that match all filters",
   query: z.strictObject({
     name: expression,
@@ -45,6 +46,7 @@ const membersRoute = route({
 const memberRoute = route({
   method: "get",
   path: "/v1/members/{name}",
+  needs: "read",
   summary: "Get one member",
   replies: {
     200: { description: "The member", schema: memberSchema },
@@ -90,6 +92,7 @@ function memberNamed(members: readonly ClusterMember[], name: string): ClusterMe
 const rttRoute = route({
   method: "get",
   path: "/v1/rtt",
+  needs: "read",
   summary: "Estimated round-trip time between two members",
   query: z.strictObject({
     from: z.string(),
@@ -121,6 +124,7 @@ const coordinateSchema = z.object({
 const coordinatesRoute = route({
   method: "get",
   path: "/v1/coordinates",
+  needs: "read",
   summary: "Network coordinates of all members that have one",
   replies: {
     200: {
@@ -140,9 +144,9 @@ const coordinatesRoute = route({
 });
 
 /** Over RPC this takes a call for each member, so clients that ask meanwhile share the answer. */
-const collecting = new WeakMap<GatewayAgent, Promise<Answer>>();
+const collecting = new WeakMap<ClusterAgent, Promise<Answer>>();
 
-async function allCoordinates(agent: GatewayAgent): Promise<readonly unknown[]> {
+async function allCoordinates(agent: ClusterAgent): Promise<readonly unknown[]> {
   const names = (await agent.members()).map(({ name }) => name);
   const coordinates: unknown[] = [];
   for (let index = 0; index < names.length; index += COORDINATE_CALLS) {

@@ -19,6 +19,7 @@ const portText = z.string().transform((text, context) => {
 const targetsRoute = route({
   method: "get",
   path: "/v1/prometheus-targets",
+  needs: "read",
   summary: "List alive members, or the instances of a service, as targets for Prometheus' http_sd",
   query: z.strictObject({
     service: z.string().min(1).optional().describe("List its instances, in every state"),
@@ -50,6 +51,7 @@ const targetsRoute = route({
 const metricsRoute = route({
   method: "get",
   path: "/metrics",
+  needs: "read",
   summary: "Metrics of the agent and its cluster, for Prometheus",
   replies: { 200: { description: "Prometheus text format", type: "text/plain" } },
   async answer({ agent, takeTurn, certificateEndMs }) {

@@ -1,7 +1,7 @@
 /** The route for queries. */
 import { sortedKeys } from "@x/agent/formats/internal";
 import * as z from "zod";
-import type { ClusterQuery } from "../../agent/gateway-agent.ts";
+import type { ClusterQuery } from "../../agent/cluster-agent.ts";
 import { QueryRecords, type QueryTally } from "../../agent/query-records.ts";
 import { type Answer, jsonAnswer } from "../exchange.ts";
 import { type Route, route } from "../route.ts";
@@ -68,6 +68,7 @@ function wantsOneObject(accept: string): boolean {
 const askRoute = route({
   method: "post",
   path: "/v1/queries",
+  needs: "change",
   summary: "Ask all members, or those that match the filters",
   body: querySchema,
   replies: {

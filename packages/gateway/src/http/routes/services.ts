@@ -50,6 +50,7 @@ const serviceSchema = z.object({
 const servicesRoute = route({
   method: "get",
   path: "/v1/services",
+  needs: "read",
   summary: "List all services with their instances",
   replies: {
     200: {
@@ -69,6 +70,7 @@ const servicesRoute = route({
 const serviceRoute = route({
   method: "get",
   path: "/v1/services/{name}",
+  needs: "read",
   summary: "Get one service, with the output of checks that do not pass",
   query: z.strictObject({
     usable: z

@@ -95,18 +95,17 @@ export class HttpApp {
     const { gate } = this;
     const { headers, client, certificateEndMs } = request;
     const { route, params } = this.#routes.find(request.method, path);
-    const { role, rights, agent } =
-      route.isOpen === true ? gate.admission("reader") : await this.#admit(request);
-    const right = route.needs ?? (route.method === "get" ? undefined : "change");
-    if (right !== undefined) gate.tokens.checkRight(role, right);
+    const isOpen = route.needs === "nothing";
+    const { role, rights, agent } = isOpen ? gate.admission("reader") : await this.#admit(request);
+    gate.tokens.checkRight(role, route.needs);
     const bodyText =
       route.method === "get" ? undefined : await readBody(request, gate.limits.bodyBytes);
     // Health requests are cheap, and must not wait behind costly ones.
-    if (route.isOpen !== true) await gate.takeTurn();
+    if (!isOpen) await gate.takeTurn();
     const lastEventId = readLastEventId(headerText(headers, "last-event-id"));
     return route.answer({
       // Load balancers add parameters of their own to health requests, to get past caches.
-      ...readInput(route, route.isOpen === true ? "" : search, bodyText),
+      ...readInput(route, isOpen ? "" : search, bodyText),
       agent,
       certificateEndMs,
       params,

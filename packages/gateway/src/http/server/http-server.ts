@@ -4,6 +4,7 @@ import { once } from "node:events";
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { type AddressInfo, isIP, type Server as Listener, type Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
+import { completeAgent, type GatewayAgent } from "../../compat/gateway-agent.ts";
 import type { ListenAddress } from "../../listen-address.ts";
 import { Connections } from "./connections.ts";
 import type { Answer, HttpRequest } from "../exchange.ts";
@@ -16,9 +17,14 @@ import { LINGER_MS, rawProblem, sendAnswer } from "./send-answer.ts";
 import { ServedCertificate } from "./served-certificate.ts";
 import { SET_TOKEN, type Tokens } from "../token-rules.ts";
 
-/** The options of `startHttpServer`. */
-export interface HttpServerOptions extends HttpGateOptions, HttpSecrets {
+/** The options of a server for any API. */
+export interface ServerOptions extends HttpGateOptions, HttpSecrets {
   readonly listen: ListenAddress;
+}
+
+/** The options of `startHttpServer`. */
+export interface HttpServerOptions extends Omit<ServerOptions, "agent"> {
+  readonly agent: GatewayAgent;
 }
 
 /** The API that a server offers. */
@@ -77,7 +83,8 @@ export function checkHttpAccess(
  * @throws the system's error if it cannot listen at the address.
  */
 export async function startHttpServer(options: HttpServerOptions): Promise<ReloadableHttpServer> {
-  return serveHttp(new HttpApp(options), options);
+  const agent = completeAgent(options.agent, "answers");
+  return serveHttp(new HttpApp({ ...options, agent }), options);
 }
 
 /** As `startHttpServer`, for any API. */

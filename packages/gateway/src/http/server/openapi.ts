@@ -52,7 +52,7 @@ export function openApiDocument(
 }
 
 function operation(route: Route): Json {
-  const { summary, body, isOpen = false } = route;
+  const { summary, body, needs } = route;
   const parameters = [...pathParameters(route.path), ...queryParameters(route.query)];
   const replies = Object.entries(route.replies).map(([status, reply]) => [
     status,
@@ -66,7 +66,7 @@ function operation(route: Route): Json {
       requestBody: { content: { "application/json": { schema: schemaJson(body, "input") } } },
     }),
     responses: { ...Object.fromEntries(replies), default: PROBLEM_REPLY },
-    ...(isOpen && { security: [] }),
+    ...(needs === "nothing" && { security: [] }),
   };
 }
 

@@ -5,7 +5,7 @@
 import { joinHostPort } from "@x/agent/formats";
 import { sortedKeys } from "@x/agent/formats/internal";
 import { createHash } from "node:crypto";
-import type { ClusterMember } from "../../agent/gateway-agent.ts";
+import type { ClusterMember } from "../../agent/cluster-agent.ts";
 import type { Answer } from "../exchange.ts";
 import type { Route } from "../route.ts";
 

@@ -3,13 +3,13 @@
  *
  * With 40 members, creating and encoding it takes most of the time of a call.
  */
-import { commandCodecs } from "../../codec/command.ts";
+import { commandCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
-import type { RpcBackend } from "../backend/rpc-backend.ts";
+import type { Backend } from "./backend.ts";
 import { toWireMember } from "./wire-records.ts";
 
 /** What it needs from the agent. */
-export type MembersSource = Pick<RpcBackend, "memberRevision" | "members">;
+export type MembersSource = Pick<Backend, "memberRevision" | "members">;
 
 /** Stores one encoded body. Callers must not modify it. */
 export class MembersBody {

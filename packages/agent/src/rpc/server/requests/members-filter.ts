@@ -6,7 +6,7 @@
 import { Re2Error } from "@x/serf/internal";
 import { RequestFilters } from "@x/serf/node/internal";
 import type { TaggedMember } from "@x/services/internal";
-import type { RequestBody } from "../../codec/command.ts";
+import type { RequestBody } from "../../commands/command.ts";
 
 /**
  * Longest expression, in bytes. RE2 matches in linear time, but compiling an expression of one MiB

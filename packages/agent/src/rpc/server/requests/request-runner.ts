@@ -5,24 +5,21 @@
  */
 import { type Format, zeroValue } from "@x/swim/wire/internal";
 import type { KeyOutcome, RunningQuery } from "@x/serf/node";
-import { withoutHandlers, withoutJoinCommand } from "../../../formats/hidden-commands.ts";
-import { membersJson } from "../../../services/reader/catalogue-page.ts";
+import { withoutHandlers } from "../../../formats/hidden-commands.ts";
 import {
   commandCodecs,
   type CommandName,
   type QueryRequest,
   type Request,
   UNSUPPORTED_COMMAND,
-} from "../../codec/command.ts";
-import { toWireReadiness } from "../../codec/readiness-record.ts";
+} from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import { compileMembersFilter } from "./members-filter.ts";
 import type { MembersBody } from "./members-body.ts";
-import { type Access, isAllowedForServices, withoutJoinCommands } from "./services-access.ts";
+import { type Access, isAllowedForServices } from "./services-access.ts";
 import type { StatsBody } from "./stats-body.ts";
-import { runOperatorCommand } from "../backend/operator-commands.ts";
-import type { RpcBackend } from "../backend/rpc-backend.ts";
-import { runServiceCommand } from "../backend/service-commands.ts";
+import type { Backend } from "./backend.ts";
+import { runCall } from "./call-runner.ts";
 import { toWireCoordinate, toWireKeys, toWireMember } from "./wire-records.ts";
 
 /** Commands that the session handles itself. */
@@ -41,7 +38,7 @@ export interface RequestOutcome {
 }
 
 export interface RequestPorts {
-  readonly backend: RpcBackend;
+  readonly backend: Backend;
   readonly membersBody: MembersBody;
   readonly statsBody: StatsBody;
   /** Runs the graceful leave. All clients that ask for it share one. */
@@ -111,8 +108,7 @@ function carryOut(
       const { Name, Payload, Coalesce } = request.body;
       backend.userEvent(Name, Payload ?? new Uint8Array(), { coalesce: Coalesce });
       // The event is queued first and only the answer waits, so that events keep their order.
-      const room = backend.hasRoomForEvent === false ? backend.roomForEvent?.() : undefined;
-      return room?.then(() => ({})) ?? {};
+      return backend.hasRoomForEvent ? {} : backend.roomForEvent().then(() => ({}));
     }
     case "tags": {
       const { Tags, DeleteTags } = request.body;
@@ -134,38 +130,9 @@ function carryOut(
     }
     case "get-coordinate":
       return { body: toWireCoordinate(backend.coordinate(request.body.Node)) };
-    case "config":
-    case "doctor":
-    case "reload":
-      return runOperatorCommand(backend.operator, request).then((body) => ({ body }));
-    case "deregister":
-    case "deregister-check":
-    case "drain":
-    case "end-drain":
-    case "heartbeat":
-    case "instances":
-      return runServiceCommand(backend.services, request).then((body) => ({ body }));
-    case "register": {
-      const Limited = request.body.Limited || access !== "full";
-      const limited = { ...request, body: { ...request.body, Limited } };
-      return runServiceCommand(backend.services, limited).then((body) => ({ body }));
-    }
-    case "catalogue": {
-      const { Cursor, Wait } = request.body;
-      const { catalogue } = backend;
-      if (catalogue === undefined) throw new Error(UNSUPPORTED_COMMAND);
-      if (Wait) return catalogue.waitAfter(Cursor).then(() => ({ body: { Json: "{}" } }));
-      backend.noteCatalogueReader?.();
-      const { knowledge, ...page } = catalogue.page(Cursor);
-      const reason = access === "full" ? knowledge.reason : withoutJoinCommand(knowledge.reason);
-      return { body: { Json: membersJson({ ...page, knowledge: { ...knowledge, reason } }) } };
-    }
-    case "readiness": {
-      const readiness = backend.readiness?.();
-      if (readiness === undefined) throw new Error(UNSUPPORTED_COMMAND);
-      return {
-        body: toWireReadiness(access === "full" ? readiness : withoutJoinCommands(readiness)),
-      };
+    default: {
+      const body = runCall(backend, request, access);
+      return body instanceof Promise ? body.then((settled) => ({ body: settled })) : { body };
     }
   }
 }
@@ -183,9 +150,9 @@ function toKeyListAnswer(outcome: KeyOutcome): Answer {
  * reference's.
  */
 function withDropCount(
-  stats: ReturnType<RpcBackend["stats"]>,
+  stats: ReturnType<Backend["stats"]>,
   droppedRecordCount: number,
-): ReturnType<RpcBackend["stats"]> {
+): ReturnType<Backend["stats"]> {
   if (droppedRecordCount === 0) return stats;
   const agent = { ...stats["agent"], rpc_dropped_records: String(droppedRecordCount) };
   return { ...stats, agent };
@@ -218,7 +185,7 @@ export function toErrorText(error: unknown): string {
 const QUERY_TIMEOUT_LIMIT_MS = 0x7fff_ffff;
 
 /** @throws {Error} with the text for the client. Source: RPC specification §5.1, query. */
-export function startQuery(backend: RpcBackend, request: QueryRequest): RunningQuery {
+export function startQuery(backend: Backend, request: QueryRequest): RunningQuery {
   const { Name, Payload, FilterNodes, FilterTags } = request;
   return backend.query({
     name: Name,

@@ -3,9 +3,9 @@
  *
  * Measured: this saves 48 % of an agent's processor time in 20,000 pipelined calls.
  */
-import { commandCodecs } from "../../codec/command.ts";
+import { commandCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
-import type { BackendStats } from "../backend/rpc-backend.ts";
+import type { BackendStats } from "./backend.ts";
 
 const END_OF_GROUP = null;
 

@@ -2,7 +2,8 @@
 import type { Member } from "@x/serf";
 import type { KeyOutcome } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
-import type { KeysResponse, ResponseBody, WireMember } from "../../codec/command.ts";
+import type { KeysResponse, WireMember } from "../../codec/fields.ts";
+import type { ResponseBody } from "../../commands/command.ts";
 
 export function toWireMember(member: Member): WireMember {
   return {

@@ -13,7 +13,7 @@ import type { ConnectionLimits } from "../streams/connection-limits.ts";
 import type { AuthGate } from "./auth-gate.ts";
 import type { PublishedEvent } from "../streams/event-stream.ts";
 import type { QueryStream } from "../streams/query-stream.ts";
-import type { QueryRequest } from "../../codec/command.ts";
+import type { QueryRequest } from "../../commands/command.ts";
 import { FrameWriter } from "./frame-writer.ts";
 import { runRequest, startQuery, toErrorText } from "../requests/request-runner.ts";
 import type { RequestOutcome, RequestPorts } from "../requests/request-runner.ts";

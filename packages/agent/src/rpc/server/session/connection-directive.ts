@@ -1,7 +1,7 @@
 /** What an `RpcConnection` asks its driver to do. Read next: `rpc-connection.ts`. */
 import type { QueryEvent } from "@x/serf";
 import type { LogLevel } from "../../../log/log-level.ts";
-import type { QueryRequest } from "../../codec/command.ts";
+import type { QueryRequest } from "../../commands/command.ts";
 import type { AgentRequest } from "../requests/request-runner.ts";
 import type { Access } from "../requests/services-access.ts";
 import type { QueryStream } from "../streams/query-stream.ts";

@@ -18,8 +18,8 @@ import {
   decodeRequestHeader,
   isCommandName,
   shownCommand,
-} from "../../codec/command.ts";
-import type { CommandName, QueryRequest, Request, RequestHeader } from "../../codec/command.ts";
+} from "../../commands/command.ts";
+import type { CommandName, QueryRequest, Request, RequestHeader } from "../../commands/command.ts";
 import { FrameSplitter, requestLimits } from "../../codec/frame-codec.ts";
 import { refuseServices } from "../requests/request-runner.ts";
 import type { Access } from "../requests/services-access.ts";

@@ -2,12 +2,13 @@
  * The RPC server. The command line and other programs use it to control this agent.
  *
  * Source: RPC specification. Read next: `rpc-connection.ts` (the session), `request-runner.ts`
- * (runs the commands), `rpc-backend.ts` (what the agent must provide).
+ * (runs the commands), `backend.ts` (what the agent must provide).
  */
 import { createServer } from "node:net";
 import type { AddressInfo, Server, Socket } from "node:net";
 import { argumentKinds, checkArgument, checkOptions } from "@x/swim/core/internal";
 import { joinHostPort, unmappedAddress } from "@x/swim/address/internal";
+import { completeBackend, type RpcBackend } from "../../../compat/rpc-backend.ts";
 import type { EventOrLoss } from "../../../events/agent-event.ts";
 import { AuthGate } from "./auth-gate.ts";
 import { ClientLink } from "./client-link.ts";
@@ -19,7 +20,7 @@ import { PublishedEvent } from "../streams/event-stream.ts";
 import type { RequestPorts } from "../requests/request-runner.ts";
 import type { UnixAddress } from "../../unix-address.ts";
 import { listenOnFile, listenOnPort } from "./rpc-listener.ts";
-import type { RpcBackend, Unsubscribe } from "../backend/rpc-backend.ts";
+import type { Backend, Unsubscribe } from "../requests/backend.ts";
 
 /** Where an RPC server listens, its token, and who carries out its commands. */
 export interface RpcServerOptions {
@@ -101,7 +102,7 @@ export class RpcServer implements AsyncDisposable {
   /** The real address and port. For a socket file, its path and port 0. */
   readonly address: { readonly host: string; readonly port: number };
   readonly #listener: Server;
-  readonly #backend: RpcBackend;
+  readonly #backend: Backend;
   readonly #membersBody: MembersBody;
   readonly #auth: AuthGate;
   readonly #limits: ConnectionLimits;
@@ -122,8 +123,8 @@ export class RpcServer implements AsyncDisposable {
   constructor(listener: Server, options: RpcServerOptions) {
     this.address = addressOf(listener);
     this.#listener = listener;
-    this.#backend = options.backend;
-    this.#membersBody = new MembersBody(options.backend);
+    this.#backend = completeBackend(options.backend);
+    this.#membersBody = new MembersBody(this.#backend);
     this.#auth = new AuthGate(options.authKey ?? "", options.servicesToken);
     this.#limits = { ...defaultConnectionLimits, ...options.limits };
     this.#connectionLimit = options.connectionLimit ?? DEFAULT_CONNECTION_LIMIT;
@@ -140,7 +141,7 @@ export class RpcServer implements AsyncDisposable {
     };
     this.#unsubscribes = [
       this.#backend.subscribeEvents(publish),
-      this.#backend.subscribeLosses?.(publish) ?? (() => undefined),
+      this.#backend.subscribeLosses(publish),
       this.#backend.subscribeLog((entry) => {
         for (const link of this.#links) link.publishLog(entry);
       }),

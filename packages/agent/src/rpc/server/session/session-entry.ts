@@ -6,7 +6,7 @@
  *
  * Source: RPC specification §4 and §15.
  */
-import { IPC_VERSION } from "../../codec/command.ts";
+import { IPC_VERSION } from "../../commands/command.ts";
 import { requestLimits, type FrameLimits } from "../../codec/frame-codec.ts";
 import type { Access } from "../requests/services-access.ts";
 import type { AuthGate } from "./auth-gate.ts";

@@ -5,7 +5,7 @@
  * Records are encoded only when they are taken. So a slow reader needs memory only for references
  * to events.
  */
-import { recordCodecs } from "../../codec/command.ts";
+import { recordCodecs } from "../../commands/command.ts";
 import { joinFrames } from "../../codec/frame-codec.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";

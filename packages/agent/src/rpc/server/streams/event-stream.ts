@@ -8,7 +8,7 @@
  */
 import { eventBytes } from "@x/serf/internal";
 import { BoundedQueue, type OfferOutcome } from "@x/swim/queue/internal";
-import { recordCodecs } from "../../codec/command.ts";
+import { recordCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
 import type { PendingQueries } from "./pending-queries.ts";

@@ -6,7 +6,7 @@
 import { BoundedQueue, type OfferOutcome } from "@x/swim/queue/internal";
 import type { LogLevel } from "../../../log/log-level.ts";
 import { isLogLevel, isShown } from "../../../log/log-level.ts";
-import { recordCodecs } from "../../codec/command.ts";
+import { recordCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
 

@@ -7,7 +7,7 @@
  */
 import type { QueryAnswer } from "@x/serf/node";
 import { BoundedQueue } from "@x/swim/queue/internal";
-import { recordCodecs } from "../../codec/command.ts";
+import { recordCodecs } from "../../commands/command.ts";
 import { encodeValue } from "../../codec/rpc-values.ts";
 import type { RecordSource } from "./record-source.ts";
 

@@ -1,6 +1,6 @@
 import type { Member } from "@x/serf";
 import { describe, expect, it } from "vitest";
-import { commandCodecs } from "../../../../src/rpc/codec/command.ts";
+import { commandCodecs } from "../../../../src/rpc/commands/command.ts";
 import { decodeValue } from "../../../../src/rpc/codec/rpc-values.ts";
 import { MembersBody } from "../../../../src/rpc/server/requests/members-body.ts";
 import { member } from "../../../support/members.ts";

@@ -1,6 +1,6 @@
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { commandCodecs } from "../../../../src/rpc/codec/command.ts";
+import { commandCodecs } from "../../../../src/rpc/commands/command.ts";
 import { encodeValue } from "../../../../src/rpc/codec/rpc-values.ts";
 import { StatsBody } from "../../../../src/rpc/server/requests/stats-body.ts";
 

@@ -1,7 +1,7 @@
 import { encode } from "@msgpack/msgpack";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
-import { commandCodecs } from "../../../../src/rpc/codec/command.ts";
+import { commandCodecs } from "../../../../src/rpc/commands/command.ts";
 import { PublishedEvent } from "../../../../src/rpc/server/streams/event-stream.ts";
 import { ConnectionBench } from "../../../support/connection-bench.ts";
 import { encodedValue } from "../../../support/msgpack-arbitraries.ts";

@@ -5,8 +5,8 @@
  */
 import { availableParallelism, cpus } from "node:os";
 import type { RunningSerf } from "@x/serf/node";
-import type { HandlerSpec } from "../../../handler/handler-spec.ts";
-import type { BackendStats } from "./rpc-backend.ts";
+import type { HandlerSpec } from "../handler/handler-spec.ts";
+import type { BackendStats } from "../rpc/server/requests/backend.ts";
 
 type Group = BackendStats[string];
 

@@ -10,10 +10,7 @@ import type { KeyOutcome, RunningQuery } from "@x/serf/node";
 import type { Coordinate } from "@x/vivaldi";
 import type { AgentEventHandler, LossEvent } from "../../../events/agent-event.ts";
 import type { LogLevel } from "../../../log/log-level.ts";
-import type { Readiness } from "../../../readiness.ts";
-import type { ServiceCalls } from "@x/services/internal";
-import type { OwnCatalogue } from "../../../services/reader/own-catalogue.ts";
-import type { OperatorCommands } from "./operator-commands.ts";
+import type { CallHost } from "../../commands/calls.ts";
 
 /** A query to the cluster. */
 export interface BackendQuery {
@@ -46,14 +43,8 @@ export type BackendStats = Readonly<Record<string, Readonly<Record<string, strin
 export type Unsubscribe = () => void;
 
 /** What carries out the commands of an RPC server. */
-export interface RpcBackend {
+export interface Backend extends CallHost {
   readonly keys: BackendKeys;
-  /** Absent: clients are told that these commands are not supported. */
-  readonly operator?: OperatorCommands | undefined;
-  /** Absent: as for `operator`. */
-  readonly services?: ServiceCalls | undefined;
-  /** Somebody reads the catalogue, so it has the documents from now on, and the log can use them. */
-  noteCatalogueReader?(): void;
   /** All members, including those that failed or left. */
   members(): readonly Member[];
   /** Changes whenever the result of `members` may have changed. */
@@ -70,25 +61,21 @@ export interface RpcBackend {
   forceLeave(name: string, options: { readonly prune: boolean }): Promise<void>;
   /** Returns as soon as the event is queued. */
   userEvent(name: string, payload: Uint8Array, options: { readonly coalesce: boolean }): void;
-  /** Whether few events wait for their turn. Absent: there is always room. */
-  readonly hasRoomForEvent?: boolean;
+  /** Whether few events wait for their turn. */
+  readonly hasRoomForEvent: boolean;
   /** Resolves as soon as there is room. */
-  roomForEvent?(): Promise<void>;
+  roomForEvent(): Promise<void>;
   query(query: BackendQuery): RunningQuery;
   /** Answers a query that this agent has received. Each can be answered once. */
   respond(event: QueryEvent, payload: Uint8Array): void;
   /** Removes `deleted` from the current tags, then adds `set`. A tag that is in both is set. */
   updateTags(change: { readonly set: Tags; readonly deleted: readonly string[] }): Promise<void>;
   stats(): BackendStats;
-  /** Whether the agent still waits for its cluster. Absent or `undefined`: not known. */
-  readiness?(): Readiness | undefined;
-  /** For readers in other processes. @internal */
-  readonly catalogue?: OwnCatalogue | undefined;
   coordinate(name: string): Coordinate | undefined;
   /** Calls the handler synchronously, in the order of the events. The handler must not throw. */
   subscribeEvents(handler: AgentEventHandler): Unsubscribe;
   /** The same for user events that have not reached the agent. */
-  subscribeLosses?(handler: (event: LossEvent) => void): Unsubscribe;
+  subscribeLosses(handler: (event: LossEvent) => void): Unsubscribe;
   /**
    * Calls the handler for log lines of all levels, without the newline at the end. A line is
    * formatted when it is first read, so do not read lines that nobody needs.

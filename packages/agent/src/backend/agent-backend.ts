@@ -3,32 +3,30 @@
  *
  * Source: RPC specification §5.1 (rules and texts), agent specification §4 (log lines).
  */
-import type { AgentEventHandler, LossEvent } from "../../../events/agent-event.ts";
+import type { AgentEventHandler, LossEvent } from "../events/agent-event.ts";
 import { SerfError, type QueryEvent, type Tags } from "@x/serf";
 import type { JoinOptions, RunningQuery, RunningSerf } from "@x/serf/node";
 import type { AddressOutcome } from "@x/swim/node";
 import type { Coordinate } from "@x/vivaldi";
-import { AgentError } from "../../../agent-error.ts";
+import { AgentError } from "../agent-error.ts";
+import { type AgentBackendParts, completeParts } from "../compat/backend-parts.ts";
+import type { RpcBackend } from "../compat/rpc-backend.ts";
 import { AgentStats } from "./agent-stats.ts";
+import type { BackendParts } from "./backend-parts.ts";
 import type { OperatorCommands } from "./operator-commands.ts";
-import { goQuote } from "../../../formats/literals.ts";
-import type { HandlerSpec } from "../../../handler/handler-spec.ts";
-import type { AgentLog } from "../../../log/agent-log.ts";
-import { LineLimit } from "../../../log/line-limit.ts";
-import type { LogLevel } from "../../../log/log-level.ts";
-import { type LogComponent, shownName } from "../../../log/log-line.ts";
+import { goQuote } from "../formats/literals.ts";
+import { LineLimit } from "../log/line-limit.ts";
+import type { LogLevel } from "../log/log-level.ts";
+import { type LogComponent, shownName } from "../log/log-line.ts";
 import type {
   BackendKeys,
   BackendQuery,
   BackendStats,
-  RpcBackend,
   Unsubscribe,
-} from "./rpc-backend.ts";
-import type { EventFanout } from "../../../events/event-fanout.ts";
-import type { Readiness } from "../../../readiness.ts";
+} from "../rpc/server/requests/backend.ts";
+import type { Readiness } from "../readiness.ts";
 import type { ServiceCalls } from "@x/services/internal";
-import type { OwnCatalogue } from "../../../services/reader/own-catalogue.ts";
-import type { Metrics } from "../../../telemetry/metrics.ts";
+import type { OwnCatalogue } from "../services/reader/own-catalogue.ts";
 
 /**
  * How many log lines of each level RPC clients may cause in ten seconds. Further ones are counted.
@@ -41,52 +39,11 @@ const INTERNAL_PREFIX = "_serf_";
 const PING_QUERY = "_serf_ping";
 const decoder = new TextDecoder();
 
-/** The parts that the backend uses. All of them belong to the agent. */
-export interface AgentBackendParts {
-  readonly serf: RunningSerf;
-  readonly log: AgentLog;
-  readonly metrics: Metrics;
-  readonly events: EventFanout;
-  readonly handlers: () => readonly HandlerSpec[];
-  /**
-   * Stores and sets the tags that clients can change. With it, the next four have no effect.
-   *
-   * @returns when the member has the tags. `told` resolves when the cluster has been told.
-   */
-  readonly changeTags?: (
-    next: (previous: Tags) => Tags,
-  ) => Promise<{ readonly told: Promise<void> }>;
-  /** Saves the tags, so that they survive a restart. Throws an error with the reference's text. */
-  readonly persistTags: (tags: Tags) => void | Promise<void>;
-  /** The tags that clients can change. Default: all of the member's. */
-  readonly baseTags?: () => Tags;
-  /** Adds the tags that no client can change, at the moment when a change is announced. */
-  readonly completeTags?: (tags: Tags) => Tags;
-  /** Called as soon as the member has new tags. */
-  readonly onTagsChanged?: () => void;
-  /** Further keys for the group `agent` of the statistics. */
-  readonly agentStats?: () => Tags | undefined;
-  /** Called when a join has reached at least one member. */
-  readonly onJoined?: () => void;
-  /** Gets the outcome at each address of every join. */
-  readonly onJoinOutcomes?: JoinOptions["onOutcomes"];
-  readonly readiness?: () => Readiness;
-  /** @internal */
-  readonly catalogue?: OwnCatalogue;
-  readonly onCatalogueReader?: () => void;
-  readonly operator?: OperatorCommands;
-  readonly services?: ServiceCalls;
-  readonly leave: () => Promise<void>;
-  readonly shutdown: () => void;
-}
-
 /** The messages of its errors are sent to the client. */
 export class AgentBackend implements RpcBackend {
   readonly keys: BackendKeys;
-  readonly #parts: AgentBackendParts;
+  readonly #parts: BackendParts;
   readonly #stats: AgentStats;
-  /** Settles when the last change of the tags has been saved and applied. */
-  #lastTagChange: Promise<unknown> = Promise.resolve();
   readonly #clientLines = new LineLimit(CLIENT_LINE_LIMIT, CLIENT_WINDOW_MS);
 
   /** Counters for commands that may come very often. */
@@ -95,7 +52,7 @@ export class AgentBackend implements RpcBackend {
   >;
 
   constructor(parts: AgentBackendParts) {
-    this.#parts = parts;
+    this.#parts = completeParts(parts);
     this.#stats = new AgentStats(parts.serf);
     this.#counters = {
       "agent.ipc.accept": parts.metrics.recorder("counter", ["agent", "ipc", "accept"]),
@@ -115,6 +72,11 @@ export class AgentBackend implements RpcBackend {
     };
   }
 
+  /** @internal */
+  get runningAgent(): RpcBackend["runningAgent"] {
+    return this.#parts.runningAgent;
+  }
+
   get operator(): OperatorCommands | undefined {
     return this.#parts.operator;
   }
@@ -124,7 +86,7 @@ export class AgentBackend implements RpcBackend {
   }
 
   noteCatalogueReader(): void {
-    this.#parts.onCatalogueReader?.();
+    this.#parts.onCatalogueReader();
   }
 
   get memberRevision(): number {
@@ -149,11 +111,11 @@ export class AgentBackend implements RpcBackend {
         onOutcomes: (outcomes) => {
           unresolved = outcomes.filter(({ kind }) => kind === "unresolved");
           options.onOutcomes?.(outcomes);
-          this.#parts.onJoinOutcomes?.(outcomes);
+          this.#parts.onJoinOutcomes(outcomes);
         },
       });
       this.#log("INFO", `joined: ${count} nodes`);
-      if (count > 0) this.#parts.onJoined?.();
+      if (count > 0) this.#parts.onJoined();
       return count;
     } catch (error) {
       for (const { text, message } of unresolved) {
@@ -270,54 +232,26 @@ export class AgentBackend implements RpcBackend {
   }
 
   async #changeTags(next: (previous: Tags) => Tags): Promise<void> {
-    const { changeTags } = this.#parts;
-    const { told } = await (changeTags?.(next) ?? this.#storeAndSet(next)).catch(
-      (error: unknown) => {
-        this.#log("ERR", (error as Error).message);
-        throw new AgentError("refused", (error as Error).message, { cause: error });
-      },
-    );
+    const { told } = await this.#parts.changeTags(next).catch((error: unknown) => {
+      this.#log("ERR", (error as Error).message);
+      throw new AgentError("refused", (error as Error).message, { cause: error });
+    });
     try {
       await told;
     } catch (error) {
       if (error instanceof SerfError && error.code === "broadcast-timeout") {
         throw new AgentError("refused", "timeout waiting for update broadcast", { cause: error });
       }
-      // Deviation: the reference leaves refused tags in the file, and then cannot start with it.
-      await this.#inOrder(async () => this.#parts.persistTags(this.#baseTags));
       throw new AgentError("refused", (error as Error).message, { cause: error });
     }
   }
 
-  #storeAndSet(next: (previous: Tags) => Tags): Promise<{ readonly told: Promise<void> }> {
-    const { serf, persistTags, completeTags, onTagsChanged } = this.#parts;
-    return this.#inOrder(async () => {
-      const tags = next(this.#baseTags);
-      await persistTags(tags);
-      // Not awaited here, so that the next change need not wait until the cluster knows this one.
-      const told = serf.setTags(completeTags?.(tags) ?? tags, { mayEndDrain: true });
-      onTagsChanged?.();
-      return { told };
-    });
-  }
-
-  get #baseTags(): Tags {
-    return this.#parts.baseTags?.() ?? this.#parts.serf.localMember.tags;
-  }
-
-  /** Runs changes one after the other, so that each starts from the result of the one before. */
-  #inOrder<Result>(change: () => Promise<Result>): Promise<Result> {
-    const changed = this.#lastTagChange.then(change);
-    this.#lastTagChange = changed.catch(() => undefined);
-    return changed;
-  }
-
   stats(): BackendStats {
-    return this.#stats.read(this.#parts.handlers(), this.#parts.agentStats?.());
+    return this.#stats.read(this.#parts.handlers(), this.#parts.agentStats());
   }
 
   readiness(): Readiness | undefined {
-    return this.#parts.readiness?.();
+    return this.#parts.readiness();
   }
 
   /** @internal */

@@ -7,11 +7,18 @@
 import type { MetricsSnapshot } from "@x/agent";
 import type { Diagnosis } from "@x/agent/doctor";
 import { type RpcAnswer, RpcError, type RpcKeyOutcome, type RpcMember } from "@x/agent/rpc-client";
-import { NO_ROOM } from "@x/agent/rpc-client/internal";
+import {
+  type CallFields,
+  type CallResult,
+  type CallWith,
+  NO_ROOM,
+  UNSUPPORTED_COMMAND,
+} from "@x/agent/rpc-client/internal";
 import type { MissingMember } from "@x/serf";
 import type { CatalogueView } from "@x/serf/services";
 import type { AgentLink } from "@x/agent/readers/internal";
 import type { ServiceCalls } from "@x/agent/services";
+import type { ListState } from "@x/services";
 import type { Coordinate } from "@x/vivaldi";
 import type { RecordFeed } from "../records/record-feed.ts";
 
@@ -23,16 +30,19 @@ export type ClusterMember = RpcMember;
 /** The services of the cluster, and who gets their traffic. */
 export type ClusterCatalogue = CatalogueView<ClusterMember>;
 
-/** An agent's catalogue, for programs. */
-export interface KeptCatalogue {
-  /** Always the same object. A restart of the agent forgets nothing. */
+/** What every view gets. Both fields change by themselves. */
+export interface ServiceList {
+  /** Always the same object for one agent. */
   readonly catalogue: ClusterCatalogue;
-  /** Whether the list is complete or remembered, so that what it lacks does not exist. */
-  readonly isTrusted: boolean;
-  /** While the first such list waits for its documents: resolves when that is over. */
-  readonly starting?: Promise<void> | undefined;
-  /** While the list will be complete within about a minute, whatever others do: resolves then. */
-  readonly completing?: Promise<void> | undefined;
+  readonly state: ListState;
+}
+
+/** A list, and how to wait for a better one. */
+export interface ListReader extends ServiceList {
+  /** A better list is likely within a minute. */
+  readonly isPending: boolean;
+  /** Resolves when only late documents are on their way, or after `limitMs`. */
+  whenFetched(limitMs: number): Promise<void>;
 }
 
 /** A query to the cluster. */
@@ -63,21 +73,6 @@ export type KeyAction = "install" | "use" | "remove";
 /** Statistics of the agent, in groups. Every value is text. */
 export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
-/** A complete or remembered list of members, for programs. */
-export interface TrustedList {
-  /** All members, sorted by name. */
-  readonly members: readonly ClusterMember[];
-  /** The names of alive members that the agent suspects. Only our agents know them. */
-  readonly suspects: ReadonlySet<string>;
-  /**
-   * Empty, unless the agent may be cut off: the members that failed lately, with the status
-   * `alive`. They are for answers that would be empty otherwise.
-   */
-  readonly lastResort: readonly ClusterMember[];
-  /** The catalogue that it was made of, which goes on changing. Absent: port tags say everything. */
-  readonly catalogue?: ClusterCatalogue;
-}
-
 /**
  * What the gateway needs of an agent.
  *
@@ -85,11 +80,11 @@ export interface TrustedList {
  * if it cannot be reached or does not answer. Meanwhile
  * members, statistics and coordinates have their last known values.
  */
-export interface GatewayAgent {
+export interface ClusterAgent {
   /** Whether it answers and is ready. An agent that cannot be reached is not ready. */
   readonly link: AgentLink;
   /** For the agent's own instances. These calls may also reject with `ServiceError`. */
-  readonly services?: ServiceCalls | undefined;
+  readonly services: Required<ServiceCalls>;
   /** Events as they happen. @see RecordFeed */
   readonly events: RecordFeed;
   /**
@@ -99,16 +94,10 @@ export interface GatewayAgent {
    * @returns the same array as before if nothing has changed. Do not modify it.
    */
   members(maxAgeMs?: number): Promise<readonly ClusterMember[]>;
-  /**
-   * The list, if it is complete or remembered. It rejects while the list is unknown.
-   *
-   * @returns the same object as before if nothing has changed.
-   */
-  trusted?(maxAgeMs?: number): Promise<TrustedList>;
-  /** Without it, the views know only the port tags of `members`. */
-  catalogue?(maxAgeMs?: number): Promise<KeptCatalogue>;
+  /** Call it through the functions of `service-list.ts`. */
+  serviceList(maxAgeMs?: number): Promise<ListReader>;
   /** The members that the agent knew before its start, and has not heard of since. */
-  missingMembers?(): Promise<readonly MissingMember[]>;
+  missingMembers(): Promise<readonly MissingMember[]>;
   stats(): Promise<AgentStats>;
   /** @returns `undefined` if the agent does not know that member's coordinate. */
   coordinate(name: string): Promise<Coordinate | undefined>;
@@ -132,6 +121,11 @@ export interface GatewayAgent {
   /** The log lines of this level and above, beginning with the last ones. */
   logs(level: string): Promise<RecordFeed>;
   diagnose(): Promise<Diagnosis>;
+  /** Makes any call of the agent's `calls.ts` that answers with JSON. An agent without it refuses. */
+  call<Name extends CallWith<"json">>(
+    name: Name,
+    fields: CallFields<Name>,
+  ): Promise<CallResult<Name>>;
   /** The agent's metrics; `undefined` for an agent in another process, which cannot send them. */
   metrics(): MetricsSnapshot | undefined;
   close(): Promise<void>;
@@ -140,6 +134,11 @@ export interface GatewayAgent {
 /** The refusal of an event that the agent need not be asked about. */
 export function noRoomError(): RpcError {
   return new RpcError("remote", `${NO_ROOM}: earlier ones are still waiting to be sent`);
+}
+
+/** The refusal of HashiCorp's agent, or of an earlier release, for a call that it does not have. */
+export function noCallError(): RpcError {
+  return new RpcError("remote", UNSUPPORTED_COMMAND);
 }
 
 /** Sorts members by name, as `serf members` does. */

@@ -1,7 +1,7 @@
 import { describe, expect, it } from "vitest";
-import { AgentStats } from "../../../../src/rpc/server/backend/agent-stats.ts";
-import { parseHandlerSpec } from "../../../../src/handler/handler-spec.ts";
-import { FakeSerf } from "../../../support/fake-serf.ts";
+import { AgentStats } from "../../src/backend/agent-stats.ts";
+import { parseHandlerSpec } from "../../src/handler/handler-spec.ts";
+import { FakeSerf } from "../support/fake-serf.ts";
 
 describe("AgentStats (CLI specification §5.10)", () => {
   it("has the groups and keys operators read, all values texts", () => {

@@ -1,0 +1,34 @@
+/** Carries out `serf reload`, `serf config` and `serf doctor` in an agent. */
+import { AgentError } from "../agent-error.ts";
+import type { ReloadOutcome } from "../config/running-config.ts";
+import { type ShownConfig, shownConfig } from "../config/shown-config.ts";
+import type { AgentDoctor, ExaminedAgent } from "../doctor/agent-doctor.ts";
+import type { Diagnosis } from "../doctor/rules/finding.ts";
+import type { AgentParts } from "../start/agent-parts.ts";
+
+/** What an agent does for these commands. */
+export interface OperatorCommands {
+  /** Resolves also if the configuration has faults. */
+  reload(): Promise<ReloadOutcome>;
+  config(): ShownConfig;
+  /** @param rpcAddress - where the client has reached the agent, for the commands in remedies. */
+  diagnose(rpcAddress?: string): Promise<Diagnosis>;
+}
+
+/** @param agent - it is first read when a command comes. */
+export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): OperatorCommands {
+  let doctor: AgentDoctor | undefined;
+  return {
+    async reload() {
+      if (parts.onReloadRequest !== undefined) return parts.onReloadRequest();
+      throw new AgentError("refused", "the program that runs this agent has no reload");
+    },
+    config: () => shownConfig(agent.config),
+    async diagnose(rpcAddress) {
+      // Most agents never need this code.
+      const { AgentDoctor } = await import("../doctor/agent-doctor.ts");
+      doctor ??= new AgentDoctor(agent, parts.metrics);
+      return doctor.diagnose(rpcAddress);
+    },
+  };
+}

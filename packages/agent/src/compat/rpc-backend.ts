@@ -1,0 +1,85 @@
+/** Makes a `Backend` of an `RpcBackend` that a program has written. */
+import { forwardedCalls, type ServiceCalls } from "@x/services/internal";
+import type { OperatorCommands } from "../backend/operator-commands.ts";
+import type { LossEvent } from "../events/agent-event.ts";
+import type { Readiness } from "../readiness.ts";
+import type { CallHost } from "../rpc/commands/calls.ts";
+import { UNSUPPORTED_COMMAND } from "../rpc/commands/command.ts";
+import type { Backend, Unsubscribe } from "../rpc/server/requests/backend.ts";
+
+/** What no release has required. */
+type Later = keyof CallHost | "hasRoomForEvent" | "roomForEvent" | "subscribeLosses";
+
+/** What carries out the commands of an RPC server. */
+export interface RpcBackend extends Omit<Backend, Later> {
+  /** Absent: clients are told that these commands are not supported. */
+  readonly operator?: OperatorCommands | undefined;
+  /** Absent: as for `operator`. */
+  readonly services?: ServiceCalls | undefined;
+  /** Somebody reads the catalogue, so it has the documents from now on, and the log can use them. */
+  noteCatalogueReader?(): void;
+  /** Whether few events wait for their turn. Absent: there is always room. */
+  readonly hasRoomForEvent?: boolean;
+  /** Resolves as soon as there is room. */
+  roomForEvent?(): Promise<void>;
+  /** Whether the agent still waits for its cluster. Absent or `undefined`: not known. */
+  readiness?(): Readiness | undefined;
+  /** As `subscribeEvents`, for user events that have not reached the agent. */
+  subscribeLosses?(handler: (event: LossEvent) => void): Unsubscribe;
+  /** For readers in other processes. @internal */
+  readonly catalogue?: CallHost["catalogue"] | undefined;
+  /** @internal */
+  readonly runningAgent?: CallHost["runningAgent"] | undefined;
+}
+
+/** A call that needs what the backend lacks gets the answer to an unknown command. */
+export function completeBackend(backend: RpcBackend): Backend {
+  return {
+    get runningAgent() {
+      return backend.runningAgent ?? unsupported();
+    },
+    get operator() {
+      return backend.operator ?? unsupported();
+    },
+    get services() {
+      const services = backend.services ?? unsupported();
+      return forwardedCalls((call) => call(services));
+    },
+    get catalogue() {
+      return backend.catalogue ?? unsupported();
+    },
+    readiness: () => backend.readiness?.() ?? unsupported(),
+    noteCatalogueReader: () => backend.noteCatalogueReader?.(),
+    get hasRoomForEvent() {
+      return backend.hasRoomForEvent ?? true;
+    },
+    roomForEvent: () => backend.roomForEvent?.() ?? Promise.resolve(),
+    subscribeLosses: (handler) => backend.subscribeLosses?.(handler) ?? (() => {}),
+    get keys() {
+      return backend.keys;
+    },
+    get memberRevision() {
+      return backend.memberRevision;
+    },
+    members: () => backend.members(),
+    join: (addresses, options) => backend.join(addresses, options),
+    leave: () => backend.leave(),
+    forceLeave: (name, options) => backend.forceLeave(name, options),
+    userEvent: (name, payload, options) => backend.userEvent(name, payload, options),
+    query: (query) => backend.query(query),
+    respond: (event, payload) => backend.respond(event, payload),
+    updateTags: (change) => backend.updateTags(change),
+    stats: () => backend.stats(),
+    coordinate: (name) => backend.coordinate(name),
+    subscribeEvents: (handler) => backend.subscribeEvents(handler),
+    subscribeLog: (handler) => backend.subscribeLog(handler),
+    recentLogLines: () => backend.recentLogLines(),
+    log: (level, text) => backend.log(level, text),
+    count: (metric) => backend.count(metric),
+    shutdown: () => backend.shutdown(),
+  };
+}
+
+function unsupported(): never {
+  throw new Error(UNSUPPORTED_COMMAND);
+}

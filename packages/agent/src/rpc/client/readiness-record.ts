@@ -1,0 +1,31 @@
+/** Makes an agent's `Readiness` of its answer to the command `readiness`. */
+import type { AddressOutcomeKind } from "@x/swim/node";
+import type { Readiness } from "../../readiness.ts";
+import type { ResponseBody } from "../commands/command.ts";
+
+const OUTCOME_KINDS: readonly AddressOutcomeKind[] = [
+  "joined",
+  "only-itself",
+  "unresolved",
+  "unanswered",
+  "refused",
+  "wrong-key",
+  "other-label",
+];
+
+/** An outcome that it does not know becomes `failed`. */
+export function toReadiness(body: ResponseBody<"readiness">): Readiness {
+  return {
+    isReady: body.Ready,
+    reason: body.Reason,
+    isToldWhereToJoin: body.ToldWhereToJoin,
+    hasMetOthers: body.MetOthers,
+    isInDoubt: body.InDoubt,
+    joinAddresses: body.JoinAddresses.map(({ Text, Addr, Outcome, Message }) => {
+      const kind = OUTCOME_KINDS.find((known) => known === Outcome) ?? "failed";
+      return { text: Text, address: Addr, kind, message: Message };
+    }),
+    missingMembers: body.MissingMembers.map(({ Name, Addr }) => ({ name: Name, address: Addr })),
+    suspects: body.Suspects,
+  };
+}

@@ -1,0 +1,213 @@
+/**
+ * Describes every message of the reference's protocol. Our own commands are in `calls.ts`.
+ *
+ * The names and the order of the fields are those on the wire, and all existing clients depend on
+ * them. `server/` and `client/` convert them to the types that programs use.
+ *
+ * Source: RPC specification §5 to §8.
+ */
+import { type Format, MsgpackFields, MsgpackReader } from "@x/swim/wire/internal";
+import { codecOf, type Description, type ValueOf } from "../codec/fields.ts";
+import { decodeValue } from "../codec/rpc-values.ts";
+import { calls, type CallWith, type Right } from "./calls.ts";
+
+/** The only version of the protocol. Source: RPC specification §1. */
+export const IPC_VERSION = 1;
+
+/** After this error, clients expect no body. Source: RPC specification §11 item 2. */
+export const AUTHENTICATION_REQUIRED = "Authentication required";
+
+/** After this error, the agent closes the connection. Source: RPC specification §4. */
+export const UNSUPPORTED_COMMAND = "Unsupported command";
+
+/** The start of the error for an event that the member refuses with the code `event-limit`. @internal */
+export const NO_ROOM = "no room for the event";
+
+/** Headers, and the records of streams. */
+const recordFields = {
+  /** `Seq` is chosen by the client. */
+  requestHeader: { Command: "text", Seq: "uint64" },
+  /** An empty `Error` means success. */
+  responseHeader: { Seq: "uint64", Error: "text" },
+  /** Source: RPC specification §6. */
+  memberEvent: { Event: "text", Members: "members" },
+  userEvent: {
+    Event: "text",
+    LTime: "uint64",
+    Name: "text",
+    Payload: "payload",
+    Coalesce: "boolean",
+  },
+  /** `ID` is counted per connection. `respond` refers to it. */
+  queryEvent: { Event: "text", ID: "uint64", LTime: "uint64", Name: "text", Payload: "payload" },
+  /** The field that shows which of the three kinds an event is. */
+  eventKind: { Event: "text" },
+  /** Source: RPC specification §7. */
+  log: { Log: "text" },
+  /** `Type` is `ack`, `response` or `done`. Source: RPC specification §8. */
+  answer: { Type: "text", From: "text", Payload: "payload" },
+} as const;
+
+/** The right that each command of the reference needs, and its bodies. `request-runner.ts` runs them. */
+const referenceCommands = {
+  handshake: { needs: "read", request: { Version: "int32" }, response: null },
+  auth: { needs: "read", request: { AuthKey: "text" }, response: null },
+  event: {
+    needs: "change",
+    request: { Name: "text", Payload: "payload", Coalesce: "boolean" },
+    response: null,
+  },
+  "force-leave": { needs: "change", request: { Node: "text", Prune: "boolean" }, response: null },
+  join: {
+    needs: "change",
+    request: { Existing: "texts", Replay: "boolean" },
+    response: { Num: "int32" },
+  },
+  members: { needs: "read", request: null, response: { Members: "members" } },
+  "members-filtered": {
+    needs: "read",
+    request: { Tags: "textMap", Status: "text", Name: "text" },
+    response: { Members: "members" },
+  },
+  tags: { needs: "change", request: { Tags: "textMap", DeleteTags: "texts" }, response: null },
+  stream: { needs: "read", request: { Type: "text" }, response: null },
+  monitor: { needs: "logs", request: { LogLevel: "text" }, response: null },
+  stop: { needs: "read", request: { Stop: "uint64" }, response: null },
+  leave: { needs: "change", request: null, response: null },
+  query: {
+    needs: "change",
+    request: {
+      FilterNodes: "texts",
+      FilterTags: "textMap",
+      RequestAck: "boolean",
+      RelayFactor: "uint8",
+      /** Nanoseconds; 0 is the agent's default. */
+      Timeout: "int64",
+      Name: "text",
+      Payload: "payload",
+    },
+    response: null,
+  },
+  respond: { needs: "change", request: { ID: "uint64", Payload: "payload" }, response: null },
+  "install-key": { needs: "keys", request: { Key: "text" }, response: "keys" },
+  "use-key": { needs: "keys", request: { Key: "text" }, response: "keys" },
+  "remove-key": { needs: "keys", request: { Key: "text" }, response: "keys" },
+  "list-keys": { needs: "keys", request: null, response: "keys" },
+  stats: { needs: "read", request: null, response: "groups" },
+  "get-coordinate": {
+    needs: "read",
+    request: { Node: "text" },
+    /** `Ok` says whether the member's coordinate is known. */
+    response: { Coord: "coordinate", Ok: "boolean" },
+  },
+} as const;
+
+type Records = typeof recordFields;
+
+// The compiler cannot see that each codec fits its description, so the two tables below are cast.
+
+/** The codecs of headers and of the records of streams. */
+export const recordCodecs: { readonly [Name in keyof Records]: Format<ValueOf<Records[Name]>> } =
+  Object.fromEntries(
+    Object.entries(recordFields).map(([name, fields]) => [name, codecOf(fields)]),
+  ) as never;
+
+export type RequestHeader = ValueOf<Records["requestHeader"]>;
+export type ResponseHeader = ValueOf<Records["responseHeader"]>;
+/** An answer to a query. */
+export type AnswerRecord = ValueOf<Records["answer"]>;
+
+type Bodies = typeof referenceCommands & typeof calls;
+
+interface Command {
+  readonly needs: Right;
+  readonly request: Description;
+  readonly response: Description;
+}
+
+/** Every command: those of the reference, and our own. */
+export const commands: Readonly<Record<CommandName, Command>> = { ...referenceCommands, ...calls };
+
+export type CommandName = keyof Bodies;
+export type RequestBody<C extends CommandName> = ValueOf<Bodies[C]["request"]>;
+export type ResponseBody<C extends CommandName> = ValueOf<Bodies[C]["response"]>;
+/** The commands for the agent's own instances. */
+export type ServiceCommand = CallWith<"serviceResult">;
+export type QueryRequest = RequestBody<"query">;
+export type MembersResponse = ResponseBody<"members">;
+
+/** A request with its body. `command` distinguishes the types. */
+export type Request = {
+  readonly [C in CommandName]: { readonly command: C; readonly body: RequestBody<C> };
+}[CommandName];
+
+interface CommandCodecs<C extends CommandName> {
+  readonly request: RequestBody<C> extends null ? null : Format<RequestBody<C>>;
+  readonly response: ResponseBody<C> extends null ? null : Format<ResponseBody<C>>;
+}
+
+/** The codecs for the bodies of each command. */
+export const commandCodecs: { readonly [C in CommandName]: CommandCodecs<C> } = Object.fromEntries(
+  Object.entries(commands).map(([name, { request, response }]) => [
+    name,
+    { request: codecOf(request), response: codecOf(response) },
+  ]),
+) as never;
+
+export function isCommandName(name: string): name is CommandName {
+  return Object.hasOwn(commandCodecs, name);
+}
+
+/** A command's name for the log: shortened and on one line, since any client can choose it. */
+export function shownCommand(name: string): string {
+  return name.slice(0, 64).replaceAll(/\p{Cc}/gu, "?");
+}
+
+/** @throws {WireError} if the value is not the body of this command. */
+export function decodeRequest(command: CommandName, value: Uint8Array): Request {
+  // The table assigns each command its codec, but the compiler cannot infer the type here.
+  const codec = commandCodecs[command].request as Format<unknown>;
+  return { command, body: decodeValue(codec, value) } as Request;
+}
+
+const requestHeaderFields = new MsgpackFields(Object.keys(recordFields.requestHeader));
+const responseHeaderFields = new MsgpackFields(Object.keys(recordFields.responseHeader));
+
+/**
+ * Decodes a request header. Fields that have not changed may be missing: as in the reference, they
+ * keep their previous value.
+ *
+ * Source: RPC specification §2, last rule.
+ *
+ * @returns `namesNothing` for a map without these keys: an unexpected body (§11 item 3).
+ * @throws {WireError} if the value is not a header.
+ */
+export function decodeRequestHeader(
+  value: Uint8Array,
+  previous: RequestHeader,
+): RequestHeader & { readonly namesNothing: boolean } {
+  const reader = new MsgpackReader(value);
+  if (reader.takeNil()) return { Command: "", Seq: 0n, namesNothing: false };
+  let { Command, Seq } = previous;
+  let namesNothing = true;
+  reader.readRecord(requestHeaderFields, (index) => {
+    namesNothing = false;
+    if (index === 0) Command = reader.readString();
+    else Seq = reader.readUnsigned64();
+  });
+  return { Command, Seq, namesNothing };
+}
+
+/** @returns `undefined` for a value without these keys: an unexpected body. */
+export function decodeResponseHeader(value: Uint8Array): ResponseHeader | undefined {
+  const reader = new MsgpackReader(value);
+  let Seq = 0n;
+  let error = "";
+  let namesNothing = true;
+  reader.readRecord(responseHeaderFields, (index) => {
+    namesNothing = false;
+    if (index === 0) Seq = reader.readUnsigned64();
+    else error = reader.readString();
+  });
+  return namesNothing ? undefined : { Seq, Error: error };
+}

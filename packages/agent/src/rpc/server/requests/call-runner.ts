@@ -1,0 +1,41 @@
+/** Runs a command of `calls.ts` for a client of the RPC port. */
+import { JsonError, readJson } from "@x/serf/node/internal";
+import { ServiceError, type ServiceInput } from "@x/services/internal";
+import { membersJson } from "../../../formats/json.ts";
+import { type CallHost, type CallName, callOf } from "../../commands/calls.ts";
+import type { Access } from "./services-access.ts";
+
+/** @returns the body of the response; at once if the handler has its result at once. */
+export function runCall(
+  host: CallHost,
+  { command, body }: { readonly command: CallName; readonly body: unknown },
+  access: Access,
+): object | Promise<object> {
+  const call = callOf(command);
+  const isLimited = access !== "full";
+  const toBody = (whole: object = {}): object => {
+    const result = isLimited ? (call.hide?.(whole) ?? whole) : whole;
+    if (typeof call.response !== "string") return result;
+    return { Json: membersJson(result), Code: "", Message: "" };
+  };
+  // A refusal is in the body, since the header of a response has no place for its code.
+  const toRefusal = (error: unknown): object => {
+    if (call.response !== "serviceResult" || !(error instanceof ServiceError)) throw error;
+    return { Json: "", Code: error.code, Message: error.message };
+  };
+  try {
+    const result = call.run(host, { fields: body }, { isLimited, readEntries });
+    return "then" in result ? Promise.resolve(result).then(toBody, toRefusal) : toBody(result);
+  } catch (error) {
+    return toRefusal(error);
+  }
+}
+
+function readEntries(json: string): readonly ServiceInput[] {
+  try {
+    return [readJson(json)].flat() as readonly ServiceInput[];
+  } catch (error) {
+    if (!(error instanceof JsonError)) throw error;
+    throw new ServiceError("refused", `the definitions are not JSON: ${error.message}`);
+  }
+}

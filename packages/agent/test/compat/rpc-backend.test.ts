@@ -1,0 +1,75 @@
+import { forwardedCalls } from "@x/services/internal";
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { RpcBackend } from "../../src/compat/rpc-backend.ts";
+import { connectRpc } from "../../src/rpc/client/connect-rpc.ts";
+import type { RpcClient } from "../../src/rpc/client/rpc-client.ts";
+import { startRpcServer } from "../../src/rpc/server/session/rpc-server.ts";
+import { member, ScriptedBackend } from "../support/scripted-backend.ts";
+
+/** What the first release did not ask of a backend. */
+const LATER = [
+  "runningAgent",
+  "operator",
+  "services",
+  "catalogue",
+  "readiness",
+  "noteCatalogueReader",
+  "hasRoomForEvent",
+  "roomForEvent",
+  "subscribeLosses",
+];
+
+async function serve(more: Partial<RpcBackend> = {}): Promise<[RpcClient, ScriptedBackend]> {
+  const old = new ScriptedBackend();
+  const backend = Object.assign(
+    old,
+    Object.fromEntries(LATER.map((key) => [key, undefined])),
+    more,
+  );
+  const server = await startRpcServer({ host: "127.0.0.1", port: 0, backend });
+  const client = await connectRpc({ address: `127.0.0.1:${server.address.port}` });
+  onTestFinished(async () => void (await Promise.all([client.close(), server.close()])));
+  return [client, old];
+}
+
+describe("a backend of the first release", () => {
+  it("answers the reference's commands, with the members that it has now", async () => {
+    const [client, backend] = await serve();
+    expect(await client.members()).toEqual([]);
+    backend.memberList = [member("web-1")];
+
+    await client.userEvent("deploy");
+
+    expect(await client.members()).toMatchObject([{ name: "web-1" }]);
+    expect(backend.calls).toEqual([["userEvent", "deploy", [], { coalesce: false }]]);
+  });
+
+  it("does not have our own commands", async () => {
+    const [client] = await serve();
+
+    const answers = [
+      await client.readiness(),
+      await client.config(),
+      await client.reload(),
+      await client.call("doctor", { RpcAddr: "" }),
+      await client.call("catalogue", { Cursor: "", Wait: false }),
+    ];
+
+    expect(answers).toEqual(Array(5).fill(undefined));
+    await expect(client.services.register([])).rejects.toMatchObject({ code: "unsupported" });
+  });
+});
+
+describe("a backend whose services cannot remove a check", () => {
+  it("refuses that, and makes the other calls", async () => {
+    const { deregisterCheck: _, ...services } = forwardedCalls(() => Promise.resolve() as never);
+    const [client] = await serve({ services });
+
+    await client.services.deregister("web");
+
+    await expect(client.services.deregisterCheck?.("web:1")).rejects.toMatchObject({
+      code: "unsupported",
+      message: "this agent cannot remove a single check",
+    });
+  });
+});

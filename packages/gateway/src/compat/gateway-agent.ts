@@ -1,0 +1,124 @@
+/** Makes a `ClusterAgent` of a `GatewayAgent` that a program has written, and that has only released calls. */
+import { setTimeout as delay } from "node:timers/promises";
+import { tagDrains } from "@x/agent/readers/internal";
+import { Catalogue, forwardedCalls, type ServiceCalls, ServiceError } from "@x/services/internal";
+import {
+  type ClusterAgent,
+  type ClusterMember,
+  type ListReader,
+  type MissingMember,
+  noCallError,
+} from "../agent/cluster-agent.ts";
+import { takeList } from "./member-lists.ts";
+import type { KeptCatalogue, TrustedList } from "./released-lists.ts";
+
+/** What no release has required. */
+type Later = "services" | "serviceList" | "missingMembers" | "call";
+
+/**
+ * What the gateway needs of an agent.
+ *
+ * Every method rejects with `RpcError` if the agent cannot carry it out: code `remote` if it refuses, another one
+ * if it cannot be reached or does not answer. Meanwhile
+ * members, statistics and coordinates have their last known values.
+ */
+export interface GatewayAgent extends Omit<ClusterAgent, Later> {
+  /** For the agent's own instances. These calls may also reject with `ServiceError`. */
+  readonly services?: ServiceCalls | undefined;
+  /**
+   * The list, if it is complete or remembered. It rejects while the list is unknown.
+   *
+   * @returns the same object as before if nothing has changed.
+   */
+  trusted?(maxAgeMs?: number): Promise<TrustedList>;
+  /** Without it, the views know only the port tags of `members`. */
+  catalogue?(maxAgeMs?: number): Promise<KeptCatalogue>;
+  /** The members that the agent knew before its start, and has not heard of since. */
+  missingMembers?(): Promise<readonly MissingMember[]>;
+}
+
+/** For agents without a catalogue of their own. The key is the same for every view of an agent. */
+const STAND_INS = new WeakMap<GatewayAgent["events"], StandIn>();
+
+interface StandIn {
+  readonly catalogue: Catalogue<ClusterMember>;
+  isTrusted: boolean;
+}
+
+/** Our own agents stay as they are. */
+export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): ClusterAgent {
+  if ("serviceList" in agent) return agent as ClusterAgent;
+  const later: Pick<ClusterAgent, Later> = {
+    services: completeServices(agent),
+    call: () => Promise.reject(noCallError()),
+    missingMembers: async () => (await agent.missingMembers?.()) ?? [],
+    serviceList: async (maxAgeMs) =>
+      toReader(
+        (await agent.catalogue?.(maxAgeMs)) ??
+          (await (use === "files" ? standInForFiles : standIn)(agent, maxAgeMs)),
+        agent,
+      ),
+  };
+  // Not the target itself, whose properties may be frozen.
+  return new Proxy(Object.create(agent) as ClusterAgent, {
+    get(_, key) {
+      const value: unknown = Reflect.get(Object.hasOwn(later, key) ? later : agent, key);
+      return typeof value === "function" ? (value.bind(agent) as unknown) : value;
+    },
+  });
+}
+
+/** An agent without these calls can still drain, by its tags. */
+export function completeServices(
+  agent: Pick<GatewayAgent, "services" | "stats" | "updateTags">,
+): Required<ServiceCalls> {
+  const byTags: ServiceCalls = {
+    ...forwardedCalls(() =>
+      Promise.reject(new ServiceError("unsupported", "this agent cannot change its services")),
+    ),
+    heartbeat: () => Promise.reject(new ServiceError("unsupported", "this agent has no checks")),
+    ...tagDrains({
+      stats: () => agent.stats(),
+      updateTags: ({ set = {}, deleted = [] }) => agent.updateTags({ set, deleted }),
+    }),
+  };
+  return forwardedCalls((call) => call(agent.services ?? byTags));
+}
+
+function toReader(kept: KeptCatalogue, agent: GatewayAgent): ListReader {
+  return {
+    catalogue: kept.catalogue,
+    get state() {
+      if (!kept.isTrusted) return "unknown";
+      return agent.link.incomplete === undefined ? "complete" : "remembered";
+    },
+    isPending: !kept.isTrusted && kept.completing !== undefined,
+    async whenFetched(limitMs) {
+      const limit = limitMs < Infinity ? [delay(limitMs, undefined, { ref: false })] : [];
+      await Promise.race([kept.starting, ...limit]);
+    },
+  };
+}
+
+async function standIn(agent: GatewayAgent, maxAgeMs: number | undefined): Promise<KeptCatalogue> {
+  const kept = STAND_INS.get(agent.events) ?? { catalogue: new Catalogue(), isTrusted: false };
+  STAND_INS.set(agent.events, kept);
+  const { isReady } = agent.link;
+  if (isReady || !kept.isTrusted) {
+    const list = isReady ? await agent.trusted?.(maxAgeMs) : undefined;
+    takeList(kept.catalogue, list ?? (await agent.members(maxAgeMs)));
+    kept.isTrusted = isReady;
+  }
+  return kept;
+}
+
+/** An agent without a catalogue has no memory, so only `isReady` and `doubt` count. */
+async function standInForFiles(
+  agent: GatewayAgent,
+  maxAgeMs: number | undefined,
+): Promise<KeptCatalogue> {
+  const list = await agent.trusted?.(maxAgeMs);
+  const catalogue = list?.catalogue ?? (await standIn(agent, maxAgeMs)).catalogue;
+  const { isReady, doubt } = agent.link;
+  return { catalogue, isTrusted: isReady && doubt === undefined };
+}

@@ -1,0 +1,103 @@
+import { Catalogue } from "@x/serf/services";
+import { describe, expect, it, onTestFinished } from "vitest";
+import type { ClusterMember } from "../../src/agent/cluster-agent.ts";
+import { listForFiles } from "../../src/agent/service-list.ts";
+import { completeAgent, type GatewayAgent } from "../../src/compat/gateway-agent.ts";
+import { startConsulApi, startHttpServer } from "../../src/index.ts";
+import { parseListenAddress } from "../../src/listen-address.ts";
+import { enter, member } from "../support/members.ts";
+import { ScriptedAgent } from "../support/scripted-agent.ts";
+
+const LATER = new Set<string | symbol>(["services", "serviceList", "missingMembers", "call"]);
+const NOT_READY = { isReady: false, fault: "it has met nobody" };
+
+/** An agent with one instance of `web`, and with only the methods that the first release asked for. */
+function oldAgent(more: Partial<GatewayAgent> = {}): {
+  agent: GatewayAgent;
+  script: ScriptedAgent;
+} {
+  const script = new ScriptedAgent();
+  script.list = [member("a", { "service.web": "80:passing" })];
+  const agent = new Proxy(more as GatewayAgent, {
+    get(_, key) {
+      if (key in more || LATER.has(key)) return Reflect.get(more, key) as unknown;
+      const value: unknown = Reflect.get(script, key);
+      return typeof value === "function" ? (value.bind(script) as unknown) : value;
+    },
+  });
+  return { agent, script };
+}
+
+async function serve(agent: GatewayAgent, start: typeof startConsulApi = startHttpServer) {
+  const server = await start({
+    agent,
+    listen: parseListenAddress("127.0.0.1:0", 1),
+    datacenter: "dc1",
+    token: "",
+    names: [],
+    onFault: (text) => expect.fail(text),
+  });
+  onTestFinished(() => server.close());
+  const ask = (path: string, method = "GET") => fetch(`${server.url}v1/${path}`, { method });
+  return { ask, json: async (path: string) => (await ask(path)).json() };
+}
+
+describe("an agent with only the methods of the first release", () => {
+  it("has the services of its port tags, and keeps them while it is not ready", async () => {
+    const { agent, script } = oldAgent();
+    const { json } = await serve(agent);
+    expect(await json("services/web?usable=true")).toMatchObject({ usable: 1 });
+
+    Object.assign(script, { link: NOT_READY, list: [] });
+
+    expect(await json("services/web?usable=true")).toMatchObject({ usable: 1 });
+    expect(await json("status")).toMatchObject({ ready: false, missing: [] });
+  });
+
+  it("has no list before it was ready", async () => {
+    const { agent, script } = oldAgent();
+    script.link = NOT_READY;
+
+    expect((await (await serve(agent)).ask("services/web?usable=true")).status).toBe(503);
+  });
+
+  it("drains by its tags, and refuses the other calls", async () => {
+    const { agent, script } = oldAgent();
+    const complete = completeAgent(agent, "answers");
+
+    expect((await (await serve(agent)).ask("drain?reason=disk", "PUT")).status).toBe(204);
+
+    expect(script.calls).toEqual([["updateTags", { set: { "serf.drain": "disk" }, deleted: [] }]]);
+    await expect(complete.services.register([])).rejects.toMatchObject({ code: "unsupported" });
+    await expect(complete.call("config", null)).rejects.toMatchObject({
+      refusal: "unsupported-command",
+    });
+  });
+
+  it("gives files no list while it is not ready, and an unknown one while it is in doubt", async () => {
+    const { agent, script } = oldAgent();
+    const stateWith = async (link: GatewayAgent["link"]) => {
+      script.link = link;
+      return (await listForFiles(completeAgent(agent, "files"), 0))?.state;
+    };
+
+    expect(await stateWith({ isReady: true, fault: "" })).toBe("complete");
+    expect(await stateWith(NOT_READY)).toBeUndefined();
+    expect(await stateWith({ isReady: true, fault: "", doubt: "a seed is down" })).toBe("unknown");
+  });
+});
+
+describe("an agent with a catalogue of its own", () => {
+  it("is answered from that, while it trusts it", async () => {
+    const kept = { catalogue: new Catalogue<ClusterMember>(), isTrusted: true };
+    enter(kept.catalogue, member("b"), [{ service: "db", port: 5432 }]);
+    const { agent, script } = oldAgent({ catalogue: () => Promise.resolve(kept) });
+    const { ask, json } = await serve(agent, startConsulApi);
+    expect(await json("catalog/service/db")).toMatchObject([{ Node: "b", ServicePort: 5432 }]);
+
+    kept.isTrusted = false;
+    script.link = NOT_READY;
+
+    expect((await ask("catalog/service/db")).status).toBe(503);
+  });
+});
