@@ -113,6 +113,11 @@ function checkFollowOptions<Member>(
   local: ListedMember,
   options: FollowShardsOptions<Member>,
 ): void {
+  if (!argumentKinds.record.accepts(local)) {
+    throw new TypeError(
+      "followShards needs a member: give that of startSerf or startSwim, or node.serf",
+    );
+  }
   checkOptions("followShards", options, KINDS);
   for (const name of ["minMembers", "settleMs"] as const) {
     const value = options[name] ?? 0;

@@ -8,6 +8,7 @@ async function startWorker(name: string) {
   const banned = new Set<string>();
   const queue = new TransmitLimitedQueue({
     retransmitMultiplier: 4,
+    maxPayloadBytes: 1_300, // Longer news fits into no packet, and comes with the state instead.
     memberCount: (): number => swim.members.length,
   });
   const ban = (user: string): void => {

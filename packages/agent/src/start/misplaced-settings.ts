@@ -22,12 +22,14 @@ const PLACES = new Map(
   ]),
 );
 
+PLACES.set("logger", "log");
+
 const KEY_PLACES = ["config.encryptKey", "config.keyringFile"];
 
 /**
  * Warns of each setting that stands beside `config`, or in there under another name.
  *
- * @throws {TypeError} if the only key stands beside `config`.
+ * @throws {TypeError} if the only key is such a setting.
  */
 export function checkPlaces(
   call: string,
@@ -35,11 +37,12 @@ export function checkPlaces(
 ): void {
   const { config = {}, ...beside } = options;
   const key = config.encryptKey || config.keyringFile || undefined;
-  for (const [name, value] of Object.entries(beside)) {
+  const misnamed = Object.entries(config).filter(([name]) => !FIELDS.has(name));
+  for (const [name, value] of [...Object.entries(beside), ...misnamed]) {
     const place = PLACES.get(name) ?? "";
     if (key !== undefined || !value || !KEY_PLACES.includes(place)) continue;
     throw new TypeError(
-      `${name} is no option of ${call}, so this member would run unencrypted: give ${place}`,
+      `${call} ignores ${name} there, so this member would run unencrypted: give ${place}`,
     );
   }
   warnOfMisplacing(call, beside, PLACES);
@@ -47,5 +50,9 @@ export function checkPlaces(
   const unplaced = Object.entries(beside).filter(([name]) => !PLACES.has(name));
   const all = { ...Object.fromEntries(unplaced), ...config, ...protections };
   warnOfExposure(`the config of ${call}`, all, (name) => FIELDS.has(name));
-  warnOfMisplacing(`the config of ${call}`, config, OTHER_NAMES);
+  warnOfMisplacing(
+    `the config of ${call}`,
+    config,
+    new Map([...OTHER_NAMES, ["log", "log beside config"]]),
+  );
 }

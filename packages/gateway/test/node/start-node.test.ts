@@ -1,6 +1,7 @@
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
 import { type AddressInfo, createServer } from "node:net";
+import { tmpdir } from "node:os";
 import { type AgentConfig, AgentLog } from "@x/agent";
 import { connectRpc } from "@x/agent/rpc-client";
 import { startNode } from "@x/gateway/node";
@@ -125,9 +126,10 @@ describe("startNode ignores no option", () => {
   it.each([
     [{ encryptKey }, "config.encryptKey"],
     [{ encrypt_key: encryptKey }, "config.encryptKey"],
+    [{ config: { ...config, encrypt_key: encryptKey } }, "config.encryptKey"],
     [{ keyringPath: "keys.json" }, "config.keyringFile"],
-  ])("a key that stands only beside config is an error: %j", async (beside, place) => {
-    const error = await startNode({ ...beside, config }).catch((cause: Error) => cause.message);
+  ])("a key that would be ignored is an error: %j", async (beside, place) => {
+    const error = await startNode({ config, ...beside }).catch((cause: Error) => cause.message);
 
     expect(error).toContain(`would run unencrypted: give ${place}`);
     expect(error).not.toContain(encryptKey);
@@ -138,15 +140,35 @@ describe("startNode ignores no option", () => {
     [{ encryptKey }, { encryptKey }, /encryptKey is no option .* config\.encryptKey\?/],
     [{ secretKey: encryptKey }, {}, /secretKey .* runs unencrypted: did you mean encryptKey\?/],
     [{}, { key: encryptKey }, /key .* runs unencrypted: did you mean encryptKey\?/],
+    [{ logger: console }, {}, /logger is no option .* did you mean log\?/],
     [{}, { join: ["127.0.0.1:1"] }, /join is no option .* startJoin\?/],
     [{}, { http_addr: "127.0.0.1:0" }, /http_addr is no option .* httpAddress\?/],
-  ])("a setting in another place gets one warning: %j %j", async (beside, inside, text) => {
+  ])("a setting in another place gets one warning: %#", async (beside, inside, text) => {
     const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
     onTestFinished(() => warn.mockRestore());
 
     await (await startNode({ ...beside, config: { ...config, ...inside } })).close();
 
     expect(warn.mock.calls.map(([said]) => said)).toEqual([expect.stringMatching(text)]);
+  });
+
+  it("names the mistake of a call", async () => {
+    await using node = await startNode({ config });
+    const { services } = node.agent;
+    const web = { name: "web", port: 80 };
+
+    await expect(services.register(web as never)).rejects.toThrow("give a list of instances");
+    await expect(services.register([{ ...web, check: () => true } as never])).rejects.toThrow(
+      "announceService",
+    );
+    expect(() => defineQuery<null, null>("load").ask(node as never, null)).toThrow("node.serf");
+    await expect(node.serf.join("127.0.0.1:1,127.0.0.1:2")).rejects.toThrow(
+      "each address by itself",
+    );
+    await expect(node.serf.join("http://127.0.0.1:1")).rejects.toThrow("not a URL");
+    await expect(startNode({ config: { ...config, snapshotPath: tmpdir() } })).rejects.toThrow(
+      `open ${tmpdir()}: is a directory`,
+    );
   });
 
   it("writes to a logger such as console, by level", async () => {

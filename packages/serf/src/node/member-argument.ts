@@ -7,6 +7,13 @@ export interface HasMember<Serf extends RunningSerf = RunningSerf> {
   readonly serf: Serf;
 }
 
+/** For the calls that take any object with some methods of a member. @throws {TypeError} for a node. */
+export function refuseNode(given: object): void {
+  if (!("serf" in Object(given))) return;
+  if (["userEvent", "query", "events"].some((method) => method in given)) return;
+  throw new TypeError("the first argument is a node: give its member, node.serf");
+}
+
 /** @throws {TypeError} for anything but a member, or what runs one. @internal */
 export function memberOf<Serf extends RunningSerf>(
   call: string,

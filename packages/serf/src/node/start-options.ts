@@ -136,6 +136,9 @@ const PLACES = new Map(
   swimOptionNames.filter((name) => !(name in KINDS)).map((name) => [name, `swim.${name}`]),
 )
   .set("meta", "tags")
+  .set("seeds", "join")
+  .set("peers", "join")
+  .set("startJoin", "join")
   .set("port", 'bind: "ADDRESS:PORT"');
 
 /** @throws {TypeError} naming an option of another type, or an entry of `retryJoin` that is no address. */

@@ -291,6 +291,13 @@ async function openSnapshotOf(options: StartSerfOptions): Promise<SnapshotFile |
     ...(rejoinAfterLeave === undefined ? {} : { rejoinAfterLeave }),
     ...(onSnapshotReport === undefined ? {} : { onReport: onSnapshotReport }),
     ...(onMeasure && { onMeasure }),
+  }).catch((error: NodeJS.ErrnoException) => {
+    // The error of a read names no file.
+    if (error.syscall === undefined || error.path !== undefined) throw error;
+    throw Object.assign(error, {
+      path: snapshotPath,
+      message: `${error.message} '${snapshotPath}'`,
+    });
   });
 }
 

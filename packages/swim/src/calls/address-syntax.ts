@@ -27,6 +27,8 @@ export interface JoinAddress {
 export function parseJoinAddress(text: string, defaultPort: number): JoinAddress {
   const slash = text.indexOf("/");
   if (slash === 0) throw invalid(text, "the name before the slash is empty");
+  if (/^\w+:\/\//.test(text)) throw invalid(text, "give a host and a port, not a URL");
+  if (text.slice(slash + 1).includes(",")) throw invalid(text, "give each address by itself");
   const name = slash > 0 ? text.slice(0, slash) : undefined;
   const { host, port: portText } = splitAddress(text.slice(slash + 1));
   if (host === "") throw invalid(text, "the host is empty");

@@ -215,6 +215,12 @@ const PLACES = new Map([
   ["port", 'bind: "ADDRESS:PORT"'],
   ["bindPort", "bind"],
   ["advertiseEndpoint", "advertise"],
+  ["metadata", "meta"],
+  ...["seeds", "peers", "startJoin"].map((name) => [name, "join"] as const),
+  ...["log", "logger"].map((name) => [name, "onReport"] as const),
+  ...["handleUserMessage", "takeBroadcasts", "localState", "mergeRemoteState"].map(
+    (name) => [name, `delegate.${name}`] as const,
+  ),
 ]);
 
 /** @throws {TypeError} naming an option of another type. Those of the protocol are checked there. */

@@ -74,13 +74,18 @@ describe("the option meta", () => {
 });
 
 describe("advice", () => {
-  it("for the option port names bind", async () => {
+  it.each([
+    ["port", 'bind: "ADDRESS:PORT"'],
+    ["seeds", "join"],
+    ["metadata", "meta"],
+    ["handleUserMessage", "delegate.handleUserMessage"],
+  ])("for the option %s names %s", async (name, meant) => {
     const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
 
-    await (await startSwim({ bind, port: 7001 } as StartSwimOptions)).close();
+    await (await startSwim({ bind, [name]: 7001 } as StartSwimOptions)).close();
 
     expect(warned.mock.calls.map(([message]) => message)).toEqual([
-      'port is no option of startSwim and is ignored: did you mean bind: "ADDRESS:PORT"?',
+      `${name} is no option of startSwim and is ignored: did you mean ${meant}?`,
     ]);
   });
 

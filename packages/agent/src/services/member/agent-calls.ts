@@ -133,10 +133,17 @@ function unwritten(fault: string | undefined, result = UNDONE): readonly string[
 
 /** The first change waits for the code of checks, and the caller may reuse its objects meanwhile. */
 function copyOf(entries: readonly ServiceInput[]): readonly unknown[] {
+  if (!Array.isArray(entries)) {
+    throw new ServiceError(
+      "refused",
+      'give a list of instances: register([{ name: "web", port: 80 }])',
+    );
+  }
   try {
     return structuredClone(entries);
   } catch (error) {
-    const text = "the definitions are no plain data, or are nested too deeply";
+    const text =
+      "the definitions are no plain data, or are nested too deeply. A function as a check needs announceService";
     throw new ServiceError("refused", text, { cause: error });
   }
 }

@@ -3,6 +3,7 @@ import { shownValue } from "@x/swim/core/internal";
 import { messageOf } from "@x/swim/internal";
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
+import { refuseNode } from "../member-argument.ts";
 import type { Cancellable, LocalSerf } from "../running-serf.ts";
 import { type AnswerFailure, readFailure } from "./answer-failure.ts";
 import { decodeValue, encodeValue, type Parse } from "./payload-value.ts";
@@ -33,6 +34,7 @@ export async function askMember<Answer>(
   options: AskMemberOptions,
 ): Promise<Answer> {
   const { name, member } = call;
+  refuseNode(serf);
   checkArgument("member", member, text);
   checkOptions("askMember", options, { timeoutMs: number, signal });
   const payload = encodeValue(call.question);

@@ -2,6 +2,7 @@
 import { argumentKinds, checkOptions } from "../../core/arguments.ts";
 import type { QueryEvent, UserEvent } from "../../serf-event.ts";
 import { overflowText } from "../lost-events.ts";
+import { refuseNode } from "../member-argument.ts";
 import type { Cancellable, RunningSerf } from "../running-serf.ts";
 import { decodeValue, type Parse } from "./payload-value.ts";
 import { problemOf, type PayloadProblem, type ProblemOptions } from "./problems.ts";
@@ -30,6 +31,7 @@ export function receivedValues<Event extends UserEvent | QueryEvent, Value>(
   { kind, name, parse, warn, onSkipped }: Declared<Event, Value>,
   options: ReceiveOptions,
 ): AsyncIterable<{ readonly event: Event; readonly value: Value }> {
+  refuseNode(serf);
   checkOptions(JSON.stringify(name), options, { signal, bufferLimit: number, onProblem: callback });
   const { onProblem = warn, ...reading } = options;
   const subscription = { ...reading, isBystander: kind !== "user" };

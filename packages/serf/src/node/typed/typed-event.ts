@@ -1,6 +1,7 @@
 /** A user event whose payload is a value. */
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
 import type { UserEvent } from "../../serf-event.ts";
+import { refuseNode } from "../member-argument.ts";
 import type { RunningSerf } from "../running-serf.ts";
 import { encodeValue, type Parse } from "./payload-value.ts";
 import { problemWarner } from "./problems.ts";
@@ -43,7 +44,10 @@ export function defineEvent<Value>(
   const declared = { kind: "user", name, parse: options.parse, warn: problemWarner() } as const;
   return {
     name,
-    send: (serf, value, sending) => serf.userEvent(name, encodeValue(value), sending),
+    send(serf, value, sending) {
+      refuseNode(serf);
+      serf.userEvent(name, encodeValue(value), sending);
+    },
     receive: (serf, reading = {}) => receivedValues<UserEvent, Value>(serf, declared, reading),
   };
 }

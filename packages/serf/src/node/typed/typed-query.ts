@@ -2,6 +2,7 @@
 import { argumentKinds, checkArgument, checkOptions } from "../../core/arguments.ts";
 import { REFUSAL, SerfError } from "../../errors.ts";
 import type { QueryEvent } from "../../serf-event.ts";
+import { refuseNode } from "../member-argument.ts";
 import type { QueryAnswer, QueryOptions, RunningQuery, RunningSerf } from "../running-serf.ts";
 import { encodeFailure, readFailure } from "./answer-failure.ts";
 import { type AskingSerf, askMember, type AskMemberOptions } from "./ask-member.ts";
@@ -118,6 +119,7 @@ export function defineQuery<Question, Answer>(
   return {
     name,
     ask(serf, question, { onProblem = warn, ...asking } = {}) {
+      refuseNode(serf);
       const query = serf.query(name, encodeValue(question), { ...asking, wantsFailures: true });
       const failed = new Set<string>();
       return {
