@@ -35,7 +35,12 @@ function groupUntil(finished: typeof onTestFinished): AgentGroup {
 }
 
 describe.concurrent("user events", { timeout: 240_000 }, () => {
-  const origins = ["e206de5", "a1f1912c", ...(reference === undefined ? [] : ["HashiCorp"])];
+  const origins = [
+    "e206de5",
+    "a1f1912c",
+    "afed908c",
+    ...(reference === undefined ? [] : ["HashiCorp"]),
+  ];
 
   it.for(origins)(
     "all reach each handler once during a rolling upgrade from %s",

@@ -237,3 +237,35 @@ it("agents of three releases see each other's services, and today's opens the fi
     /web-8003 .*release 2/,
   );
 });
+
+it("an agent of afed908c is upgraded and taken back, and keeps its cluster, tags, keys, instances and drains", async () => {
+  const last = await releasedProgram("afed908c");
+  const { ports, ...lb } = await views();
+  const balancer = await start(ours, "lb", lb.flags);
+  const config = { rpc_auth: TOKEN, profile: "local", keyring_file: fileWith("kept.keys", [key]) };
+  const flags = [
+    `-config-file=${fileWith("kept.json", config)}`,
+    `-snapshot=${join(folder, "kept.snapshot")}`,
+    `-tags-file=${join(folder, "kept.tags")}`,
+  ];
+  const options = { node: HOST, token: TOKEN, flags };
+  let agent = await group.start(last, { ...options, flags: [...flags, `-join=${balancer.bind}`] });
+  const services = [8001, 8002].map((port) => ({ name: "web", id: `web-${port}`, port }));
+  const otherKey = Buffer.alloc(32, 8).toString("base64");
+  await agent.command(last, ["register", fileWith("kept-web.json", { services })]);
+  await agent.command(last, ["drain", "-id=web-8001", "-reason=release 2", "-wait=0s"]);
+  await agent.command(last, ["tags", "-set=zone=eu-west-1a"]);
+  await agent.command(last, ["keys", `-install=${otherKey}`]);
+
+  for (const program of [ours, last]) {
+    await agent.kill("SIGTERM");
+    agent = await group.start(program, { ...options, bindPort: agent.bindPort });
+
+    const says = async (...words: string[]) => (await agent.command(program, words)).stdout;
+    await agent.lists({ [HOST]: "alive", lb: "alive" });
+    await expect.poll(() => ports("web"), soon).toEqual([8002]);
+    expect(await says("members")).toContain("zone=eu-west-1a");
+    expect(await says("services", "web")).toMatch(/web-8001 .*release 2/);
+    expect(await says("keys", "-list")).toContain(`${otherKey}  [2/2]`);
+  }
+});
