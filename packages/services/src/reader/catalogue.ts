@@ -206,11 +206,7 @@ export class Catalogue<
     this.#publish();
   }
 
-  /**
-   * The agent has restarted, or may have. What its next complete list lacks is missing, and not gone.
-   *
-   * @param _lastHeardMs - has no effect: a member's time begins with the list that misses it.
-   */
+  /** The agent may have restarted: what its next whole list lacks is missing. The first time has no effect. */
   noteRestart(_lastHeardMs: number, nowMs: number): void {
     this.#hasRestarted = true;
     this.#services.restartUsableTimes(nowMs);
@@ -223,7 +219,7 @@ export class Catalogue<
     const members = [...names].flatMap((name): MemberMemory<Member>[] => {
       const entry = this.#members.get(name);
       if (entry === undefined) return [];
-      const { heard, failedMs, instances } = entry;
+      const { heard, failedMs } = entry;
       const hash = heard.shown?.hash;
       if (hash !== undefined && !documents.has(hash))
         documents.set(hash, decodeName(shelf.bytesOf(hash)));
@@ -232,12 +228,7 @@ export class Catalogue<
         refusal: shelf.refusalOf(heard.waiting.at(-1)?.hash ?? ""),
       };
       if (failedMs === undefined) return [memory];
-      const failed = instances
-        .filter(({ state }) => state === "failed")
-        .map(({ service }) => service.toLowerCase());
-      const lost = failed.filter(
-        (service) => this.#services.find(service)?.isStranded(name) !== true,
-      );
+      const lost = this.#services.forgottenAmong(entry.instances);
       const forgotten = [...new Set([...(entry.forgotten ?? []), ...lost])];
       return [{ ...memory, ...failureMemory(entry, nowMs), forgotten }];
     });
@@ -283,7 +274,9 @@ export class Catalogue<
   /** One of `wantedTries` has failed. */
   noteFailedTry(instance: Instance<Member>): void {
     const { name } = instance.member;
-    const { instances = [], refused = [] } = this.#members.get(name) ?? {};
+    const { heard, instances = [], refused = [] } = this.#members.get(name) ?? {};
+    // The member is back, and its new document decides in a moment. Until then no list may be empty.
+    if (this.awaited.has(name) && heard?.isOverdue !== true) return;
     if (instances.includes(instance)) this.#members.setRefused(name, [...refused, instance.id]);
     this.#publish();
   }
@@ -335,7 +328,7 @@ export class Catalogue<
     const waiting = documents.flatMap(([hash, text]) =>
       shelf.find(hash) ? [] : this.#shelve(hash, encodeName(text)).members,
     );
-    for (const memory of members) {
+    for (const { refusal, ...memory } of members) {
       const own = entries.get(memory.member.name);
       // What a restarted agent has from its file may be a few seconds older than what is known here.
       const isOlder = memory.isAbsent === true && own !== undefined && this.#hasRestarted;
@@ -344,7 +337,6 @@ export class Catalogue<
         ? asMissing(own.heard, shelf)
         : recalled(memory, own?.heard, { documents: shelf, nowMs });
       entries.put({ heard, ...recalledFacts(memory, nowMs) }, nowMs);
-      const { refusal } = memory;
       if (refusal !== undefined) shelf.note(heard.waiting.at(-1)?.hash ?? "", { refusal });
     }
     for (const name of waiting) entries.putAgain(name, nowMs);

@@ -166,7 +166,10 @@ export class MemberEntries<Member extends TaggedMember> {
     const next = this.suspects.has(name) ? asSuspected(newest) : newest;
     const heard = this.#settings.fetchesDocuments ? next : withoutWait(next);
     const hasFailed = status === "failed" || heard.shown?.member.status === "failed";
-    const failedMs = hasFailed ? (facts.failedMs ?? nowMs) : undefined;
+    // The time of a late document is not that of its member's failure.
+    const failsNow =
+      status === "failed" && this.alive.has(name) && facts.failedMs === before?.failedMs;
+    const failedMs = failsNow ? nowMs : hasFailed ? (facts.failedMs ?? nowMs) : undefined;
     const { missedMs, isInherited = false } = facts;
     const isMissed = missedMs !== undefined;
     const goneMs =

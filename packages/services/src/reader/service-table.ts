@@ -63,6 +63,18 @@ export class ServiceTable<Member extends TaggedMember> {
     return traffic?.needsStranded === true && traffic.lists(instance);
   }
 
+  /** The services, in lower case, for which these instances of one member are no last resort any more. */
+  forgottenAmong(instances: readonly Instance<Member>[]): readonly string[] {
+    const usable = new Set(instances.filter(({ isUsable }) => isUsable).map(keyOf));
+    return instances
+      .filter(
+        ({ state, service, member }) =>
+          state === "failed" && !this.find(service)?.isStranded(member.name),
+      )
+      .map(keyOf)
+      .filter((key) => !usable.has(key));
+  }
+
   sorted(): readonly CatalogueService<Member>[] {
     this.#sorted ??= Array.from(this.#services.values(), ({ service }) => service).sort(
       (left, right) => compare(left.name, right.name),

@@ -137,7 +137,9 @@ export class ServiceTraffic<Member extends TaggedMember> {
     this.#heldCount += instances.filter(isHeld).length - before.filter(isHeld).length;
     if (instances.length > 0) this.#byMember.set(member, instances);
     else this.#byMember.delete(member);
-    const isForgotten = before.some(isFailed) && !this.#stranded.has(member);
+    // While a member's document is late, its own port tag may have replaced its earlier instances.
+    const hasJustFailed = before.some(isUsable) && instances.every(isFailed);
+    const isForgotten = !hasJustFailed && before.some(isFailed) && !this.#stranded.has(member);
     const stranded = instances.filter((each) => isFailed(each) && wouldBeUsable(each));
     if (failedMs === undefined || isForgotten || stranded.length === 0) {
       this.#stranded.delete(member);

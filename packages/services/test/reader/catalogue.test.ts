@@ -169,6 +169,20 @@ describe("the instances of failed members", () => {
     expect([traffic(), [...catalogue.wantedTries()]]).toEqual(["none", []]);
   });
 
+  it("stay listed while the document of a member that is back is on its way, but not once it is late", () => {
+    enter("a", [{ ...web, id: "blue" }]);
+    setStatus("failed", "a");
+    const { document } = announce("a", [{ ...web, id: "green", ownAddress: "172.17.0.2" }]);
+    catalogue.noteQuestion(document.hash, nowMs);
+
+    failTries("a");
+    expect(traffic()).toBe("failed-member: a");
+
+    catalogue.handleTimeout((nowMs = 2_000));
+    failTries("a");
+    expect(traffic()).toBe("none");
+  });
+
   it("are not tried while another is usable, nor without a port", () => {
     enter("a", [web]);
     enter("b", [{ service: "web" }]);
@@ -692,6 +706,22 @@ describe("a catalogue that is made of the memories of another", () => {
       "other-balancer",
       "own",
     ]);
+  });
+
+  it.each([
+    ["fails", () => setStatus("failed", "a")],
+    ["is missing", () => restart(0)],
+  ])("keeps a member that %s after its document has been late for days", (_, lose) => {
+    enter("a", [{ ...web, id: "blue" }]);
+    const { document } = announce("a", [{ ...web, id: "green", port: 81 }]);
+    catalogue.noteQuestion(document.hash, nowMs);
+    for (const durationMs of [60_000, 2 * DAY_MS]) wait(durationMs);
+
+    lose();
+    restart(0);
+    exchange();
+
+    expect(catalogue.service("web")?.serving.map(({ port }) => port)).toContain(81);
   });
 
   it("does not revive an old primary", () => {
