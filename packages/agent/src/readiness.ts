@@ -50,3 +50,8 @@ export interface AgentLink {
   /** Why the list of services is not complete, and how to end that. Absent: it is complete. */
   readonly incomplete?: string;
 }
+
+/** The link that our own readers give. */
+export interface ReaderLink extends AgentLink {
+  readonly isAnswering: boolean;
+}

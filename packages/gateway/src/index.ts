@@ -6,13 +6,8 @@
  *
  * @packageDocumentation
  */
-export type {
-  AgentLink,
-  ClusterCatalogue,
-  ClusterMember,
-  MissingMember,
-} from "./agent/cluster-agent.ts";
-export type { GatewayAgent } from "./compat/gateway-agent.ts";
+export type { ClusterCatalogue, ClusterMember, MissingMember } from "./agent/cluster-agent.ts";
+export type { AgentLink, GatewayAgent } from "./compat/gateway-agent.ts";
 export type { KeptCatalogue, TrustedList } from "./compat/released-lists.ts";
 export { LocalAgent } from "./agent/local-agent.ts";
 export type { LocalAgentParts } from "./compat/local-parts.ts";

@@ -16,13 +16,13 @@ import {
 } from "@x/agent/rpc-client/internal";
 import type { MissingMember } from "@x/serf";
 import type { CatalogueView } from "@x/serf/services";
-import type { AgentLink } from "@x/agent/readers/internal";
+import type { ReaderLink } from "@x/agent/readers/internal";
 import type { ServiceCalls } from "@x/agent/services";
 import type { ListState } from "@x/services";
 import type { Coordinate } from "@x/vivaldi";
 import type { RecordFeed } from "../records/record-feed.ts";
 
-export type { AgentLink, MissingMember };
+export type { ReaderLink, MissingMember };
 
 /** A member, as all parts of the gateway use it. */
 export type ClusterMember = RpcMember;
@@ -82,7 +82,7 @@ export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>
  */
 export interface ClusterAgent {
   /** Whether it answers and is ready. An agent that cannot be reached is not ready. */
-  readonly link: AgentLink;
+  readonly link: ReaderLink;
   /** For the agent's own instances. These calls may also reject with `ServiceError`. */
   readonly services: Required<ServiceCalls>;
   /** Events as they happen. @see RecordFeed */

@@ -20,7 +20,7 @@ import {
 import { RecordFeed } from "../records/record-feed.ts";
 import { eventRecord, lossRecord } from "./event-record.ts";
 import {
-  type AgentLink,
+  type ReaderLink,
   type ClusterAnswers,
   type ClusterMember,
   type ClusterQuery,
@@ -80,7 +80,7 @@ export class LocalAgent implements ClusterAgent {
     return this.#complete.services;
   }
 
-  get link(): AgentLink {
+  get link(): ReaderLink {
     const { state } = this.#parts.agent.serf;
     if (state !== "alive") {
       return { isReady: false, isAnswering: true, fault: `this member is ${state}` };

@@ -26,7 +26,7 @@ import { confirmDrain } from "./confirm-drain.ts";
 import { eventRecord } from "./event-record.ts";
 import { copyStream } from "./followed-stream.ts";
 import {
-  type AgentLink,
+  type ReaderLink,
   type AgentStats,
   type ClusterAnswers,
   type ClusterMember,
@@ -110,9 +110,9 @@ export class RemoteAgent implements ClusterAgent {
       onOpen: (connection) => this.#follow(connection),
       onLink: ({ isAnswering, fault }, { isLost }) => {
         if (isLost) this.#noteLoss();
-        this.#wasSilent = !isLost && isAnswering !== true;
+        this.#wasSilent = !isLost && !isAnswering;
         const notReady = fault && `The agent at ${remote.address} is not ready: ${fault}`;
-        this.#tell(isAnswering === true ? notReady : this.#unreachable(fault).message);
+        this.#tell(isAnswering ? notReady : this.#unreachable(fault).message);
       },
     });
   }
@@ -131,7 +131,7 @@ export class RemoteAgent implements ClusterAgent {
     throw new RpcError("remote", `The agent at ${options.address} refuses: ${fault}`);
   }
 
-  get link(): AgentLink {
+  get link(): ReaderLink {
     return this.#follower.link;
   }
 

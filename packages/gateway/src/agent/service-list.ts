@@ -8,8 +8,6 @@ import type {
   ServiceList,
 } from "./cluster-agent.ts";
 
-export type { ServiceList };
-
 /** How long a request waits for the documents of an unknown list, in milliseconds. */
 const DOCUMENTS_MS = 500;
 
@@ -48,7 +46,7 @@ export async function readyList(agent: ClusterAgent, wish: ListWish = {}): Promi
 /** @throws {RpcError} with the reason, if the list is unknown. */
 export function requireKnown({ state }: ServiceList, { link }: ClusterAgent): void {
   if (state !== "unknown") return;
-  const reason = link.isAnswering === false ? link.fault : (link.incomplete ?? link.fault);
+  const reason = link.isAnswering ? (link.incomplete ?? link.fault) : link.fault;
   throw new RpcError("dial-failed", `The list of services is unknown: ${reason}`);
 }
 
@@ -65,13 +63,13 @@ export async function listForFiles(
     if (!(error instanceof RpcError)) throw error;
   });
   if (list === undefined) return undefined;
-  const { isReady, isAnswering = isReady } = agent.link;
+  const { isReady, isAnswering } = agent.link;
   return (list.state === "remembered" ? isAnswering : isReady) ? list : undefined;
 }
 
 /** Whether it is worth waiting for a better list. */
 export async function isPending(agent: ClusterAgent): Promise<boolean> {
-  const { isReady, isAnswering = isReady, incomplete } = agent.link;
+  const { isAnswering, incomplete } = agent.link;
   return isAnswering && incomplete !== undefined && (await agent.serviceList(0)).isPending;
 }
 

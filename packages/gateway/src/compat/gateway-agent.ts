@@ -1,6 +1,6 @@
 /** Makes a `ClusterAgent` of a `GatewayAgent` that a program has written, and that has only released calls. */
 import { setTimeout as delay } from "node:timers/promises";
-import { tagDrains } from "@x/agent/readers/internal";
+import { type AgentLink, tagDrains } from "@x/agent/readers/internal";
 import { Catalogue, forwardedCalls, type ServiceCalls, ServiceError } from "@x/services/internal";
 import {
   type ClusterAgent,
@@ -12,8 +12,10 @@ import {
 import { takeList } from "./member-lists.ts";
 import type { KeptCatalogue, TrustedList } from "./released-lists.ts";
 
-/** What no release has required. */
-type Later = "services" | "serviceList" | "missingMembers" | "call";
+export type { AgentLink };
+
+/** What no release has required, or not all of. */
+type Later = "link" | "services" | "serviceList" | "missingMembers" | "call";
 
 /**
  * What the gateway needs of an agent.
@@ -23,6 +25,8 @@ type Later = "services" | "serviceList" | "missingMembers" | "call";
  * members, statistics and coordinates have their last known values.
  */
 export interface GatewayAgent extends Omit<ClusterAgent, Later> {
+  /** Whether it answers and is ready. An agent that cannot be reached is not ready. */
+  readonly link: AgentLink;
   /** For the agent's own instances. These calls may also reject with `ServiceError`. */
   readonly services?: ServiceCalls | undefined;
   /**
@@ -49,6 +53,10 @@ interface StandIn {
 export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): ClusterAgent {
   if ("serviceList" in agent) return agent as ClusterAgent;
   const later: Pick<ClusterAgent, Later> = {
+    get link() {
+      const { link } = agent;
+      return { ...link, isAnswering: link.isAnswering ?? link.isReady };
+    },
     services: completeServices(agent),
     call: () => Promise.reject(noCallError()),
     missingMembers: async () => (await agent.missingMembers?.()) ?? [],
@@ -59,7 +67,7 @@ export function completeAgent(agent: GatewayAgent, use: "answers" | "files"): Cl
         agent,
       ),
   };
-  // Not the target itself, whose properties may be frozen.
+  // A proxy of the agent itself could not replace a property that is frozen.
   return new Proxy(Object.create(agent) as ClusterAgent, {
     get(_, key) {
       const value: unknown = Reflect.get(Object.hasOwn(later, key) ? later : agent, key);

@@ -1,7 +1,6 @@
 /** Turns the bytes of a question into the bytes of its answer. It has no socket. */
 import { unmappedAddress } from "@x/swim/address/internal";
-import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
-import type { ServiceList } from "../agent/service-list.ts";
+import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
 import { dnsLimits } from "./dns-limits.ts";
 import {
   DnsFault,

@@ -1,6 +1,5 @@
 /** Decides what the answer to a question is: records, none, an unknown name, or a refusal. */
-import type { ClusterCatalogue } from "../agent/cluster-agent.ts";
-import type { ServiceList } from "../agent/service-list.ts";
+import type { ClusterCatalogue, ServiceList } from "../agent/cluster-agent.ts";
 import { type DnsQuestion, recordType, responseCode } from "./dns-message.ts";
 import {
   addressRecords,

@@ -8,7 +8,7 @@ import type { MetricsSnapshot } from "@x/agent";
 import type { Finding } from "@x/agent/doctor";
 import { hasJoinCommand, withoutHandlers, withoutJoinCommand } from "@x/agent/formats/internal";
 import { callOf } from "@x/agent/rpc-client/internal";
-import type { AgentLink, ClusterAgent } from "../agent/cluster-agent.ts";
+import type { ReaderLink, ClusterAgent } from "../agent/cluster-agent.ts";
 import { HttpProblem } from "./problem.ts";
 import { rightsOf } from "./token-rules.ts";
 
@@ -58,7 +58,7 @@ export function readerView(agent: ClusterAgent): ClusterAgent {
  * @example
  * publicFault({ isReady: false, isAnswering: true, fault: "it is alone (10.0.0.1 is down)" }); // => "it is alone"
  */
-export function publicFault({ fault, isAnswering = false }: AgentLink): string {
+export function publicFault({ fault, isAnswering }: ReaderLink): string {
   return isAnswering ? fault.replace(/ \(.*/s, "") : "the agent does not answer";
 }
 

@@ -7,7 +7,7 @@
 import type { MetricsSnapshot } from "@x/agent";
 import type { RpcMember } from "@x/agent/rpc-client";
 import { type CatalogueService, INSTANCE_STATES, LAST_RESORTS, shownState } from "@x/serf/services";
-import type { AgentLink, ClusterCatalogue } from "../agent/cluster-agent.ts";
+import type { ReaderLink, ClusterCatalogue } from "../agent/cluster-agent.ts";
 import { listedMembers } from "../agent/service-list.ts";
 import { metricHelp } from "./metric-help.ts";
 
@@ -15,7 +15,7 @@ export const METRICS_TYPE = "text/plain; version=0.0.4; charset=utf-8";
 
 /** The data for the metrics. */
 export interface MetricsParts {
-  readonly link: Required<AgentLink>;
+  readonly link: Required<ReaderLink>;
   /** `undefined` if the agent was never reached. */
   readonly catalogue: ClusterCatalogue | undefined;
   readonly missingCount: number;

@@ -50,7 +50,7 @@ export class TemplateHeartbeat {
 
   async #sendOnce(fault: string): Promise<boolean> {
     const { services, link } = this.#agent;
-    const lack = link.isAnswering === false ? undefined : link.incomplete;
+    const lack = link.isAnswering ? link.incomplete : undefined;
     const notReady = link.isReady ? "" : `files stay as they are: ${link.fault}`;
     const waiting = lack === undefined ? notReady : `the list is not complete: ${lack}`;
     const state = fault === "" ? (waiting === "" ? "passing" : "warning") : "critical";

@@ -5,8 +5,8 @@
  * to three seconds, and has none for becoming ready.
  */
 import { setTimeout as delay } from "node:timers/promises";
-import type { ClusterMember, ClusterAgent } from "../agent/cluster-agent.ts";
-import { isPending, listForFiles, type ServiceList } from "../agent/service-list.ts";
+import type { ClusterMember, ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
+import { isPending, listForFiles } from "../agent/service-list.ts";
 import { silentMembers } from "../agent/silent-members.ts";
 import { completeAgent, type GatewayAgent } from "../compat/gateway-agent.ts";
 import { TemplateHeartbeat } from "./template-heartbeat.ts";

@@ -9,7 +9,7 @@ import { enter, member } from "../support/members.ts";
 import { ScriptedAgent } from "../support/scripted-agent.ts";
 
 const LATER = new Set<string | symbol>(["services", "serviceList", "missingMembers", "call"]);
-const NOT_READY = { isReady: false, fault: "it has met nobody" };
+const NOT_READY = { isReady: false, isAnswering: true, fault: "it has met nobody" };
 
 /** An agent with one instance of `web`, and with only the methods that the first release asked for. */
 function oldAgent(more: Partial<GatewayAgent> = {}): {
@@ -20,6 +20,8 @@ function oldAgent(more: Partial<GatewayAgent> = {}): {
   script.list = [member("a", { "service.web": "80:passing" })];
   const agent = new Proxy(more as GatewayAgent, {
     get(_, key) {
+      // The first release had no `isAnswering`.
+      if (key === "link") return { ...script.link, isAnswering: undefined };
       if (key in more || LATER.has(key)) return Reflect.get(more, key) as unknown;
       const value: unknown = Reflect.get(script, key);
       return typeof value === "function" ? (value.bind(script) as unknown) : value;
@@ -51,7 +53,11 @@ describe("an agent with only the methods of the first release", () => {
     Object.assign(script, { link: NOT_READY, list: [] });
 
     expect(await json("services/web?usable=true")).toMatchObject({ usable: 1 });
-    expect(await json("status")).toMatchObject({ ready: false, missing: [] });
+    expect(await json("status")).toMatchObject({
+      agent: { answers: false },
+      ready: false,
+      missing: [],
+    });
   });
 
   it("has no list before it was ready", async () => {
@@ -76,14 +82,16 @@ describe("an agent with only the methods of the first release", () => {
 
   it("gives files no list while it is not ready, and an unknown one while it is in doubt", async () => {
     const { agent, script } = oldAgent();
-    const stateWith = async (link: GatewayAgent["link"]) => {
+    const stateWith = async (link: ScriptedAgent["link"]) => {
       script.link = link;
       return (await listForFiles(completeAgent(agent, "files"), 0))?.state;
     };
 
-    expect(await stateWith({ isReady: true, fault: "" })).toBe("complete");
+    expect(await stateWith({ isReady: true, isAnswering: true, fault: "" })).toBe("complete");
     expect(await stateWith(NOT_READY)).toBeUndefined();
-    expect(await stateWith({ isReady: true, fault: "", doubt: "a seed is down" })).toBe("unknown");
+    expect(
+      await stateWith({ isReady: true, isAnswering: true, fault: "", doubt: "a seed is down" }),
+    ).toBe("unknown");
   });
 });
 

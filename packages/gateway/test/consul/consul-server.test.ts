@@ -111,7 +111,7 @@ describe("the reads of Consul's API", () => {
   it("are 503 while the list is unknown", async () => {
     const { agent, ask } = await serve();
     agent.state = "unknown";
-    agent.link = { isReady: false, fault: "it has met no other member" };
+    agent.link = { isReady: false, isAnswering: true, fault: "it has met no other member" };
 
     expect(await ask("health/service/web?index=1")).toMatchObject({
       status: 503,

@@ -242,7 +242,10 @@ describe("the DNS server", () => {
 
   it("fails openly while nobody knows the members", async () => {
     const { state, link } = agent;
-    Object.assign(agent, { state: "unknown", link: { isReady: false, fault: "away" } });
+    Object.assign(agent, {
+      state: "unknown",
+      link: { isReady: false, isAnswering: false, fault: "away" },
+    });
 
     const { rcode } = await client.ask("web-1.node.serf", "A");
     Object.assign(agent, { state, link });
@@ -268,7 +271,7 @@ describe("the DNS server", () => {
     await client.ask("serf", "SOA");
     Object.assign(agent, {
       state: "remembered",
-      link: { isReady: false, fault: "it has met nobody" },
+      link: { isReady: false, isAnswering: true, fault: "it has met nobody" },
     });
 
     const { answers } = await client.ask("web.service.serf", "A");

@@ -143,7 +143,7 @@ describe("reading", () => {
   });
 
   it("keeps answering while the agent is away, and says so", async () => {
-    agent.link = { isReady: false, fault: "connection refused" };
+    agent.link = { isReady: false, isAnswering: false, fault: "connection refused" };
 
     expect((await api.ask("GET", "/healthz")).status).toBe(200);
     expect((await api.ask("GET", "/v1/members")).status).toBe(200);

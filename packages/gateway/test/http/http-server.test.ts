@@ -61,7 +61,7 @@ describe("the HTTP server", () => {
     ["GET / HTTP/1.1\r\nHost: 10.0.1.185\r\nUser-Agent: GoogleHC/1.0", 200],
   ])("answers the health request %j with %i", async (request, status) => {
     const { agent, talk } = await serve({ token: "secret" });
-    agent.link = { isReady: false, fault: "it has met nobody" };
+    agent.link = { isReady: false, isAnswering: true, fault: "it has met nobody" };
 
     await expect.poll(talk(`${request}\r\n\r\n`).text, soon).toMatch(`HTTP/1.1 ${status} `);
   });

@@ -172,7 +172,12 @@ describe("while the list is not complete", () => {
   });
 
   it("an agent that has only waited long enough says so", async () => {
-    agent.link = { isReady: true, fault: "", doubt: "seed.example.com does not answer" };
+    agent.link = {
+      isReady: true,
+      isAnswering: true,
+      fault: "",
+      doubt: "seed.example.com does not answer",
+    };
 
     expect(await json("/v1/status")).toMatchObject({ ready: true, doubt: agent.link.doubt });
     expect((await api.ask("GET", "/metrics")).text).toContain("\nserf_agent_in_doubt 1\n");

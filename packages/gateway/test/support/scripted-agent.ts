@@ -6,7 +6,7 @@ import type { ListState } from "@x/services";
 import { Catalogue, forwardedCalls, ServiceError } from "@x/services/internal";
 import type { Coordinate } from "@x/vivaldi";
 import type {
-  AgentLink,
+  ReaderLink,
   ClusterAnswers,
   ClusterMember,
   ClusterQuery,
@@ -19,7 +19,7 @@ import { RecordFeed } from "../../src/records/record-feed.ts";
 
 /** An agent that says what a test wants, and remembers what it was told to do. */
 export class ScriptedAgent implements ClusterAgent {
-  link: AgentLink = { isReady: true, fault: "" };
+  link: ReaderLink = { isReady: true, isAnswering: true, fault: "" };
   readonly events: RecordFeed = new RecordFeed(1_000);
   readonly logFeed: RecordFeed = new RecordFeed(1);
   /** What the views look up. Setting `list` changes it. */

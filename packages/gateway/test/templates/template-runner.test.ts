@@ -68,7 +68,7 @@ describe("TemplateRunner", () => {
   });
 
   it("leaves files as they are while no agent answers", async () => {
-    agent.link = { isReady: false, fault: "connection refused" };
+    agent.link = { isReady: false, isAnswering: false, fault: "connection refused" };
     agent.list = [];
 
     expect(await runner.updateAll()).toBe(false);
@@ -76,12 +76,12 @@ describe("TemplateRunner", () => {
   });
 
   it("writes as soon as the agent is ready, which no event says", async () => {
-    agent.link = { isReady: false, fault: "it has met nobody" };
+    agent.link = { isReady: false, isAnswering: true, fault: "it has met nobody" };
     await runner.updateAll();
     const following = runner.follow();
 
     agent.list = [member("d")];
-    agent.link = { isReady: true, fault: "" };
+    agent.link = { isReady: true, isAnswering: true, fault: "" };
 
     await expect.poll(file, patience).toBe("d ");
     runner.close();
@@ -89,7 +89,7 @@ describe("TemplateRunner", () => {
   });
 
   it("creates a file, but replaces none, while the agent is in doubt", async () => {
-    agent.link = { isReady: true, fault: "", doubt: "10.0.0.9 does not answer" };
+    agent.link = { isReady: true, isAnswering: true, fault: "", doubt: "10.0.0.9 does not answer" };
     agent.state = "unknown";
     agent.list = [member("a")];
     await start({ out: "", fresh: "" });

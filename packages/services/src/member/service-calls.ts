@@ -139,7 +139,7 @@ export interface ServiceCalls {
 }
 
 /** As `services.deregisterCheck`. @throws {ServiceError} `unsupported` if these calls lack it. */
-export async function deregisterCheck(
+async function deregisterCheck(
   services: ServiceCalls,
   id: string,
   options?: Parameters<ServiceCalls["deregister"]>[1],

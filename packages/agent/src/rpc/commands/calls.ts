@@ -75,6 +75,7 @@ interface Call<Given, Caller> {
   hide?(result: object): object;
 }
 
+/** To add one, see CONTRIBUTING.md. An entry that lacks something is reported in `callOf`. */
 export const calls = {
   /** What has changed in the agent's catalogue; with `Wait`, only the moment of a change. */
   catalogue: {

@@ -9,7 +9,7 @@ export { missingMembersOf } from "./missing-members.ts";
 export { RemoteLink } from "./remote-link.ts";
 export { RpcFollower } from "./rpc-follower.ts";
 export type { WatchedConnection } from "./watched-connection.ts";
-export type { AgentLink } from "../../readiness.ts";
+export type { AgentLink, ReaderLink } from "../../readiness.ts";
 export type { AskCluster } from "../../rpc/client/check-query.ts";
 export { compileMembersFilter } from "../../rpc/server/requests/members-filter.ts";
 export {

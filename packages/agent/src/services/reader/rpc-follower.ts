@@ -10,7 +10,7 @@
 import { CatalogueReader, tryTcp } from "@x/services/node/internal";
 import { longDelay, systemClock } from "@x/swim/internal";
 import { harmless } from "../../formats/harmless.ts";
-import type { AgentLink } from "../../readiness.ts";
+import type { ReaderLink } from "../../readiness.ts";
 import type { RpcMember } from "../../rpc/client/client-records.ts";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
@@ -40,7 +40,7 @@ export interface RpcFollowerOptions extends Dialer {
   /** Called for each new connection, before the members are read. */
   readonly onOpen?: (connection: WatchedConnection) => Promise<void>;
   /** Called whenever `link` may have changed. `isLost`: the connection has ended, or was given up. */
-  readonly onLink: (link: AgentLink, connection: { readonly isLost: boolean }) => void;
+  readonly onLink: (link: ReaderLink, connection: { readonly isLost: boolean }) => void;
 }
 
 /** Follows one agent until `close`. While none answers it keeps its catalogue, and `link` has the reason. */
@@ -97,7 +97,7 @@ export class RpcFollower {
     return this.#hasList;
   }
 
-  get link(): AgentLink {
+  get link(): ReaderLink {
     const silence = this.#connection?.silence.reason as RpcError | undefined;
     const fault = this.remote.fault || silence?.message;
     const link = linkOf(this.reader);

@@ -1,7 +1,7 @@
 /** Converts between the facts and the state of a list, and the released fields that RPC and programs have. */
 import { type AgentFacts, reasonText, type TaggedMember } from "@x/services/internal";
 import type { CatalogueReader, Original } from "@x/services/node/internal";
-import type { AgentKnowledge, AgentLink } from "../../readiness.ts";
+import type { AgentKnowledge, ReaderLink } from "../../readiness.ts";
 
 /** An `Original`, as RPC carries it. */
 export interface ListVerdict {
@@ -39,7 +39,7 @@ export function linkOf<Member extends TaggedMember>({
   status,
   agent,
   explanation,
-}: CatalogueReader<Member>): AgentLink {
+}: CatalogueReader<Member>): ReaderLink {
   const { isReady, reason } = status;
   const fault =
     agent?.isReady === false

@@ -1,7 +1,7 @@
 /** What is known of an agent, for the routes that must answer while it is away. */
 import { RpcError } from "@x/agent/rpc-client";
 import type {
-  AgentLink,
+  ReaderLink,
   AgentStats,
   ClusterAgent,
   MissingMember,
@@ -9,7 +9,7 @@ import type {
 
 export interface AgentState {
   /** Its `doubt` is empty unless the agent is ready. */
-  readonly link: Required<AgentLink>;
+  readonly link: Required<ReaderLink>;
   /** Empty if the agent was never reached. */
   readonly stats: AgentStats;
   readonly missing: readonly MissingMember[];
@@ -21,7 +21,7 @@ export async function agentState(agent: ClusterAgent): Promise<AgentState> {
     unlessAway(agent.missingMembers(), []),
   ]);
   // Read last, since these calls may have found that the agent hangs.
-  const { isReady, fault, isAnswering = isReady, doubt = "", incomplete = "" } = agent.link;
+  const { isReady, fault, isAnswering, doubt = "", incomplete = "" } = agent.link;
   return {
     link: { isAnswering, isReady, fault, doubt: isReady ? doubt : "", incomplete },
     stats,
