@@ -45,7 +45,7 @@ export async function followServices(
     dial: (signal) => source.connectAgain({ signal }),
     makesTries,
     warn: (text) => onWarning?.(text),
-    onLink({ isAnswering = false, fault }) {
+    onLink({ isAnswering, fault }) {
       if (!isAnswering && !hasTold)
         onWarning?.(`The services stay as they were, since the agent is away: ${fault}`);
       hasTold = !isAnswering;
