@@ -81,16 +81,20 @@ export function callsPage(): string {
 
 function httpCall(title: string, operation: Operation): readonly string[] {
   const body = operation.requestBody?.content["application/json"].schema;
+  const { parameters = [] } = operation;
+  const fields = body?.properties ?? {};
   const inputs = [
-    ...(operation.parameters ?? []).map(({ name, in: place, required, description, schema }) =>
-      inputRow(name, place, required, {
+    ...parameters.map(({ name, in: place, required, description, schema }) =>
+      inputRow(name, name in fields ? `${place} or body` : place, required, {
         ...schema,
         ...(description !== undefined && { description }),
       }),
     ),
-    ...Object.entries(body?.properties ?? {}).map(([name, schema]) =>
-      inputRow(name, "body", body?.required?.includes(name) === true, schema),
-    ),
+    ...Object.entries(fields)
+      .filter(([name]) => !parameters.some((each) => each.name === name))
+      .map(([name, schema]) =>
+        inputRow(name, "body", body?.required?.includes(name) === true, schema),
+      ),
   ];
   const replies = Object.entries(operation.responses)
     .filter(([status]) => status !== "default")
