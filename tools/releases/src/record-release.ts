@@ -121,7 +121,9 @@ class Exports {
       const [, kind, rest = ""] = /^(\w+) \w+(.*)/.exec(declaration.head) ?? [];
       const members = declaration.members.filter((member) => !(isType && STATIC.test(member)));
       const parts = [rest, ...members].map((part) => this.#qualified(part, path));
-      lines.push(`${entry}\t${kind} ${name}${parts.join("\t")}`);
+      const line = `${entry}\t${kind} ${name}${parts.join("\t")}`;
+      // What a class inherits from one that is not exported cannot be named, and so is not recorded.
+      lines.push(line.replace(/^([^\t]+\tclass [^\t]*) extends Unnamed(<\w+>)?(?=\t|$)/, "$1"));
     }
     return lines.toSorted();
   }
