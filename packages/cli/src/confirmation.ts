@@ -36,8 +36,8 @@ const NAMED_LIMIT = 32;
 
 const NO_ANSWER = "no answer from";
 const SILENCE_ADVICE =
-  " A balancer runs on without its agent. If the machine is gone for good, run 'serf force-leave NAME'," +
-  " and take it out of -confirm-node.";
+  " A balancer may still send traffic while its agent is down. If the machine is gone for good, stop" +
+  " naming it, and if a tag matches it, have an operator run 'serf force-leave NAME'.";
 
 /** Members to ask, and the tag by which they were chosen. */
 export interface AskedGroup {

@@ -3,6 +3,7 @@ import type { ParsedFlags } from "@x/agent/flags";
 import { parseTag } from "@x/agent/formats";
 import { compileMembersFilter } from "@x/agent/readers/internal";
 import type { CatalogueView, TaggedMember } from "@x/services/internal";
+import { didYouMean } from "@x/swim/words/internal";
 import type { AskedGroup } from "./confirmation.ts";
 
 /** What the flags say. */
@@ -45,6 +46,18 @@ export function chooseMembers(
     .filter((group) => group.names.length === 0)
     .map(({ tag }) => `no member that this agent knows matches -confirm-tag=${tag.join("=")}.`);
   return { asked: [...tagged, { names }], faults };
+}
+
+/** Advice for each name that the agent does not know, if it looks like a mistake. */
+export function misspelt({ names }: Confirmers, catalogue: CatalogueView): string[] {
+  const known = catalogue.members().map(({ name }) => name);
+  return names.flatMap((name) => {
+    if (known.includes(name)) return [];
+    const advice = name.includes(",")
+      ? " Give -confirm-node once for each."
+      : didYouMean(name, known);
+    return advice === "" ? [] : `no member is called ${name}.${advice}`;
+  });
 }
 
 /** A member's status as the own agent sees it, for people. */

@@ -95,6 +95,23 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
     });
   });
 
+  it("fails if another deployment drains the last instance during its wait", async ({ expect }) => {
+    await using site = await Site.start();
+    await site.join(ours, "lb-1");
+
+    const flags = [`-rpc-addr=${site.web.rpc}`, "-id=blue", "-confirm-node=lb-1", "-wait=6s"];
+    const first = new RunningProgram(ours.executable, [...ours.words, "drain", ...flags], {
+      SERF_RPC_AUTH: SERVICES_TOKEN,
+    });
+    site.web.companions.push(first);
+    await first.sees("Waiting 6s");
+
+    await site.drain("-id=green");
+
+    await first.sees("Error: the service web has no usable instance left.\nThe drain goes on");
+    expect(await first.ends()).toBe(1);
+  });
+
   it("counts a balancer that has left by name, but not by tag", async ({ expect }) => {
     await using site = await Site.start();
     await site.join(ours, "lb-1", "-tag=role=lb");
@@ -102,10 +119,12 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
     await site.lists("lb-2", "left");
 
     expect(await site.drain("-id=blue", "-confirm-tag=role=lb")).toMatchObject({ exitCode: 0 });
-    expect(await site.drain("-id=blue", "-confirm-node=lb-1", "-confirm-node=lb-2")).toMatchObject({
+    expect(
+      await site.drain("-id=blue", "-confirm-node=lb-1", "-confirm-node=lb-2", "-confirm-node=lb1"),
+    ).toMatchObject({
       exitCode: 1,
       stdout: expect.stringMatching(
-        /by lb-1\nError: no answer from lb-2 \(left\)\..*\nThe drain goes on/,
+        /by lb-1\nError: no answer from lb-2 \(left\).*\nError: no member is called lb1. Did you mean "lb-1"\?\nThe drain goes on/,
       ),
     });
   });

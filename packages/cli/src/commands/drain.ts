@@ -10,7 +10,13 @@ import { DEFAULT_DRAIN_REASON } from "@x/services/internal";
 import { targetText, wordOf } from "@x/agent/services/internal";
 import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, numberFlag, textFlag } from "../command.ts";
-import { chooseMembers, type Confirmers, readConfirmers, statusIn } from "../confirmers.ts";
+import {
+  chooseMembers,
+  misspelt,
+  type Confirmers,
+  readConfirmers,
+  statusIn,
+} from "../confirmers.ts";
 import { askToConfirm } from "../confirmation.ts";
 import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
@@ -119,30 +125,35 @@ async function start(
   // Who has named the members that matter does not want to hear of the others.
   const mindsAll = confirmers === undefined || isStrict;
   const warnings = mindsAll ? unheardWarnings(await findUnreached(client), "this drain") : [];
-  {
-    // The drain comes first, since reading the services may take some time.
-    await using services = await followServices(client, {
-      waitMs: DOCUMENT_WAIT_MS,
-      makesTries: false,
-    });
-    if (mindsAll) warnings.push(...lastInstanceWarnings(services, target));
-    warn(terminal, warnings);
-    if (isStrict && warnings.length > 0) return fail(terminal, `${STRICT_STOP} ${GOES_ON}`);
-    const faults =
-      confirmers && (await confirm(client, { services, target, confirmers }, terminal));
-    if (faults !== undefined && faults.length > 0) {
-      const lines = faults.map((text) => `Error: ${harmless(text)}\n`);
-      return fail(terminal, `${lines.join("")}${GOES_ON}`);
-    }
+  // The drain comes first, since reading the services may take some time.
+  await using services = await followServices(client, {
+    waitMs: DOCUMENT_WAIT_MS,
+    makesTries: false,
+  });
+  if (mindsAll) warnings.push(...lastInstanceWarnings(services, target));
+  warn(terminal, warnings);
+  if (isStrict && warnings.length > 0) return fail(terminal, `${STRICT_STOP} ${GOES_ON}`);
+  if (confirmers === undefined) await services.close();
+  else {
+    const faults = await confirm(client, { services, target, confirmers }, terminal);
+    if (faults.length > 0) return stop(terminal, faults);
   }
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
   if (waitMs === 0) return 0;
   terminal.writeOut(`Waiting ${waitMs / 1_000}s for requests that are under way\n`);
   await delay(waitMs);
+  // The other instances may have died meanwhile, or been drained by another deployment.
+  const emptied = confirmers === undefined ? [] : knownToBeEmpty(services, target);
+  if (emptied.length > 0) return stop(terminal, emptied);
   if (!mindsAll) return 0;
   const later = (await warningsAfterWait(client)).filter((text) => !warnings.includes(text));
   warn(terminal, later);
   return isStrict && later.length > 0 ? fail(terminal, `${STRICT_STOP} ${GOES_ON}`) : 0;
+}
+
+function stop(terminal: Terminal, faults: readonly string[]): number {
+  const lines = faults.map((text) => `Error: ${harmless(text)}\n`);
+  return fail(terminal, `${lines.join("")}${GOES_ON}`);
 }
 
 async function announce(
@@ -173,8 +184,7 @@ async function confirm(
   terminal: Terminal,
 ): Promise<readonly string[]> {
   const { asked, faults: unmatched } = chooseMembers(confirmers, services);
-  // A list that is not complete may lack the other instances. The balancers know better then.
-  const known = services.incomplete === "" ? lastInstanceWarnings(services, target) : [];
+  const known = knownToBeEmpty(services, target);
   if (unmatched.length + known.length > 0) return [...unmatched, ...known];
   const question = { ...target, member: services.self };
   const { confirmed, acknowledged, faults } = await askToConfirm(question, asked, {
@@ -185,9 +195,10 @@ async function confirm(
   });
   const say = (text: string): void => terminal.writeOut(`${harmless(text)}\n`);
   if (confirmed.length > 0) say(`Confirmed by ${namesText(confirmed)}`);
-  if (acknowledged.length === 0) return faults;
+  if (faults.length > 0) return [...faults, ...misspelt(confirmers, services)];
+  if (acknowledged.length === 0) return [];
   say(`Acknowledged by ${namesText(acknowledged)}, which cannot say whether the drain is shown`);
-  return [...faults, ...lastInstanceWarnings(services, target)];
+  return lastInstanceWarnings(services, target);
 }
 
 async function end(
@@ -212,6 +223,11 @@ async function warningsAfterWait(client: RpcClient): Promise<string[]> {
   } catch (error) {
     return [`the agent no longer says whom it reaches: ${errorText(error)}`];
   }
+}
+
+/** A list that is not complete may lack the other instances. The balancers know better then. */
+function knownToBeEmpty(services: FollowedServices, target: DrainTarget): string[] {
+  return services.incomplete === "" ? lastInstanceWarnings(services, target) : [];
 }
 
 function lastInstanceWarnings(services: FollowedServices, target: DrainTarget): string[] {
