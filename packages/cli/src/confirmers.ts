@@ -1,9 +1,9 @@
 /** Which members must confirm a drain: `-confirm-node` and `-confirm-tag`. Each flag adds members. */
 import type { ParsedFlags } from "@x/agent/flags";
 import { parseTag } from "@x/agent/formats";
+import { didYouMean } from "@x/agent/formats/internal";
 import { compileMembersFilter } from "@x/agent/readers/internal";
 import type { CatalogueView, TaggedMember } from "@x/services/internal";
-import { didYouMean } from "@x/swim/words/internal";
 import type { AskedGroup } from "./confirmation.ts";
 
 /** What the flags say. */
