@@ -55,6 +55,8 @@ export interface QueriedShards {
 type Reply<Answer> = { readonly value: Answer } | { readonly owner: string | null };
 
 const DEFAULT_TIMEOUT_MS = 20_000;
+/** The pause before a member is asked again that still names a failed owner. */
+const AGAIN_MS = 100;
 /** If this many owners of a key fail at once, a call waits until the shards have heard of it. */
 const SUCCESSOR_LIMIT = 8;
 /** How long a call waits for a member that was paused, in multiples of `lagMs`. That needs about two. */
@@ -130,6 +132,13 @@ export class OwnerQuery<Question, Answer> {
         continue;
       }
       if ("value" in reply) return reply.value;
+      // The one that was asked may learn of a failure seconds later than this member.
+      const isBehind = reply.owner !== null && this.#hasFailed(reply.owner);
+      if (isBehind && leftMs() > 2 * this.#shards.lagMs) {
+        await this.#shards.until(() => false, AGAIN_MS, options.signal);
+        owner = undefined;
+        continue;
+      }
       if (hasFollowed || reply.owner === null) {
         throw new SerfError(
           "no-owner",
@@ -156,6 +165,10 @@ export class OwnerQuery<Question, Answer> {
       "no-owner",
       `nobody owns ${shownValue(key)}: no selected member is usable, too few are alive, or this one is not ready or closed`,
     );
+  }
+
+  #hasFailed(name: string): boolean {
+    return this.#shards.serf.member(name)?.status === "failed";
   }
 
   #isAlive(name: string): boolean {

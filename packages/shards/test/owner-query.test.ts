@@ -124,3 +124,26 @@ it.each([
 
   expect(shards.members).toEqual(["web-1", "web-2"]);
 });
+
+it("a call waits for an owner that learns of a failure later than the asker", async () => {
+  await using network = createTestNetwork({ latencyMs: 1 });
+  const [first, second] = await startWorkers(network);
+  const order = [NAMES[2], NAMES[1]].join();
+  const keys = Array.from({ length: 200 }, (_, at) => `user:${at}`);
+  const key = keys.find((each) => first.shards.owners(each, 2).join() === order) ?? "";
+  const lagging = new Shards(NAMES[1], {
+    serf: second?.serf,
+    service: undefined,
+    clock: network.clock,
+    lagMs: 1_000,
+  });
+  lagging.update(NAMES);
+  void lagging.query<null, string>("late").answer(() => NAMES[1]);
+
+  network.crash(NAMES[2]);
+  await network.until(() => first.serf.member(NAMES[2])?.status === "failed");
+  const asked = first.shards.query<null, string>("late").ask(key, null);
+  network.clock.startTimer(() => lagging.update(NAMES.filter((name) => name !== NAMES[2])), 4_000);
+
+  expect(await network.until(asked)).toBe(NAMES[1]);
+});
