@@ -31,7 +31,9 @@ it("the limiter moves only the keys of a process that is killed, and fails no re
   const [first, , third] = [await start("first"), await start("second"), await start("third")];
   const ownerOf = async (key: string): Promise<string> => {
     const response = await fetch(`http://127.0.0.1:${first.port}/${key}`);
-    return ((await response.json()) as { owner: string }).owner;
+    const text = await response.text();
+    if (response.status === 503) throw new Error(text);
+    return (JSON.parse(text) as { owner: string }).owner;
   };
   const owners = (): Promise<string[]> => Promise.all(KEYS.map(ownerOf));
   await until("all own keys", async () => new Set(await owners().catch(() => [])).size === 3);

@@ -50,6 +50,8 @@ const BOUNDS: Readonly<Record<string, number>> = {
   MemberTable: BY_MEMBER,
   ProbeOrder: BY_MEMBER,
   SpreadRing: BY_MEMBER,
+  // Beside the accepted ones, its own connections, which nobody answers until their time is over.
+  StreamTable: LIMITS.streams + 64,
   SuspicionTable: LIMITS.members,
   TransmitLimitedQueue: BY_RUMOUR,
   TransmitTier: BY_RUMOUR,
@@ -218,7 +220,7 @@ class Flood {
 
   /** Some end, most stay open and say only half of what they began to say. */
   #stream(address: string): void {
-    const streamId = (this.#streamId += 1);
+    const streamId = (this.#streamId += 2);
     const remote = { address, port: 40_000 };
     this.core.handleStream({ kind: "accepted", streamId, remote }, this.#nowMs);
     const nodes = Array.from({ length: LIMITS.nodesAStream }, () => ({

@@ -164,7 +164,8 @@ export async function comeAndGo(machineCount: number): Promise<void> {
   }
   await Promise.all([restarting, kill(previous)]);
 
-  expect(await ask('last_over_time(ALERTS{alertname="SerfMemberFailed"}[1h])')).not.toEqual([]);
+  const hasAlerted = 'last_over_time(ALERTS{alertname="SerfMemberFailed"}[1h])';
+  await until("a dead machine raises the alert", async () => (await ask(hasAlerted)).length > 0);
   expect(await ask('last_over_time(ALERTS{alertname="SerfServiceUnusable"}[1h])')).toEqual([]);
   const fileOf = (node: string): string =>
     readFileSync(join(folder, node, "snapshot.catalogue"), "utf8");
