@@ -103,8 +103,8 @@ it("with disable_eager_gossip an event waits for the next round", async () => {
 
   const plainMs = await timeToAll({ disable_eager_gossip: true });
 
-  // Each event is sent just after a round, and the next one comes 200 ms later.
-  expect(plainMs).toBeGreaterThan(100);
+  // Rounds are 200 ms apart. An event that waits for none takes a few milliseconds.
+  expect(plainMs).toBeGreaterThan(25);
   expect(await timeToAll({})).toBeLessThan(plainMs);
 });
 

@@ -88,8 +88,8 @@ const refused: Scene = {
     const killedMs = performance.now();
     await victim.kill();
     await watcher.sees("EventMemberFailed: victim");
-    // A probe takes a second, and a suspicion four. With the refusal believed, it all takes 3 to 4 s.
-    const hasWaited = performance.now() - killedMs > 4_400;
+    // A suspicion alone takes 4 s. With the refusal believed, the probe and the suspicion take 3 to 4 s together.
+    const hasWaited = performance.now() - killedMs > 4_000;
     return { "key ignore_refusals": hasWaited && "waits for a whole suspicion" };
   },
 };
