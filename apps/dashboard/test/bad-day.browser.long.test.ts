@@ -213,10 +213,10 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
   it("puts the service first whose failed members still get traffic", async () => {
     await Promise.all([members[5]?.kill(), members[6]?.kill()]);
 
+    // Members and services come on two streams, so the page may know of either first.
     await headline(page, "2 of 6 members have failed");
-    expect(await page.getByRole("heading", { level: 1 }).innerText()).toBe(
-      "cache has no usable instance, so requests go to failed members.",
-    );
+    const name = "cache has no usable instance, so requests go to failed members.";
+    await page.getByRole("heading", { level: 1, name, exact: true }).waitFor();
     expect(await page.getByText("may be cut off").count()).toBe(0);
     const cards = page.getByRole("region", { name: "Services" });
     await cards.getByText("Perhaps only their agents are out of reach.").waitFor();
