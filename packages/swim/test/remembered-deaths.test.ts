@@ -197,4 +197,19 @@ describe("a death that is announced by a member that was cut off", () => {
   it("is only a suspicion, until that member has been back for a while", () => {
     expect([undefined, 1_000, 31_000].map(stateAfterDeath)).toEqual(["suspect", "suspect", "dead"]);
   });
+
+  const later = aliveOf("b", 3, { incarnation: 7 });
+  const leave = { kind: "dead", incarnation: 1, node: "b", from: "b" } as const;
+
+  it.each([
+    ["was first met with a later incarnation", [later]],
+    ["has changed its metadata since it joined", [aliveOf("b", 3), later]],
+    ["has left and joined again", [aliveOf("b", 3), leave, later]],
+  ])("is believed at once if that member only %s", (_, history) => {
+    const core = new LoneCore();
+    core.receive([aliveOf("a", 2), ...history]);
+    core.receive({ kind: "dead", incarnation: 1, node: "a", from: "b" });
+
+    expect(core.swim.member("a")?.state).toBe("dead");
+  });
 });

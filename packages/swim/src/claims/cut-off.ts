@@ -17,6 +17,5 @@ export function wasCutOff({ options, table }: CoreContext, name: string, nowMs: 
   if (name === options.name) return false;
   const state = table.state(row);
   if (state !== "alive") return state !== "left";
-  // With its first incarnation it has only joined, and has refuted nothing.
-  return table.incarnation(row) > 1 && nowMs - table.changedMs(row) <= options.gossipToTheDeadMs;
+  return table.isBack(row) && nowMs - table.changedMs(row) <= options.gossipToTheDeadMs;
 }

@@ -302,10 +302,11 @@ export class Membership {
     table.describe(row, told);
     table.setIncarnation(row, claim.incarnation);
     if (previous?.state !== "alive") table.setState(row, "alive", nowMs);
+    const wasReaped = table.reaped.has(claim.node);
+    if (wasReaped || previous?.state === "suspect" || previous?.state === "dead")
+      table.markBack(row);
     this.#context.measure("alive-accepted", 1);
-    const topic = table.reaped.has(claim.node)
-      ? "join"
-      : topicOfAlive(previous?.state, isMetaChanged);
+    const topic = wasReaped ? "join" : topicOfAlive(previous?.state, isMetaChanged);
     table.reaped.forget(claim.node);
     if (origin.skipsGossip !== true) {
       this.#announce(row, told, topic, hasVersions ? origin : {}, nowMs);

@@ -29,6 +29,9 @@ const STATE_NUMBERS: Readonly<Record<MemberState, number>> = {
   left: 3,
 };
 
+/** The bit beside the number of the state that `markBack` sets. */
+const BACK_BIT = 4;
+
 /** Words in a cell: incarnation, number of the state, and two for the time of the last change. */
 const CELL_WORDS = 4;
 const CELL_BYTES = 4 * CELL_WORDS;
@@ -127,6 +130,11 @@ export class MemberTable {
     return this.#times[row * 2 + 1] ?? -Infinity;
   }
 
+  /** Whether the last change of state was a return, and not a join. */
+  isBack(row: number): boolean {
+    return ((this.#words[row * CELL_WORDS + 1] ?? 0) & BACK_BIT) !== 0;
+  }
+
   /** An immutable copy of one row. */
   member(row: number): Member {
     return this.record(row).member(this.incarnation(row), this.state(row));
@@ -181,6 +189,11 @@ export class MemberTable {
     else if (before === STATE_NUMBERS.alive) this.#countVersions(row, -1);
   }
 
+  /** Notes that the member has come back from a suspicion or a death. The next change of state clears it. */
+  markBack(row: number): void {
+    this.#words[row * CELL_WORDS + 1] = this.#stateNumber(row) | BACK_BIT;
+  }
+
   /** Removes a row. The last row gets its number. @returns the number that the last row had before. */
   remove(row: number): number {
     const record = this.record(row);
@@ -218,7 +231,7 @@ export class MemberTable {
   }
 
   #stateNumber(row: number): number {
-    return this.#words[row * CELL_WORDS + 1] ?? 0;
+    return (this.#words[row * CELL_WORDS + 1] ?? 0) & ~BACK_BIT;
   }
 
   #reserve(row: number, number: number): void {
