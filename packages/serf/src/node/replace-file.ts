@@ -21,7 +21,6 @@ import {
   rename,
   rm,
   stat,
-  unlink,
 } from "node:fs/promises";
 import { basename, dirname, join, resolve } from "node:path";
 import { errorCode } from "@x/swim/internal";
@@ -125,7 +124,7 @@ export async function removeFile(path: string, emptyContent: string): Promise<vo
   const target = await followLinks(path);
   if ((await statOf(target)) === undefined) return;
   try {
-    await unlink(target);
+    await rm(target, { force: true });
   } catch (error) {
     if (!isRenameRefused(error)) throw error;
     return writeInPlace(target, Buffer.from(emptyContent));
