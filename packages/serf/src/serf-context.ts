@@ -13,6 +13,7 @@ import { Lineage } from "./events/beginning/lineage.ts";
 import type { SerfQuantity } from "./core/measure.ts";
 import { randomId } from "./core/random-id.ts";
 import { MemberRegistry } from "./members/member-registry.ts";
+import { MissingMembers } from "./members/missing-members.ts";
 import type { LamportTime, SerfEvent } from "./serf-event.ts";
 import type { ResolvedSerfOptions } from "./serf-options.ts";
 import {
@@ -154,6 +155,7 @@ export class SerfContext {
   readonly snapshot: SnapshotRecorder | undefined;
   readonly swim: Swim;
   readonly registry: MemberRegistry = new MemberRegistry();
+  readonly missing: MissingMembers = new MissingMembers(this);
   readonly timers: TimerTable = new TimerTable();
   readonly firstMeeting: FirstMeeting = new FirstMeeting(this.timers);
   readonly replies: WaitingReplies = new WaitingReplies(this.timers);

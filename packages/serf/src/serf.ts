@@ -285,11 +285,11 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
 
   /** Members of the snapshot that have neither come back nor left. */
   missingMembers(): readonly MissingMember[] {
-    return this.#membership.missing.list();
+    return this.#context.missing.list();
   }
   /** Takes a member off that list, and out of the snapshot. @internal */
   giveUpMissing(name: string): void {
-    this.#membership.missing.giveUp(name);
+    this.#context.missing.giveUp(name);
   }
 
   member(name: string): Member | undefined {

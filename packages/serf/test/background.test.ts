@@ -271,7 +271,7 @@ describe("SnapshotMembers (Serf specification §6.4)", () => {
     const parts = new SerfParts({ options: { reconnectTimeoutMs: 3_600_000 } });
     new SnapshotMembers(parts.context, parts.membership).rejoin(recovered, 0);
     const [first = ""] = names(parts) as string[];
-    parts.joined(first).joined("c").membership.missing.noteFirstExchange();
+    parts.joined(first).joined("c").context.missing.noteFirstExchange();
     parts.swim.joins[0]?.settled({ joinedCount: 1, failures: [] });
 
     parts.advance(320);

@@ -132,6 +132,35 @@ describe("the doctor in a running agent", () => {
     ]);
   });
 
+  const KEY = Buffer.alloc(16, 1).toString("base64");
+  const OTHER_KEY = Buffer.alloc(16, 2).toString("base64");
+
+  it.each([
+    ["key", 1, 1, { encryptKey: OTHER_KEY }],
+    ["key", 3, 2, { encryptKey: OTHER_KEY }],
+    ["label", 3, 2, { encryptKey: KEY, label: "staging" }],
+  ])(
+    "blames the %s of a restarted agent, and not its %i missing members, with %i such agents",
+    async (setting, workerCount, balancerCount, mistake) => {
+      const snapshotPath = temporaryFile();
+      const lines = [];
+      for (let number = 1; number <= workerCount; number += 1) {
+        const { address } = await agents.start(`web-${number}`, { encryptKey: KEY });
+        lines.push(`alive: web-${number} ${address}\n`);
+      }
+      writeFileSync(snapshotPath, lines.join(""));
+      const balancer = await agents.start("lb-1", { ...mistake, snapshotPath });
+      if (balancerCount > 1)
+        await agents.start("lb-2", { ...mistake, startJoin: [balancer.address] });
+      await using client = await clientOf(balancer);
+      await until("the balancers have met", () => balancer.alive().length === balancerCount);
+
+      expect((await diagnose(client)).findings).toMatchObject([
+        { kind: `other-${setting}`, member: "lb-1" },
+      ]);
+    },
+  );
+
   it("names the jump of a clock on a member that came later, and blames no firewall", async () => {
     const snapshotPath = temporaryFile();
     writeFileSync(snapshotPath, "event-clock: 200000000000000\n");

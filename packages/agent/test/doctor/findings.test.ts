@@ -393,6 +393,15 @@ describe("findings about joins", () => {
     ]);
   });
 
+  it("blame the key of this agent only if most members refuse it, tested or not", () => {
+    const paths = all({ udp: "lost", refusal: "key" });
+    const blamed = (...well: SeenMember[]): string[] =>
+      find({ paths, members: [self, b, c, d, ...well] }).map((finding) => finding.member);
+
+    expect(blamed(member("e", 5))).toEqual(["a"]);
+    expect(blamed(member("e", 5), member("f", 6))).toEqual(["b", "c", "d"]);
+  });
+
   it("take the key away from an agent whose cluster has none", () => {
     const failing = (message: string): string[] =>
       brief({ paths: [], joinAttempts: [{ ...attempt("wrong-key"), message }] });

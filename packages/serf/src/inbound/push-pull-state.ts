@@ -106,7 +106,7 @@ export class PushPullState {
       sent.length === bytes.length && sent.every((byte, at) => byte === bytes[at]);
     if (this.#sent === undefined || this.#sent.some(isOwn)) return;
     this.#sent = undefined;
-    this.#membership.missing.noteFirstExchange();
+    this.#context.missing.noteFirstExchange();
     this.#context.report({ kind: "state-exchanged" });
   }
 

@@ -16,6 +16,7 @@ import { type JoinTarget, SwimError } from "@x/swim";
 import { parseJoinAddress } from "@x/swim/core/internal";
 import { endpointText } from "@x/swim/address/internal";
 import type { Membership } from "../members/membership.ts";
+import type { KnownMember } from "../members/missing-members.ts";
 import type { RecoveredState, SerfContext } from "../serf-context.ts";
 import { type AddressSource, keepSearching, knownAddresses } from "./address-search.ts";
 
@@ -30,12 +31,6 @@ const LEAST_SEARCHING = 2;
  * the wait, so that a member that alone has missed the others need not wait for many rounds.
  */
 const SEARCHING_LIMIT = 16;
-
-interface KnownMember {
-  readonly name: string;
-  readonly address: string;
-  readonly target: JoinTarget;
-}
 
 /** Tries the members of the snapshot until all are found. */
 export class SnapshotMembers implements AddressSource<KnownMember> {
@@ -58,7 +53,7 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
         })
         .sort((a, b) => a.lot - b.lot);
     this.#members = [...known(recovered.alive), ...known(recovered.failed)];
-    this.#membership.missing.start(this.#members);
+    this.#context.missing.start(this.#members);
     if (this.#members.length === 0) return;
     this.#context.firstMeeting.expect(nowMs);
     this.#tryFrom(0, nowMs);
@@ -76,7 +71,7 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
     const found = knownAddresses(this.#context);
     this.#members = this.#members.filter(
       ({ name, target }) =>
-        this.#membership.missing.has(name) && !found.has(endpointText(target.endpoint)),
+        this.#context.missing.has(name) && !found.has(endpointText(target.endpoint)),
     );
     return this.#members;
   }

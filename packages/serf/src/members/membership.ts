@@ -13,7 +13,6 @@ import type { EventChain } from "../events/event-chain.ts";
 import { FlapDamping } from "./flap-damping.ts";
 import type { IntentBuffer } from "./intent-buffer.ts";
 import type { RegistryEntry } from "./member-registry.ts";
-import { MissingMembers } from "./missing-members.ts";
 import { PartitionWatch } from "./partition-watch.ts";
 import { PrunedMembers } from "./pruned-members.ts";
 import type { Member } from "../member.ts";
@@ -44,7 +43,6 @@ export class Membership {
   readonly #erased: EraseHook;
   readonly #damping: FlapDamping;
   readonly #partition: PartitionWatch;
-  readonly missing: MissingMembers;
   readonly pruned: PrunedMembers = new PrunedMembers();
   #lastReannouncedMs = -Infinity;
   #joiningAgainCount = 0;
@@ -61,7 +59,6 @@ export class Membership {
     this.#intents = parts.intents;
     this.#chain = parts.chain;
     this.#erased = parts.erased;
-    this.missing = new MissingMembers(context);
     this.#damping = new FlapDamping(context, (name, nowMs) => this.#release(name, nowMs));
     this.#partition = new PartitionWatch(context, (name) => {
       // If it is alive again already, show it: once forgotten, nothing would.
@@ -102,7 +99,7 @@ export class Membership {
     if (!this.#context.witness("member", message.lamportTime)) return false;
     const entry = registry.find(message.node);
     if (entry === undefined) {
-      this.missing.giveUp(message.node);
+      this.#context.missing.giveUp(message.node);
       const isNews = this.#buffer(message, nowMs);
       if (isNews) this.#context.report({ kind: "stranger-left", name: message.node });
       return isNews;
@@ -275,7 +272,7 @@ export class Membership {
   #handleJoined(member: SwimMember, nowMs: number): void {
     const { registry, options } = this.#context;
     const known = registry.find(member.name);
-    this.missing.noteFound(member.name);
+    this.#context.missing.noteFound(member.name);
     this.pruned.delete(member.name);
     // At a new address it is a new process, and not one whose network comes and goes.
     if (

@@ -6,6 +6,7 @@
  *
  * Deviation: the reference says nothing about such members, and keeps them in its snapshot for ever.
  */
+import type { Endpoint, JoinTarget } from "@x/swim";
 import type { SerfContext } from "../serf-context.ts";
 
 /** A member that was known before the start, and has not been heard of since. */
@@ -15,20 +16,25 @@ export interface MissingMember {
   readonly address: string;
 }
 
+/** A member of the snapshot, with its address as a join takes it. */
+export interface KnownMember extends MissingMember {
+  readonly target: JoinTarget;
+}
+
 /**
  * A member stops being missing when it is back, has left, or `reconnectTimeoutMs` after the first
  * exchange. An agent stores a clock for each, and gives it up earlier.
  */
 export class MissingMembers {
   readonly #context: SerfContext;
-  readonly #byName = new Map<string, MissingMember>();
+  readonly #byName = new Map<string, KnownMember>();
 
   constructor(context: SerfContext) {
     this.#context = context;
   }
 
-  start(members: readonly MissingMember[]): void {
-    for (const { name, address } of members) this.#byName.set(name, { name, address });
+  start(members: readonly KnownMember[]): void {
+    for (const member of members) this.#byName.set(member.name, member);
   }
 
   /** Until this member has heard from its cluster, it may be the one that is cut off. */
@@ -44,9 +50,14 @@ export class MissingMembers {
     return this.#byName.has(name);
   }
 
+  endpointOf(name: string): Endpoint | undefined {
+    return this.#byName.get(name)?.target.endpoint;
+  }
+
   list(): readonly MissingMember[] {
     // Old snapshots may have an address without a name, which can never be recognised.
-    return [...this.#byName.values()].filter(({ name }) => name !== "");
+    const named = [...this.#byName.values()].filter(({ name }) => name !== "");
+    return named.map(({ name, address }) => ({ name, address }));
   }
 
   /** The member is in the table again. */

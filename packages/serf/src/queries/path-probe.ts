@@ -28,7 +28,7 @@ export interface PathProbe {
    *   reason comes before the ack.
    */
   readonly path: "outward" | "inward" | "stream" | "handshake";
-  /** In any status. Unknown names are skipped. */
+  /** In any status, or missing. Unknown names are skipped. */
   readonly names: readonly string[];
   /** The size of the datagram that is tested, with label and encryption. Absent = small. */
   readonly packetBytes?: number;
@@ -51,7 +51,7 @@ export function sendProbe(
   answered: (answer: QueryResponseMessage) => void,
   nowMs: number,
 ): void {
-  const { options, queues, registry, swim } = context;
+  const { missing, options, queues, registry, swim } = context;
   const overheadBytes = options.swim.datagramBytes - queues.payloadBytesLimit - COMPOUND_BYTES;
   const random = (): number => context.random();
   const padded = (message: QueryMessage | QueryResponseMessage): Uint8Array =>
@@ -64,9 +64,9 @@ export function sendProbe(
   const { addressBytes: address, endpoint } = swim.localMember;
   const back = { address, port: endpoint.port, zone: "", node: context.name };
   for (const name of names) {
-    const member = registry.find(name)?.swimMember;
-    if (member === undefined) continue;
-    const recipient: Recipient = { name, endpoint: member.endpoint };
+    const place = registry.find(name)?.swimMember?.endpoint ?? missing.endpointOf(name);
+    if (place === undefined) continue;
+    const recipient: Recipient = { name, endpoint: place };
     if (path === "outward") swim.sendBestEffort(recipient, padded(query), nowMs);
     else if (path === "inward" || path === "stream") {
       const relay = encodeSerfMessage({ kind: "relay", ...back, inner: padded(ackOf(name)) });

@@ -131,8 +131,9 @@ describe("a pruned member", () => {
 
   it("is no longer missed by a member that was down during the prune", () => {
     const reader = new SerfParts();
-    reader.membership.missing.start([{ name: "web", address: "10.0.0.2:7946" }]);
+    const target = { endpoint: { address: "10.0.0.2", port: 7946 }, text: "web" };
+    reader.context.missing.start([{ name: "web", address: "10.0.0.2:7946", target }]);
 
-    expect(hear(reader, teller(true)).membership.missing.list()).toEqual([]);
+    expect(hear(reader, teller(true)).context.missing.list()).toEqual([]);
   });
 });

@@ -452,10 +452,13 @@ describe("Membership, members that it does not know", () => {
     expect(parts.packet()).toMatchObject([{ kind: "leave", node: "stranger" }]);
   });
 
+  const target = { endpoint: { address: "10.0.0.2", port: 7946 }, text: "10.0.0.2" };
+  const known = (name: string) => ({ name, address: "10.0.0.2:7946", target });
+
   it("misses those of the snapshot until they come back or leave", () => {
     const parts = new SerfParts();
-    const { missing } = parts.membership;
-    missing.start(["back", "gone", "silent"].map((name) => ({ name, address: "10.0.0.2:7946" })));
+    const { missing } = parts.context;
+    missing.start(["back", "gone", "silent"].map(known));
 
     parts.joined("back").leaveIntent("gone", 5n);
 
@@ -464,9 +467,9 @@ describe("Membership, members that it does not know", () => {
 
   it("gives them up after the time of failed ones, counted from the first exchange", () => {
     const parts = new SerfParts();
-    const { missing } = parts.membership;
+    const { missing } = parts.context;
     const { reconnectTimeoutMs } = parts.context.options;
-    missing.start([{ name: "silent", address: "10.0.0.2:7946" }]);
+    missing.start([known("silent")]);
 
     parts.advance(2 * reconnectTimeoutMs);
     missing.noteFirstExchange();

@@ -43,7 +43,7 @@ export async function probePaths(
   const living = targets.filter(isLiving).map(({ name }) => name);
   const [acked, tcp] = await Promise.all([probe(living, { path: "outward" }), contacts]);
   const answers = (name: string): boolean => tcp.get(name) === "answers";
-  const former = targets.filter((member) => !isLiving(member) && member.status !== "missing");
+  const former = targets.filter((member) => !isLiving(member));
   const absent = former.map(({ name }) => name).filter(answers);
   const silent = living.filter((name) => !acked.has(name));
   const relayFactor = Math.min(RELAY_FACTOR, alive.length - 1);
@@ -83,8 +83,7 @@ export async function probePaths(
     const worksWithOthers = inward.has(name) ? gossiped.has(name) : relayed.has(name);
     return { udp: stateOf({ outward: isReached, inward: inward.has(name) }), worksWithOthers };
   };
-  const tested = targets.filter(({ status }) => status !== "missing");
-  const paths = new Map(tested.map(({ name }) => [name, pathOf(name)]));
+  const paths = new Map(targets.map(({ name }) => [name, pathOf(name)]));
   const isLossy = (name: string): boolean => passing.has(name) || undecided.includes(name);
   const callers = living.filter(answers);
   const [clear, lossy] = [callers.filter((name) => !isLossy(name)), callers.filter(isLossy)];

@@ -59,17 +59,19 @@ export function addressFlags({ self, settings }: Examination, address: string): 
   return [...(isWildcard ? [] : [`-bind=${endpoint}`]), `-advertise=${endpoint}`];
 }
 
-/** All members that answer refuse this agent, and it has nobody else. */
+/** Most members that answer refuse this agent. The few others may share its mistake. */
 function refusalFault(examination: Examination, serf: AgentCommand): Finding | undefined {
   const { isEncrypted, joinAttempts, paths, self, settings } = examination;
-  if (paths.some(({ udp }) => udp !== undefined && udp !== "lost")) return undefined;
+  const heardCount = countHeard(examination);
   const present = paths.filter(({ member }) => member.status !== "left");
   const refusing = (refusal: "key" | "label", kind: JoinAttempt["kind"]): readonly string[] => {
     const members = present.filter((path) => path.refusal === refusal);
-    const attempts = joinAttempts.filter((attempt) => attempt.kind === kind);
-    // Of two members, the one that has come back with other settings is the one that joins.
-    if (members.length > 1) return members.map(({ member }) => member.name);
-    return members.length === 1 ? [] : attempts.map(placeOf);
+    const names = members.map(({ member }) => member.name);
+    if (members.length > heardCount + 1) return names;
+    if (heardCount > 0) return [];
+    // Of two members, the one that has come back with other settings misses the other, or joins.
+    if (members.length === 1) return members[0]?.member.status === "missing" ? names : [];
+    return joinAttempts.filter((attempt) => attempt.kind === kind).map(placeOf);
   };
   const [otherKey, otherLabel] = [refusing("key", "wrong-key"), refusing("label", "other-label")];
   const [member, names] = [self.name, someNames(otherKey.length > 0 ? otherKey : otherLabel)];
@@ -96,6 +98,13 @@ function refusalFault(examination: Examination, serf: AgentCommand): Finding | u
     "here, with the label that 'serf config' shows there; if that is no agent, correct the address";
   const fix = remedy(restartWith("-label=LABEL"), comment);
   return { kind: "other-label", member, problem, evidence, fix };
+}
+
+/** In a large cluster the tests leave out members that are well, so those count too. */
+function countHeard({ members, paths, self }: Examination): number {
+  const tested = new Set([self.name, ...paths.map(({ member }) => member.name)]);
+  const untested = members.filter((member) => isLiving(member) && !tested.has(member.name));
+  return untested.length + paths.filter(({ udp }) => udp !== undefined && udp !== "lost").length;
 }
 
 /** Whether all who refuse this agent because of its key have answered without encryption. */
