@@ -23,6 +23,9 @@ export interface Cancellable {
 /** How many calls may wait for their answers at the same time, including aborted ones. */
 export const CALL_LIMIT = 4096;
 
+/** How long `close` waits for the agent to close its side. */
+const GOODBYE_MS = 100;
+
 /** A response: the agent's error text (empty for success), and the body if there was one. */
 export interface CallOutcome<C extends CommandName> {
   readonly error: string;
@@ -58,8 +61,10 @@ export class RpcSession {
   close(): Promise<void> {
     this.#hasAskedToClose = true;
     this.#settle(new RpcError("client-closed", "client closed"));
-    this.#socket.destroy();
-    return this.closed;
+    // A socket that closes with unread answers resets the connection, and agents log that as an error.
+    this.#socket.end();
+    const timer = setTimeout(() => this.#socket.destroy(), GOODBYE_MS);
+    return this.closed.then(() => clearTimeout(timer));
   }
 
   /** Makes the handshake, and authenticates if there is a key. */

@@ -1,5 +1,6 @@
-import { Socket } from "node:net";
-import { describe, expect, it } from "vitest";
+import { once } from "node:events";
+import { type AddressInfo, connect, createServer, Socket } from "node:net";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { RpcSession } from "../../../src/rpc/client/rpc-session.ts";
 
 /** A connection that takes everything and counts how often it is given something to write. */
@@ -35,4 +36,27 @@ describe("RpcSession", () => {
     await session.close();
     expect(new Set((await settled).map(({ status }) => status))).toEqual(new Set(["rejected"]));
   });
+
+  it.each([
+    ["closes its side too", false],
+    ["never closes its side", true],
+  ])(
+    "closes without a reset while an answer is unread, if the agent %s",
+    async (_, allowHalfOpen) => {
+      const server = createServer({ allowHalfOpen }).listen(0, "127.0.0.1");
+      onTestFinished(() => void server.close());
+      await once(server, "listening");
+      const socket = connect((server.address() as AddressInfo).port, "127.0.0.1");
+      const [[agent]] = await Promise.all([once(server, "connection"), once(socket, "connect")]);
+      onTestFinished(() => void agent.destroy());
+      const session = new RpcSession(socket, { writeTimeoutMs: 1_000 });
+      // This rejects if the connection is reset.
+      const ended = once(agent.resume(), "end");
+
+      agent.write("a late answer");
+      await session.close();
+
+      await expect(ended).resolves.toEqual([]);
+    },
+  );
 });
