@@ -8,7 +8,7 @@ async function startWorker(name: string) {
   const banned = new Set<string>();
   const queue = new TransmitLimitedQueue({
     retransmitMultiplier: 4,
-    maxPayloadBytes: 1_300, // Longer news fits into no packet, and comes with the state instead.
+    maxPayloadBytes: 1_100, // Longer news may fit into no packet, and comes with the state instead.
     memberCount: (): number => swim.members.length,
   });
   const ban = (user: string): void => {
@@ -29,7 +29,13 @@ async function startWorker(name: string) {
       },
     },
   });
-  return { swim, banned, ban };
+  const stop = async (): Promise<void> => {
+    // News that is still in the queue would leave with this worker.
+    while (queue.size > 0 && swim.members.length > 1) await sleep(50);
+    await swim.leave();
+    await swim.close();
+  };
+  return { swim, banned, ban, stop };
 }
 
 const ann = await startWorker("ann");
@@ -43,5 +49,4 @@ ben.ban("trudy");
 while (!ann.banned.has("trudy")) await sleep(10); // Gossip brings it.
 console.log("ann knows:", [...ann.banned]);
 
-await Promise.all([ann.swim.leave(), ben.swim.leave()]);
-await Promise.all([ann.swim.close(), ben.swim.close()]);
+await Promise.all([ann.stop(), ben.stop()]);
