@@ -8,13 +8,14 @@
  * Source: agent specification §7.
  */
 import { hostname } from "node:os";
-import type { LogLevel, ReloadOutcome } from "@x/agent";
+import type { ReloadOutcome } from "@x/agent";
 import {
   configChanges,
   examineConfig,
   type ExaminedConfig,
   isLogLevel,
   reloadedConfig,
+  restartWarning,
 } from "@x/agent/internal";
 import { changedTokenFiles, type NodeParts } from "@x/gateway/node/internal";
 import { foreignAddressWarnings } from "./foreign-addresses.ts";
@@ -49,9 +50,7 @@ export class Reloader {
       const outcome = await this.#apply((text) => logged.push(text));
       for (const notice of outcome.notices) output.say(notice, "WARN");
       for (const fault of outcome.faults) output.say(fault, "ERR");
-      for (const key of outcome.restartKeys) {
-        output.say(`Warning: '${key}' has changed, and is not applied until a restart`, "WARN");
-      }
+      for (const key of outcome.restartKeys) output.say(`Warning: ${restartWarning(key)}`, "WARN");
       return { ...outcome, notices: [...outcome.notices, ...logged] };
     });
     this.#last = reloaded.catch(() => undefined);
@@ -59,7 +58,7 @@ export class Reloader {
   }
 
   async #apply(onWarning: (text: string) => void): Promise<ReloadOutcome> {
-    const { agent, log, gateway } = this.#parts;
+    const { agent, log } = this.#parts;
     const examined = examineConfig(this.#words, hostname);
     // As in the reference, an unknown log level is the one fault that lets all else be applied.
     const isLevelKnown = isLogLevel(examined.config.logLevel.toUpperCase());
@@ -103,13 +102,6 @@ export class Reloader {
       return refused([...faults, ...placedFaults(error, examined.origin)]);
     }
     agent.files.broken = [];
-    log.setLevel(config.logLevel.toUpperCase() as LogLevel);
-    try {
-      await gateway?.reload(config);
-    } catch (error) {
-      // Its files were valid a moment ago.
-      faults.push(`Failed to reload the HTTP server: ${(error as Error).message}`);
-    }
     const fileKeys = [
       ...changedTokenFiles(agent.config, this.#parts),
       ...((await agent.files.hasOtherKeys()) ? ["keyring_file"] : []),

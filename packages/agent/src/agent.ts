@@ -13,14 +13,14 @@ import { prepareAead, resolveJoinAddress } from "@x/swim/internal";
 import { AgentBackend } from "./backend/agent-backend.ts";
 import { AgentError } from "./agent-error.ts";
 import type { AgentNetwork } from "./config/agent-network.ts";
-import { type AgentStartOptions, completeParts } from "./start/agent-defaults.ts";
+import { type AgentStartOptions, completeParts, startConfig } from "./start/agent-defaults.ts";
 import { operatorCommands } from "./backend/operator-commands.ts";
 import { openRpc } from "./agent-rpc.ts";
 import type { CompleteAgentParts } from "./start/agent-parts.ts";
 import { type AgentFiles, agentFiles, setUpAgent } from "./start/agent-setup.ts";
 import type { AgentConfig, CompleteAgentConfig } from "./config/agent-config.ts";
 
-import { reloadedConfig } from "./config/running-config.ts";
+import { configChanges, reloadedConfig, restartWarning } from "./config/running-config.ts";
 import { openDiscovery } from "./agent-discovery.ts";
 import type { MdnsDiscovery } from "./discovery/mdns.ts";
 import { reportedEvent, type EventOrLoss } from "./events/agent-event.ts";
@@ -47,6 +47,7 @@ import {
 } from "./start/agent-memory.ts";
 import { LeftOut } from "./start/left-out.ts";
 import { memberOptions } from "./start/member-options.ts";
+import { levelOf } from "./start/program-log.ts";
 import type { Readiness } from "./readiness.ts";
 import { ReadinessWatch } from "./joining/readiness-watch.ts";
 import { warnOfPlainGossip } from "./start/security-warnings.ts";
@@ -342,25 +343,34 @@ export class Agent {
   }
 
   /**
-   * Applies the settings that a reload may change: handlers, tags, and those that the surrounding
-   * program uses. All others need a restart and keep their old values. If the tags or services are
-   * refused, nothing is applied.
+   * Applies the settings that a reload may change, such as handlers, tags, services and the log level.
+   * All others need a restart: they keep their old values, with a warning.
    *
+   * @param next - the whole configuration, such as `{ ...agent.config, tags }`.
    * @param onWarning - gets each warning that the reload logs, such as that it discards tags.
-   * @throws with the text for the operator if it has applied nothing.
+   * @throws with the text for the operator. Nothing is applied then, unless the fault is one of a
+   * full node's HTTP server.
    */
   async reload(next: AgentConfig, onWarning?: (text: string) => void): Promise<void> {
+    const { log, onReloaded } = this.#parts;
+    if ("config" in Object(next)) throw new TypeError("reload takes config itself, not { config }");
     const config = reloadedConfig(this.#config, next);
+    const { restartKeys } = configChanges(this.#config, startConfig(next));
+    const level = config.logLevel === this.#config.logLevel ? undefined : levelOf(config);
     const handlers = config.eventHandlers.flatMap(parseHandlerSpec);
     const warnings = await this.#own.reload(config);
     this.#config = config;
     this.#handlers.setHandlers(handlers);
     this.#retries?.reload(config);
-    for (const text of warnings) onWarning?.(text);
+    const unapplied = restartKeys.map(restartWarning);
+    for (const text of unapplied) log.log("WARN", "agent", text);
+    for (const text of [...warnings, ...unapplied]) onWarning?.(text);
     // The reload has succeeded, also if the cluster is slow to hear of it.
     await this.#own.announce().catch((error: unknown) => {
-      this.#parts.log.log("WARN", "agent", `Announcing the new tags: ${(error as Error).message}`);
+      log.log("WARN", "agent", `Announcing the new tags: ${(error as Error).message}`);
     });
+    if (level !== undefined) log.setLevel(level);
+    await onReloaded?.(config);
   }
 
   /**

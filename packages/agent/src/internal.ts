@@ -5,7 +5,7 @@
  */
 export { type BrokenFile, brokenFileText } from "./config/hcl-definitions.ts";
 export { examineConfig, type ExaminedConfig, type ExaminedFiles } from "./config/load-config.ts";
-export { configChanges, reloadedConfig } from "./config/running-config.ts";
+export { configChanges, reloadedConfig, restartWarning } from "./config/running-config.ts";
 export { limitLines } from "./log/line-limit.ts";
 export { isLogLevel } from "./log/log-level.ts";
 export { formatLogJson } from "./log/log-line.ts";

@@ -32,6 +32,11 @@ export function reloadedConfig(
   return { ...running, ...Object.fromEntries(taken) };
 }
 
+/** What to say of one of `restartKeys`. */
+export function restartWarning(key: string): string {
+  return `'${key}' has changed, and is not applied until a restart`;
+}
+
 /** Compares two configurations, key by key. */
 export function configChanges(
   running: CompleteAgentConfig,

@@ -17,6 +17,8 @@ export interface AgentParts {
   readonly onShutdownRequest: () => void;
   /** Called when an RPC client asks for a reload. Absent = such a client gets an error. */
   readonly onReloadRequest?: () => Promise<ReloadOutcome>;
+  /** @internal Called at the end of `reload`, for the servers that run beside the agent. */
+  readonly onReloaded?: (config: CompleteAgentConfig) => Promise<void>;
 }
 
 /** The same, after the missing fields of the configuration have got their defaults. */

@@ -27,9 +27,9 @@ PLACES.set("logger", "log");
 const KEY_PLACES = ["config.encryptKey", "config.keyringFile"];
 
 /**
- * Warns of each setting that stands beside `config`, or in there under another name.
+ * Warns of each setting that stands beside `config`, or in there under another name, and of an empty key.
  *
- * @throws {TypeError} if the only key is such a setting.
+ * @throws {TypeError} if the only key is a misplaced one.
  */
 export function checkPlaces(
   call: string,
@@ -44,6 +44,11 @@ export function checkPlaces(
     throw new TypeError(
       `${call} ignores ${name} there, so this member would run unencrypted: give ${place}`,
     );
+  }
+  // A complete configuration has both fields. A program that names only this one has meant a key.
+  if (config.encryptKey === "" && config.keyringFile === undefined) {
+    const text = `config.encryptKey of ${call} is empty, so this member runs unencrypted`;
+    process.emitWarning(text, { code: "EMPTY_KEY" });
   }
   warnOfMisplacing(call, beside, PLACES);
   const protections = { encryptKey: key, bind: config.bind || config.interfaceName || undefined };

@@ -31,16 +31,18 @@ export const logKind: ArgumentKind = {
   accepts: (value) => isLogger(value) || (has(value, "log") && has(value, "addSink")),
 };
 
+/** @throws {TypeError} for a level that does not exist. */
+export function levelOf({ logLevel }: Pick<AgentConfig, "logLevel">): LogLevel {
+  const level = logLevel.toUpperCase();
+  if (isLogLevel(level)) return level;
+  throw new TypeError(`config.logLevel is ${shownValue(logLevel)}: give ${logLevels.join(", ")}`);
+}
+
 /** @returns an `AgentLog` as it is. @throws {TypeError} for a level that does not exist. */
 export function programLog(config: AgentConfig, given: AgentLog | Logger | undefined): AgentLog {
   if (given !== undefined && !isLogger(given)) return given;
-  const level = config.logLevel.toUpperCase();
-  if (!isLogLevel(level)) {
-    const shown = shownValue(config.logLevel);
-    throw new TypeError(`config.logLevel is ${shown}: give ${logLevels.join(", ")}`);
-  }
   const log = new AgentLog({
-    level,
+    level: levelOf(config),
     format: config.logFormat === "json" ? "json" : "text",
     writeTerminal: (text) => void (given ?? process.stderr.write(text)),
     now: () => new Date(),

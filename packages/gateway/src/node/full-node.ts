@@ -79,15 +79,16 @@ export class FullNode implements RunningNode {
       let onShutdownRequest = (): void => undefined;
       const isShutdownRequested = new Promise<void>((resolve) => (onShutdownRequest = resolve));
       const requests = { onShutdownRequest, ...(onReloadRequest && { onReloadRequest }) };
-      agent = await Agent.start({ config, network, log, metrics, isFullNode: true, ...requests });
+      let gateway: RunningGateway | undefined;
+      const onReloaded = async (next: CompleteAgentConfig): Promise<void> => gateway?.reload(next);
+      const given = { config, network, log, metrics, onReloaded, ...requests };
+      agent = await Agent.start({ ...given, isFullNode: true });
       await agent.startDiscovery();
       await agent.startRpc(authKey, { servicesToken });
       say?.("Starting Serf agent RPC...");
       const parts = { agent, log, metrics, authKey, servicesToken };
-      const node = new FullNode(
-        { ...parts, gateway: await openGateway({ ...parts, config }) },
-        host,
-      );
+      gateway = await openGateway({ ...parts, config });
+      const node = new FullNode({ ...parts, gateway }, host);
       void isShutdownRequested.then(() => node.#end("shutdown-requested"));
       return node;
     } catch (error) {

@@ -140,6 +140,7 @@ describe("startNode ignores no option", () => {
     [{ encryptKey }, { encryptKey }, /encryptKey is no option .* config\.encryptKey\?/],
     [{ secretKey: encryptKey }, {}, /secretKey .* runs unencrypted: did you mean encryptKey\?/],
     [{}, { key: encryptKey }, /key .* runs unencrypted: did you mean encryptKey\?/],
+    [{}, { encryptKey: "" }, /encryptKey of startNode is empty, so this member runs unencrypted/],
     [{ logger: console }, {}, /logger is no option .* did you mean log\?/],
     [{}, { join: ["127.0.0.1:1"] }, /join is no option .* startJoin\?/],
     [{}, { http_addr: "127.0.0.1:0" }, /http_addr is no option .* httpAddress\?/],
@@ -166,9 +167,34 @@ describe("startNode ignores no option", () => {
       "each address by itself",
     );
     await expect(node.serf.join("http://127.0.0.1:1")).rejects.toThrow("not a URL");
+    await expect(startNode({ config: { ...config, encryptKey: "abc" } })).rejects.toThrow(
+      "encryptKey: illegal base64",
+    );
+    await expect(node.agent.reload({ config } as never)).rejects.toThrow("not { config }");
     await expect(startNode({ config: { ...config, snapshotPath: tmpdir() } })).rejects.toThrow(
       `open ${tmpdir()}: is a directory`,
     );
+  });
+
+  it("a reload applies the log level and the read token, and names what needs a restart", async () => {
+    const tokens = { rpcAuth: "secret", httpReadToken: "old" };
+    const now = (): Date => new Date(0);
+    const log = new AgentLog({ level: "ERR", format: "text", writeTerminal() {}, now });
+    const served = { ...config, ...tokens, httpAddress: "127.0.0.1:0" };
+    await using node = await startNode({ config: served, log });
+    const statusFor = async (token: string): Promise<number> => {
+      const headers = { authorization: `Bearer ${token}` };
+      return (await fetch(`${node.httpUrl}v1/members`, { headers })).status;
+    };
+    const warnings: string[] = [];
+
+    await node.agent.reload(
+      { ...node.agent.config, httpReadToken: "new", logLevel: "warn", encryptKey },
+      (text) => warnings.push(text),
+    );
+
+    expect([await statusFor("old"), await statusFor("new"), log.level]).toEqual([401, 200, "WARN"]);
+    expect(warnings).toEqual(["'encrypt_key' has changed, and is not applied until a restart"]);
   });
 
   it("writes to a logger such as console, by level", async () => {

@@ -279,7 +279,7 @@ async function keyringOf(options: StartSerfOptions): Promise<Keyring | undefined
     return Keyring.create([], decodeBase64(encryptKey));
   } catch (error) {
     if (!(error instanceof Base64Error)) throw error;
-    throw new SerfError("invalid-base64", error.message, { cause: error });
+    throw new SerfError("invalid-base64", `encryptKey: ${error.message}`, { cause: error });
   }
 }
 
