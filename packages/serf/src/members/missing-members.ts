@@ -7,7 +7,7 @@
  * Deviation: the reference says nothing about such members, and keeps them in its snapshot for ever.
  */
 import type { Endpoint, JoinTarget } from "@x/swim";
-import type { SerfContext } from "../serf-context.ts";
+import type { TimerTable } from "@x/swim/core/internal";
 
 /** A member that was known before the start, and has not been heard of since. */
 export interface MissingMember {
@@ -21,15 +21,23 @@ export interface KnownMember extends MissingMember {
   readonly target: JoinTarget;
 }
 
+/** What the list needs of the context that holds it. */
+interface Holder {
+  readonly nowMs: number;
+  readonly options: { readonly reconnectTimeoutMs: number };
+  readonly timers: TimerTable;
+  readonly snapshot: { recordGone(name: string): void } | undefined;
+}
+
 /**
  * A member stops being missing when it is back, has left, or `reconnectTimeoutMs` after the first
  * exchange. An agent stores a clock for each, and gives it up earlier.
  */
 export class MissingMembers {
-  readonly #context: SerfContext;
+  readonly #context: Holder;
   readonly #byName = new Map<string, KnownMember>();
 
-  constructor(context: SerfContext) {
+  constructor(context: Holder) {
     this.#context = context;
   }
 
