@@ -71,13 +71,18 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     await agent.sees("Log data will now stream in");
     await using client = await connectRpc({ address: `unix:${path}` });
 
-    const crowd = Array.from({ length: 80 }, () => connect(path).on("error", () => {}));
+    const call = () => connect(path).on("error", () => {});
+    const crowd = Array.from({ length: 80 }, call);
+    // A descriptor that a side job held just then is free afterwards, so more callers keep coming.
+    const latecomers = setInterval(() => crowd.push(call()), 50);
+    onTestFinished(() => clearInterval(latecomers));
     await agent.sees("Failed to measure the process: too many open files");
     await agent.sees(/mDNS over ipv4: .*uv_interface_addresses/);
     agent.signal("SIGUSR1");
     await client.userEvent("deploy", "", { coalesce: false });
     await agent.sees("Error invoking script 'true'");
     expect(await filteredAcks(client)).toEqual(["a"]);
+    clearInterval(latecomers);
     for (const socket of crowd) socket.destroy();
 
     await until("a new client is served", () =>

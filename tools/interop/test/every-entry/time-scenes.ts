@@ -85,11 +85,13 @@ const refused: Scene = {
   async play(stage) {
     const watcher = await stage.start({ node_name: "watcher", ignore_refusals: true });
     const victim = await stage.start({ node_name: "victim", start_join: [watcher.bind] });
+    // A victim that is still busy with its start may be suspected before it is killed.
+    await (await stage.client(victim)).members();
     const killedMs = performance.now();
     await victim.kill();
     await watcher.sees("EventMemberFailed: victim");
-    // A suspicion alone takes 4 s. With the refusal believed, the probe and the suspicion take 3 to 4 s together.
-    const hasWaited = performance.now() - killedMs > 4_000;
+    // With the profile `local`, the probe takes 1 to 2 s, and the suspicion 3 s. A believed refusal halves the latter.
+    const hasWaited = performance.now() - killedMs > 3_500;
     return { "key ignore_refusals": hasWaited && "waits for a whole suspicion" };
   },
 };
@@ -136,19 +138,19 @@ const lonely: Scene = {
     "key retry_max_attempts": ["2 tries", "exit code 1"],
   },
   async play(stage) {
+    const startMs = performance.now();
     const agent = await stage.launch({
       retry_join: ["127.0.0.1:1"],
       retry_interval: "1s",
       retry_max_attempts: 1,
     });
     await agent.sees("Join failed");
-    const firstMs = performance.now();
     const exitCode = await agent.ends();
-    const passedMs = performance.now() - firstMs;
+    const passedMs = performance.now() - startMs;
     const tries = agent.output.split("Joining cluster...").length - 1;
     return {
-      // Half a second of it may have passed before the first line was seen; the default is 30 s.
-      "key retry_interval": passedMs > 500 && passedMs < 25_000 && "a second between the tries",
+      // The default is 30 s.
+      "key retry_interval": passedMs > 1_000 && passedMs < 25_000 && "a second between the tries",
       "key retry_max_attempts": [`${tries} tries`, `exit code ${exitCode}`],
     };
   },
