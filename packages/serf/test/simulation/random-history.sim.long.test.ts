@@ -9,7 +9,7 @@ import { tellHistory } from "./random-history.ts";
 const campaign = new Campaign({
   file: "packages/serf/test/simulation/random-history.sim.nightly.test.ts",
   seedCount: 20,
-  keptSeeds: [23, 150, 165, 470, 474],
+  keptSeeds: [23, 43, 150, 165, 470, 474],
 });
 
 function tellAll(): void {

@@ -269,7 +269,8 @@ export class FiveSentences {
    * number to ask for, and is passed on for only 512 Lamport times.
    */
   #isAllowedLoss(reader: Reader, sent: Sent): boolean {
-    if (reader.mayHaveLostMore && this.#hasMissedMerger(reader, sent)) return true;
+    const hasWrongDate = this.#hasMissedMerger(reader, sent) || this.#hasMergedAgain(reader, sent);
+    if (reader.mayHaveLostMore && hasWrongDate) return true;
     const holders = new Map([...sent.holders].filter(([holder]) => holder === sent.sender));
     const mayBePlain =
       this.hasPlainMember && !isWithinReach(reader, { ...sent, holders }, this.exchangeMs);
@@ -284,6 +285,25 @@ export class FiveSentences {
       const isInAbsence = (ms: number): boolean => downMs < ms && ms < joinedMs;
       return isInAbsence(sentMs(sent)) && mergersMs.some(isInAbsence);
     });
+  }
+
+  /** Whether a cut hid a merger and this event from the reader, and it first met the other cluster within that cut. */
+  #hasMergedAgain({ lives }: Reader, sent: Sent): boolean {
+    const { island } = sent.sender;
+    const meetingsMs = lives.flatMap((life) =>
+      [...life.links].flatMap(([other, [first]]) =>
+        life.island !== island && other.island === island ? (first?.fromMs ?? []) : [],
+      ),
+    );
+    const metMs = Math.min(...meetingsMs);
+    const mergersMs = [island, lives[0]?.island].flatMap((one) => one?.mergedMs ?? []);
+    return (
+      sentMs(sent) < metMs &&
+      this.#disturbances.some(
+        ({ fromMs, untilMs }) =>
+          metMs < untilMs && mergersMs.some((ms) => fromMs < ms && ms <= sentMs(sent)),
+      )
+    );
   }
 
   /** A plain member can disturb the order after a cut. */
