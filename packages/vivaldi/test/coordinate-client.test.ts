@@ -218,6 +218,20 @@ describe("CoordinateClient tracks members", () => {
 
     expect(client.distanceTo(elsewhere)).toBeCloseTo(0.05, 3);
   });
+
+  it("so that it stops pulling at once, and not only when its sample expires", () => {
+    const [forgetting, keeping] = [clientOf(), clientOf()];
+    for (const client of [forgetting, keeping]) {
+      client.observe("a", elsewhere, 0.05);
+      client.observe("liar", { ...elsewhere, vector: [1, 0, 0, 0, 0, 0, 0, 0] }, 0.3);
+    }
+
+    forgetting.forget("liar");
+    for (const client of [forgetting, keeping]) client.observe("a", elsewhere, 0.05);
+
+    const missOf = (client: CoordinateClient) => Math.abs(client.distanceTo(elsewhere) - 0.05);
+    expect(missOf(forgetting)).toBeLessThan(missOf(keeping));
+  });
 });
 
 describe("CoordinateClient takes up a saved coordinate", () => {
