@@ -42,6 +42,7 @@ describe("a confirmation that ends the wait at once", () => {
   it("is sent to the suspect, which has one second to answer", () => {
     const core = told();
     core.advance(20_000);
+    core.takeSent();
 
     accuse(core, "c");
     core.advance(0);
@@ -98,9 +99,9 @@ describe("a confirmation that ends the wait at once", () => {
     expect(statesAround(core, 500)).toEqual(["suspect", "dead"]);
   });
 
-  it("ends the extensions of a suspicion that nobody had confirmed", () => {
+  it("ends the reminders of a suspicion that nobody had confirmed", () => {
     const core = told();
-    core.advance(26_500);
+    core.advance(18_500);
     core.takeSent();
 
     accuse(core, "c");

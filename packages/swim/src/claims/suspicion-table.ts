@@ -1,9 +1,11 @@
 /**
  * All running suspicions, each with its timer.
  *
- * Deviation: if other members could have confirmed a suspicion but none did, the suspect is not declared
- * dead at once. It first gets more time, and we tell it once per probe interval that it is suspected.
- * Perhaps our accusations were lost, so that it could not refute them.
+ * Deviation: if other members could have confirmed a suspicion but none did, we tell the suspect once per
+ * probe interval in the last third of the wait. Perhaps our accusations were lost, so that it could not
+ * refute them. The wait does not grow: the others may be dead too, or know of the death already.
+ * Benefit, when one of six members is cut off for 23 s: it fails none of the others in 30 simulated runs.
+ * Without this it fails about one in each.
  *
  * Deviation: a late confirmation does not end a suspicion at once. We tell the suspect, and it gets one
  * more probe interval. Often our own first accusation was only slow to spread; then the confirmations come
@@ -28,6 +30,8 @@ interface RunningSuspicion {
   readonly timer: Timer;
   /** A confirmation has shortened the wait. So the timer fires one probe interval before the deadline. */
   hasNewConfirmation: boolean;
+  /** The suspect has been told again, because nobody confirms. */
+  wasReminded: boolean;
 }
 
 /** Tells the member of this row that it is suspected. */
@@ -63,8 +67,14 @@ export class SuspicionTable {
     const { options, table, timers } = this.#context;
     const bounds = suspicionBounds(table.size, { ...options, probeIntervalMs: this.#intervalMs });
     const suspicion = new Suspicion(bounds, accuser, nowMs);
-    const timer = timers.set(suspicion.deadlineMs, (firedMs) => this.#fire(key, running, firedMs));
-    const running: RunningSuspicion = { suspicion, timer, hasNewConfirmation: false };
+    const dueMs = suspicion.isUnconfirmed ? suspicion.firstReminderMs : suspicion.deadlineMs;
+    const timer = timers.set(dueMs, (firedMs) => this.#fire(key, running, firedMs));
+    const running: RunningSuspicion = {
+      suspicion,
+      timer,
+      hasNewConfirmation: false,
+      wasReminded: false,
+    };
     this.#running.set(key.number, running);
   }
 
@@ -83,7 +93,7 @@ export class SuspicionTable {
     const running = this.#running.get(key.number);
     if (running === undefined) return;
     running.suspicion.noteConnectionRefused();
-    this.#arm(running);
+    if (running.suspicion.isAgreed) this.#arm(running);
   }
 
   forget(key: NameKey): void {
@@ -98,7 +108,7 @@ export class SuspicionTable {
     const { outbox, table } = this.#context;
     const row = table.row(key);
     if (row === undefined || this.#waitAfterConfirmation(running, row, nowMs)) return;
-    if (this.#extend(running, row, nowMs)) return;
+    if (this.#remind(running, row, nowMs)) return;
     this.#running.delete(key.number);
     const { confirmationCount, isUnconfirmed } = running.suspicion;
     if (!running.suspicion.isAgreed) this.#context.measure("unconfirmed-death", 1);
@@ -127,14 +137,13 @@ export class SuspicionTable {
     return true;
   }
 
-  /** If nobody has confirmed: gives the suspect more time. @returns whether it did. */
-  #extend(running: RunningSuspicion, row: number, nowMs: number): boolean {
-    const { suspicion } = running;
-    if (!suspicion.isUnconfirmed) return false;
-    const isFirst = !suspicion.isExtended;
-    if (!suspicion.extend(this.#intervalMs)) return false;
-    this.#arm(running);
-    this.#sendAccusation(row, isFirst, nowMs);
+  /** If nobody has confirmed and time is left: tells the suspect. @returns whether it did. */
+  #remind(running: RunningSuspicion, row: number, nowMs: number): boolean {
+    const { suspicion, timer, wasReminded } = running;
+    if (!suspicion.isUnconfirmed || nowMs >= suspicion.deadlineMs) return false;
+    running.wasReminded = true;
+    this.#context.timers.move(timer, Math.min(nowMs + this.#intervalMs, suspicion.deadlineMs));
+    this.#sendAccusation(row, !wasReminded, nowMs);
     return true;
   }
 }

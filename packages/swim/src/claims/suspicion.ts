@@ -88,8 +88,8 @@ function seconds(ms: number): number {
  */
 const REFUSED_SHARE = 0.5;
 
-/** How much all extensions of one suspicion may add, in multiples of the shortest wait. */
-const EXTENSION_LIMIT = 2;
+/** In this last part of a wait that nobody has confirmed, the suspect is told again and again. */
+const REMINDER_SHARE = 1 / 3;
 
 /** One running suspicion. */
 export class Suspicion {
@@ -97,7 +97,6 @@ export class Suspicion {
   readonly #startedMs: number;
   readonly #accusers: Set<string>;
   #wasRefused = false;
-  #extraMs = 0;
   #leastDeadlineMs = -Infinity;
 
   constructor(bounds: SuspicionBounds, firstAccuser: string, startedMs: number) {
@@ -118,7 +117,7 @@ export class Suspicion {
 
   get #waitMs(): number {
     const waitMs = suspicionTimeoutMs(this.confirmationCount, this.#bounds);
-    return this.#wasRefused && this.isAgreed ? waitMs * REFUSED_SHARE : waitMs + this.#extraMs;
+    return this.#wasRefused && this.isAgreed ? waitMs * REFUSED_SHARE : waitMs;
   }
 
   /** Whether enough members have confirmed for the shortest wait. */
@@ -132,22 +131,9 @@ export class Suspicion {
     return this.confirmationCount === 0 && confirmationLimit > 0 && maxMs > minMs;
   }
 
-  /** Whether it has been extended. */
-  get isExtended(): boolean {
-    return this.#extraMs > 0;
-  }
-
-  /**
-   * Gives the suspect more time.
-   *
-   * Deviation: the reference never extends the wait.
-   *
-   * @returns false if that would add more than twice the shortest wait in total.
-   */
-  extend(stepMs: number): boolean {
-    if (this.#extraMs + stepMs > EXTENSION_LIMIT * this.#bounds.minMs) return false;
-    this.#extraMs += stepMs;
-    return true;
+  /** When the suspect is first told again, if nobody confirms. */
+  get firstReminderMs(): number {
+    return this.deadlineMs - Math.round(REMINDER_SHARE * this.#bounds.maxMs);
   }
 
   /**

@@ -270,7 +270,7 @@ describe("a suspect claim (behaviour specification §3.2, §18)", () => {
   });
 
   it.each([
-    ["nobody confirms is told to the suspect for a while before its death", {}, 32_000, 8, 1],
+    ["nobody confirms is told to the suspect, and lasts as in the reference", {}, 24_000, 8, 1],
     ["has to end in time where it cannot be confirmed", { suspicionMultiplier: 2 }, 2_000, 0, 0],
     ["ends at its least time when that is all", { suspicionMaxTimeoutMultiplier: 1 }, 4_000, 0, 0],
   ])("%s", (_title, options, deadMs, accusationCount, exchangeCount) => {

@@ -14,8 +14,7 @@ const SPREAD_ROUNDS = 30;
  *
  * One turn through the members takes at most `2n − 1` probes (a member may come last in one turn
  * and first in the next). Probes of the dead are the slow ones, up to the health multiplier of the
- * interval each. Then the suspicion runs its longest, twice its shortest more where nobody confirms
- * it, and the news spreads.
+ * interval each. Then the suspicion runs its longest, and the news spreads.
  */
 export function detectionBoundMs(
   memberCount: number,
@@ -25,8 +24,8 @@ export function detectionBoundMs(
   const { awarenessMaxMultiplier, gossipIntervalMs, probeIntervalMs } = options;
   const turnMs = (2 * memberCount - 1) * probeIntervalMs;
   const slowMs = deadCount * awarenessMaxMultiplier * probeIntervalMs;
-  const { maxMs, minMs } = suspicionBounds(memberCount, options);
-  return turnMs + slowMs + maxMs + 2 * minMs + SPREAD_ROUNDS * gossipIntervalMs;
+  const { maxMs } = suspicionBounds(memberCount, options);
+  return turnMs + slowMs + maxMs + SPREAD_ROUNDS * gossipIntervalMs;
 }
 
 /**
