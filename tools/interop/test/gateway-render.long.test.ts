@@ -40,7 +40,7 @@ afterAll(async () => {
 
 const text = (file: string): string => (existsSync(file) ? readFileSync(file, "utf8") : "");
 
-it("reloads once when ten members fail at the same moment", async () => {
+it("reloads once when ten members fail at the same moment", { timeout: 120_000 }, async () => {
   const render = RunningProgram.serf(ours, [
     "render",
     `-template=${source}:${target}:wc -l <${target} >>${reloads}`,
@@ -62,7 +62,8 @@ it("reloads once when ten members fail at the same moment", async () => {
   await until("all ten are in the file", () => text(reloads).endsWith("10\n"));
 
   await Promise.all(members.slice(0, 10).map((serf) => serf.close()));
-  await until("none is left", () => text(reloads).endsWith("\n0\n"));
+  // Most gossip goes to the dead. So the agent may miss a death, and wait 21 s for its own suspicion.
+  await until("none is left", () => text(reloads).endsWith("\n0\n"), 90_000);
   await Promise.all(members.map((serf) => serf.close()));
 
   expect(text(reloads)).toMatch(/\n10\n0\n$/);

@@ -12,13 +12,15 @@ const reference = referenceProgram();
 
 /** Node's collector does not tell its pauses one by one. */
 const missingHere = ["runtime.gc_pause_ns"];
+/** The event of the other member may come after the query, and fall into a later interval. */
+const lastNames = ["serf.events.other", "serf.queries.load"];
 
 /** Name → sum over all intervals, from what USR1 prints. The reference leaves out the present one. */
-async function dumped(agent: AgentProcess, lastName: string): Promise<Map<string, number>> {
-  await until("a finished interval with the last metric", async () => {
+async function dumped(agent: AgentProcess): Promise<Map<string, number>> {
+  await until("finished intervals with the last metrics", async () => {
     agent.signal("SIGUSR1");
     await new Promise((resolve) => setTimeout(resolve, 500));
-    return agent.output.includes(lastName);
+    return lastNames.every((name) => agent.output.includes(name));
   });
   const line = /^\[(.*?)\]\[.\] 'serf-agent\.([^']+)'(?:.*Sum: ([\d.]+))?/gm;
   // Each dump repeats the intervals before it: the last word about an interval counts.
@@ -42,7 +44,7 @@ async function story(program: Program): Promise<Map<string, number>> {
     for (let count = 0; count < 3; count += 1) await foo.command(program, ["event", "deploy"]);
     await bar.command(program, ["event", "other"]);
     await foo.command(program, ["query", "-timeout=1s", "load"]);
-    return await dumped(foo, "serf.queries.load");
+    return await dumped(foo);
   } finally {
     await group.close();
   }
