@@ -23,7 +23,8 @@ function file(name: string, content: string): string {
 }
 
 const missing = join(folder, "missing", "file");
-const base = ["-bind=127.0.0.1:21500", "-rpc-addr=127.0.0.1:21501", "-node=foo"];
+const [bindPort, rpcPort] = [await freePort(), await freePort()];
+const base = [`-bind=127.0.0.1:${bindPort}`, `-rpc-addr=127.0.0.1:${rpcPort}`, "-node=foo"];
 
 interface Refusal {
   readonly words: readonly string[];

@@ -101,7 +101,12 @@ describe.concurrent("user events", { timeout: 240_000 }, () => {
         // HashiCorp's agent writes its snapshot late, and would forget the last events if it were killed.
         await old.kill(origin === "HashiCorp" ? "SIGTERM" : "SIGKILL");
         await talk();
-        await (await start(ours, old.node, { bindPort: old.bindPort })).lists(alive);
+        await start(ours, old.node, { bindPort: old.bindPort });
+        // A query does not wait for a member that its sender still lists as failed.
+        await allList(
+          Array.from(running.values(), ({ agent }) => agent),
+          alive,
+        );
         await askEachOther();
       }
       await talk();

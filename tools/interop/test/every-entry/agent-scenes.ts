@@ -70,7 +70,7 @@ const member: Scene = {
       "key bind": self?.port === port && "the port others see",
       "key advertise": self?.address === "127.0.0.2" && "the address others see",
       "key encrypt_key": Object.keys((await client.listKeys()).keys),
-      "key log_level": agent.output.includes("[DEBUG]") && "shows DEBUG",
+      "key log_level": (await agent.sees("[DEBUG]")) && "shows DEBUG",
       "key rpc_addr": "answers",
       "key rpc_auth":
         !(await worked(connectRpc({ address: agent.rpc }).then((other) => other.members()))) &&
@@ -132,6 +132,8 @@ const returning: Scene = {
       skip_leave_on_interrupt: true,
     });
     await seed.sees("EventMemberJoin: one");
+    // Its own log may come later than the seed's. The line about the snapshot is before this one.
+    await agent.sees("Join completed");
     const client = await stage.client(agent);
     const self = await memberOf(client, "one");
     const held = (await client.listKeys()).keys;
@@ -142,7 +144,7 @@ const returning: Scene = {
         keys.every((key) => key in held) && "writes with the first key, knows both",
       "key role": self?.tags["role"],
       "key tags": self?.tags["dc"],
-      "key retry_join": agent.output.includes("Join completed") && "joins",
+      "key retry_join": "joins",
       "key rejoin_after_leave": /Ignoring previous leave in snapshot/.exec(agent.output)?.[0],
     };
     await agent.signalAfterStart("SIGINT");

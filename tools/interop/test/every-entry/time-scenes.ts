@@ -30,8 +30,10 @@ const forgetful: Scene = {
     await agent.sees("EventMemberJoin: left");
     await dead.kill();
     // A failure is told sooner when a second member confirms it: so this one leaves later.
-    await agent.sees("attempting reconnect to dead");
+    await agent.sees("EventMemberFailed: dead");
+    // While two members live, each tries only in half of its rounds, and may forget the dead one first.
     left.signal("SIGINT");
+    await agent.sees("attempting reconnect to dead");
     await agent.sees("EventMemberReap: left");
     await agent.sees("EventMemberReap: dead");
     await until("the conflict", () => /Resolution enabled/.test(agent.output + twin.output));
@@ -69,7 +71,11 @@ const flapping: Scene = {
         [damping, plain].every((agent) => times(agent, "EventMemberFailed: cut") === count),
       );
       cut.signal("SIGCONT");
-      await until("it is back", () => times(plain, "EventMemberJoin: cut") === count + 1);
+      // A member that has missed the first return would see no second failure.
+      const showing = count === 1 ? [damping, plain] : [plain];
+      await until("it is back", () =>
+        showing.every((agent) => times(agent, "EventMemberJoin: cut") === count + 1),
+      );
     }
     await damping.sees(/WARN.*\bcut\b/);
     const isHeld = times(damping, "EventMemberJoin: cut") < 3;
