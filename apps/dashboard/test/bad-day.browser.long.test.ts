@@ -14,6 +14,8 @@ import { chromiumPath, closePanel, headline, TestBrowser } from "./support/brows
 import { takePicture } from "./support/pictures.ts";
 
 const SERVICES = ["web", "web", "web", "db", "db", "cache", "cache"];
+/** "500" alone may also be a part of the service's port. */
+const CHECK_OUTPUT = /500.*no connection to the database/;
 const host = (index: number): string => `ip-10-0-1-${185 + index}`;
 const hostName = (index: number): string => `${host(index)}.eu-west-1.compute.internal`;
 
@@ -88,8 +90,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     brokenPath = "/1";
     await headline(page, "web runs on 2 of 3 instances.");
 
-    await page.getByRole("region", { name: "Services" }).getByText("500").waitFor();
-    const card = page.getByRole("listitem").filter({ hasText: "500" });
+    await page.getByRole("region", { name: "Services" }).getByText(CHECK_OUTPUT).waitFor();
+    const card = page.getByRole("listitem").filter({ hasText: CHECK_OUTPUT });
     expect(await card.innerText()).toMatch(
       new RegExp(`${host(1)}\\s+critical[^]*${host(0)}\\s+passing`),
     );
@@ -167,7 +169,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
   it("shows the same with the read token, without actions", async () => {
     const reader = await openWith("look");
     await headline(reader, "web runs on 2 of 3 instances.");
-    await reader.getByRole("region", { name: "Services" }).getByText("500").waitFor();
+    await reader.getByRole("region", { name: "Services" }).getByText(CHECK_OUTPUT).waitFor();
     await reader
       .getByRole("row")
       .getByRole("button", { name: host(0) })

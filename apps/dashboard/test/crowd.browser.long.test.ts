@@ -1,4 +1,5 @@
 /** Two thousand members: the page stays quick, and hostile texts stay texts. */
+import { until } from "@x/test-support";
 import type { Page } from "playwright-core";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { PANEL, seriousFindings } from "./support/accessibility.ts";
@@ -28,6 +29,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     [server, browser] = await Promise.all([CrowdServer.start(members), TestBrowser.start()]);
     page = await browser.open(server.url);
     await headline(page, "All 2,000 members are alive.");
+    // This server keeps no events for later readers.
+    await until("the page follows the events", () => server.hasReader("/v1/events"));
   });
 
   afterAll(async () => {

@@ -105,9 +105,10 @@ describe.skipIf(chromiumPath === undefined || !hasProxies)("the gateway behind a
       (request, index) => `backend b${index}
          option httpchk ${request}
          option log-health-checks
-         server serf ${gateway} check inter 100ms`,
+         server serf ${gateway} check inter 30s`,
     );
-    const config = `global\n log stdout local0\ndefaults\n mode http\n log global
+    // `inter` is also the time limit of a check. The first checks begin at once.
+    const config = `global\n log stdout local0\n max-spread-checks 1ms\ndefaults\n mode http\n log global
        frontend unused\n bind 127.0.0.1:${await freePort()}\n${backends.join("\n")}\n`;
 
     const haproxy = startProxy("haproxy", config, ["-db", "-f"]);
