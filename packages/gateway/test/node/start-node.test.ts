@@ -1,11 +1,12 @@
 import { Resolver } from "node:dns/promises";
 import { once } from "node:events";
-import { type AddressInfo, createServer } from "node:net";
+import { createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { type AgentConfig, AgentLog } from "@x/agent";
 import { connectRpc } from "@x/agent/rpc-client";
 import { startNode } from "@x/gateway/node";
 import { defineQuery } from "@x/serf/typed";
+import { freePort } from "@x/test-support";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 
 const WEB = "ip-10-0-1-185.eu-west-1.compute.internal";
@@ -18,13 +19,13 @@ function start(nodeName: string, config: Partial<AgentConfig> = {}) {
   return startNode({ config: { ...usual, profile: "local", ...config }, log });
 }
 
+const freeAddress = async (): Promise<string> => `127.0.0.1:${await freePort()}`;
+
 /** Rejects if the port is in use. */
-async function freeAddress(port = 0): Promise<string> {
+async function listenOnce(port: number): Promise<void> {
   const server = createServer();
   await once(server.listen(port, "127.0.0.1"), "listening");
-  const address = `127.0.0.1:${(server.address() as AddressInfo).port}`;
   await once(server.close(), "close");
-  return address;
 }
 
 describe("startNode", () => {
@@ -89,7 +90,7 @@ describe("startNode", () => {
 
     await expect(started).rejects.toMatchObject({ name: "AgentError", code });
     for (const each of [bind, rpcAddress, httpAddress])
-      await freeAddress(Number(each.split(":")[1]));
+      await listenOnce(Number(each.split(":")[1]));
   });
 
   it("closes itself when a client makes it leave", async () => {

@@ -1,3 +1,4 @@
+import { freePort } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { advertisedAddress, startSwim } from "@x/swim/node";
 import {
@@ -24,8 +25,9 @@ describe("the default bind", () => {
   });
 
   it("fails, and keeps no socket, if the port is taken for IPv6", async () => {
-    await using six = await startSwim({ name: "six", bind: "[::1]:0" });
-    const { port } = six.localEndpoint;
+    // A port that the system chooses for IPv6 may be in use for IPv4.
+    const port = await freePort();
+    await using _six = await startSwim({ name: "six", bind: `[::1]:${port}` });
 
     await expect(startSwim({ bind: `0.0.0.0:${port}`, advertise: "::1" })).rejects.toThrow(
       "EADDRINUSE",

@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { connect, createServer, type Socket } from "node:net";
-import { until } from "@x/test-support";
+import { freePort, until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import {
   SocketTransport,
@@ -62,10 +62,11 @@ describe("SocketTransport", () => {
   });
 
   it("rejects with the system's error when the port is taken, and gives the other one back", async () => {
+    // A port that the system chooses for UDP may belong to a TCP connection of another program.
+    const port = await freePort();
     const taken = createSocket("udp4");
-    taken.bind({ port: 0, address: "127.0.0.1" });
+    taken.bind({ port, address: "127.0.0.1" });
     await once(taken, "listening");
-    const { port } = taken.address();
 
     await expect(bind({ bindPort: port })).rejects.toMatchObject({ code: "EADDRINUSE" });
     taken.close();
