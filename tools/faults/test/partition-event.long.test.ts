@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { connectRpc } from "@x/agent/rpc-client";
 import { until } from "@x/test-support";
 import { afterAll, expect, it } from "vitest";
-import { AgentGroup } from "../../interop/src/agent-process.ts";
+import { AgentGroup, allList } from "../../interop/src/agent-process.ts";
 import { ourProgram } from "../../interop/src/programs.ts";
 
 const folder = mkdtempSync(join(tmpdir(), "partition-event-"));
@@ -31,16 +31,19 @@ it("tells a handler and a stream that many members failed together, and that the
     void (async () => {
       for await (const event of client.events(kinds)) streamed.push(event.kind);
     })();
-    await until("four members", async () => (await client.members()).length === 4);
+    await allList([first, ...others], { a: "alive", b: "alive", c: "alive", d: "alive" });
 
     const killed = others.slice(0, 2);
     await Promise.all(killed.map((agent) => agent.kill()));
     await until("the partition is told", () => told() !== "" && streamed.length === 1);
     expect(told()).toBe("member-partition b\nmember-partition c\n");
 
-    for (const { node, bindPort } of killed) {
-      await group.start(ourProgram(), { node, flags: [...flags, `-join=${first.bind}`], bindPort });
-    }
+    // The healing is told five seconds after the first return, with those that are back by then.
+    await Promise.all(
+      killed.map(({ node, bindPort }) =>
+        group.start(ourProgram(), { node, flags: [...flags, `-join=${first.bind}`], bindPort }),
+      ),
+    );
     await until("the healing is told", () => told().includes("healed c") && streamed.length === 2);
     expect(streamed).toEqual(["member-partition", "member-partition-healed"]);
     await client.close();

@@ -3,7 +3,8 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { describe, expect, it, onTestFinished, vi } from "vitest";
+import { until } from "@x/test-support";
+import { describe, expect, it, onTestFinished } from "vitest";
 import { announceService, startSerf, type RunningSerf } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
 import { startSerfThread } from "@x/serf/thread";
@@ -68,7 +69,7 @@ describe("a member with a snapshot", () => {
     void done.answer(serf, () => null);
 
     for (const name of "ab") seed.userEvent(name);
-    await vi.waitFor(() => expect(serf.stats()["event_time"]).toBe(seed.stats()["event_time"]));
+    await until(() => serf.stats()["event_time"] === seed.stats()["event_time"]);
     // The snapshot lets events and queries through in their order.
     await done.askMember(seed, "late", null);
     const got = read(serf);
@@ -99,7 +100,7 @@ describe("a member with a snapshot", () => {
       bind: `[::1]:${first.localMember.endpoint.port}`,
     });
     seed.userEvent("c");
-    await vi.waitFor(() => expect(serf.stats()["event_time"]).toBe(seed.stats()["event_time"]));
+    await until(() => serf.stats()["event_time"] === seed.stats()["event_time"]);
     const got: string[] = [];
     for await (const event of serf.events()) {
       if (event.kind === "user" && got.push(event.name) === 3) break;
