@@ -105,12 +105,12 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
         const url = `${base()}v1/events?filter=user:deploy-${index},member-update`;
         const stream = new RunningProgram("curl", ["-sSN", url]);
         const name = `deploy-${index}`;
-        // Until the stream is open nothing is sent to it.
+        // Until the stream is open nothing is sent to it. Its first record is only its position.
         await until("the event arrives", async () => {
           expect((await post("v1/events", { name, payload: "é", coalesce: false })).status).toBe(
             202,
           );
-          return stream.output.includes("\n\n");
+          return stream.output.includes("event: user\n");
         });
         const id = await stream.sees(/\nid: (\d+)\nevent: user\ndata: \{.*"payload":"é"\}\n\n/);
         await stream.kill("SIGINT");

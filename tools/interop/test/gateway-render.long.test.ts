@@ -8,6 +8,7 @@ import {
   statSync,
   writeFileSync,
 } from "node:fs";
+import { readFile } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { startSerf } from "@x/serf/node";
@@ -106,7 +107,9 @@ it("reads its template again at SIGHUP, and ends its command at SIGTERM", async 
   const status = `/proc/${text(pid).trim()}/status`;
 
   expect([text(target), await render.kill("SIGTERM")]).toEqual(["two", 0]);
-  await until("its child has ended", () => !/State:\s+[RS]/.test(text(status)));
+  // The file may vanish at any moment, even while it is read.
+  const state = (): Promise<string> => readFile(status, "utf8").catch(() => "");
+  await until("its child has ended", async () => !/State:\s+[RS]/.test(await state()));
 });
 
 it("leaves a server running that prints after the command has ended", async () => {

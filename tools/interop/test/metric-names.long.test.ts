@@ -2,8 +2,8 @@
  * The metrics of both programs after the same story: whoever has dashboards for the reference finds
  * every name in our agent too, with the same counts where those are certain.
  */
-import { until } from "@x/test-support";
-import { expect, it } from "vitest";
+import { patienceMs, until } from "@x/test-support";
+import { expect, it, onTestFinished } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
 import { ourProgram, type Program, referenceProgram } from "../src/programs.ts";
 
@@ -15,13 +15,17 @@ const missingHere = ["runtime.gc_pause_ns"];
 /** The event of the other member may come after the query, and fall into a later interval. */
 const lastNames = ["serf.events.other", "serf.queries.load"];
 
-/** Name → sum over all intervals, from what USR1 prints. The reference leaves out the present one. */
-async function dumped(agent: AgentProcess): Promise<Map<string, number>> {
+/** The reference leaves the present interval out of what USR1 prints. */
+async function dump(agent: AgentProcess): Promise<void> {
   await until("finished intervals with the last metrics", async () => {
     agent.signal("SIGUSR1");
     await new Promise((resolve) => setTimeout(resolve, 500));
     return lastNames.every((name) => agent.output.includes(name));
   });
+}
+
+/** Name → sum over all intervals, from the dumps so far. */
+function dumped(agent: AgentProcess): Map<string, number> {
   const line = /^\[(.*?)\]\[.\] 'serf-agent\.([^']+)'(?:.*Sum: ([\d.]+))?/gm;
   // Each dump repeats the intervals before it: the last word about an interval counts.
   const latest = new Map(
@@ -35,19 +39,15 @@ async function dumped(agent: AgentProcess): Promise<Map<string, number>> {
   return sums;
 }
 
-async function story(program: Program): Promise<Map<string, number>> {
-  const group = new AgentGroup();
-  try {
-    const foo = await group.start(program, { node: "foo", flags: ["-event-handler=query=echo 1"] });
-    const bar = await group.start(program, { node: "bar", flags: [`-join=${foo.bind}`] });
-    await foo.lists({ foo: "alive", bar: "alive" });
-    for (let count = 0; count < 3; count += 1) await foo.command(program, ["event", "deploy"]);
-    await bar.command(program, ["event", "other"]);
-    await foo.command(program, ["query", "-timeout=1s", "load"]);
-    return await dumped(foo);
-  } finally {
-    await group.close();
-  }
+async function story(group: AgentGroup, program: Program): Promise<AgentProcess> {
+  const foo = await group.start(program, { node: "foo", flags: ["-event-handler=query=echo 1"] });
+  const bar = await group.start(program, { node: "bar", flags: [`-join=${foo.bind}`] });
+  await foo.lists({ foo: "alive", bar: "alive" });
+  for (let count = 0; count < 3; count += 1) await foo.command(program, ["event", "deploy"]);
+  await bar.command(program, ["event", "other"]);
+  await foo.command(program, ["query", "-timeout=1s", "load"]);
+  await dump(foo);
+  return foo;
 }
 
 it.skipIf(reference === undefined)(
@@ -55,10 +55,19 @@ it.skipIf(reference === undefined)(
   { timeout: 180_000 },
   async () => {
     if (reference === undefined) return;
-    const [theirs, here] = await Promise.all([story(reference), story(ours)]);
+    const group = new AgentGroup();
+    onTestFinished(() => group.close());
+    const [theirFoo, ourFoo] = await Promise.all([story(group, reference), story(group, ours)]);
+    const theirs = dumped(theirFoo);
 
-    const missing = [...theirs.keys()].filter((name) => !here.has(name));
-    expect(missing.filter((name) => !missingHere.includes(name))).toEqual([]);
+    // The reference has run until the end of an interval. Ours has probed once or twice, and a late ack moves no coordinate.
+    const missing = (): string[] => {
+      const here = dumped(ourFoo);
+      ourFoo.signal("SIGUSR1");
+      return [...theirs.keys()].filter((name) => !here.has(name) && !missingHere.includes(name));
+    };
+    await expect.poll(missing, { timeout: patienceMs, interval: 500 }).toEqual([]);
+    const here = dumped(ourFoo);
     for (const name of ["serf.events", "serf.events.deploy", "serf.events.other", "serf.queries"]) {
       expect([name, here.get(name)]).toEqual([name, theirs.get(name)]);
     }

@@ -61,31 +61,53 @@ async function tell(agent: AgentProcess, payload: string, file: string): Promise
 
 describe.skipIf(reference === undefined).concurrent("in a mixed cluster", () => {
   describe("a killed member", () => {
+    /**
+     * Only one member dies, and the profile is not `local`. The reference gossips to the dead too, so they
+     * could get all the tellings of a prune, and no exchange of states makes up for that.
+     */
+    async function afterDeath(group: AgentGroup, { actor, other }: Sides, program: Program) {
+      const flags = ["-log-level=debug", `-config-file=${config}`];
+      const boss = await group.start(actor, { node: "boss", flags });
+      const joining = [...flags, `-join=${boss.bind}`];
+      const witness = await group.start(other, { node: "witness", flags: joining });
+      const victim = await group.start(program, { node: "victim", flags: joining });
+      const bothList = (status?: string): Promise<void> =>
+        allList([boss, witness], {
+          boss: "alive",
+          witness: "alive",
+          ...(status && { victim: status }),
+        });
+      await bothList("alive");
+      await victim.kill();
+      await bothList("failed");
+      const forceLeave = (...words: string[]) =>
+        boss.command(actor, ["force-leave", ...words, "victim"]);
+      return { bothList, forceLeave };
+    }
+    const done = { exitCode: 0, stdout: "", stderr: "" };
+
     it.each(sides)(
-      "is forced out, and pruned, from $side",
-      ({ actor, other }) =>
+      "of the other program is forced out, and then pruned, from $side",
+      (side) =>
         inGroup(async (group) => {
-          // Not the profile `local`: of the few tellings of its rumours the dead would get half.
-          const flags = ["-log-level=debug", `-config-file=${config}`];
-          const boss = await group.start(actor, { node: "boss", flags });
-          const joining = [...flags, `-join=${boss.bind}`];
-          const witness = await group.start(other, { node: "witness", flags: joining });
-          const mine = await group.start(actor, { node: "mine", flags: joining });
-          const yours = await group.start(other, { node: "yours", flags: joining });
-          const two = [boss, witness];
-          const alive = { boss: "alive", witness: "alive" };
-          await allList(two, { ...alive, mine: "alive", yours: "alive" });
+          const { bothList, forceLeave } = await afterDeath(group, side, side.other);
 
-          await Promise.all([mine.kill(), yours.kill()]);
-          await allList(two, { ...alive, mine: "failed", yours: "failed" });
-          const forced = await boss.command(actor, ["force-leave", "yours"]);
-          const pruned = await boss.command(actor, ["force-leave", "-prune", "mine"]);
+          expect(await forceLeave()).toEqual(done);
+          await bothList("left");
+          expect(await forceLeave("-prune")).toEqual(done);
+          await bothList();
+        }),
+      2 * patienceMs,
+    );
 
-          expect(forced).toEqual({ exitCode: 0, stdout: "", stderr: "" });
-          expect(pruned).toEqual({ exitCode: 0, stdout: "", stderr: "" });
-          await allList(two, { ...alive, yours: "left" });
-          expect((await boss.command(actor, ["force-leave", "-prune", "yours"])).exitCode).toBe(0);
-          await allList(two, alive);
+    it.each(sides)(
+      "of the same program is pruned at once from $side",
+      (side) =>
+        inGroup(async (group) => {
+          const { bothList, forceLeave } = await afterDeath(group, side, side.actor);
+
+          expect(await forceLeave("-prune")).toEqual(done);
+          await bothList();
         }),
       2 * patienceMs,
     );

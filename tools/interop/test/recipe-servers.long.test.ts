@@ -10,6 +10,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { promisify } from "node:util";
+import { connectRpc } from "@x/agent/rpc-client";
 import { freePort, until } from "@x/test-support";
 import { afterAll, beforeAll, describe, expect, it } from "vitest";
 import { AgentGroup, type AgentProcess } from "../src/agent-process.ts";
@@ -35,6 +36,15 @@ afterAll(() => rmSync(folder, { recursive: true, force: true }));
 function startSerf(servers: ServerGroup, agent: AgentProcess, words: readonly string[]): void {
   const [command = "", ...rest] = words;
   servers.start(ours.executable, [...ours.words, command, `-rpc-addr=${agent.rpc}`, ...rest]);
+}
+
+/** `serf check` announces only after its start, and gossip takes time. An earlier file would lack a server. */
+async function seesPassing(agent: AgentProcess, service: string, count: number): Promise<void> {
+  await using client = await connectRpc({ address: agent.rpc, authKey: agent.token });
+  await until(`${count} instances of ${service} pass`, async () => {
+    const states = (await client.members()).map(({ tags }) => tags[`service.${service}`] ?? "");
+    return states.filter((state) => state.endsWith(":passing")).length === count;
+  });
 }
 
 /** Asks once, on a connection of its own: a proxy may close one that waits for more. */
@@ -98,6 +108,7 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     agents = await startCluster(group, programs, [...web, typo]);
     const [agent] = agents;
     if (agent === undefined || haproxy === undefined || nginx === undefined) return;
+    await seesPassing(agent, "web", web.length);
     writeFileSync(reloads, "");
     proxyPorts.push(await freePort(), await freePort());
 
@@ -272,6 +283,7 @@ describe.skipIf(memcached === undefined || nutcracker === undefined)("memcached"
     const agents = await startCluster(group, programs, caches);
     const [agent] = agents;
     if (agent === undefined) throw new Error("no agent");
+    await seesPassing(agent, "cache", caches.length);
     const port = await freePort();
     const template = adapted(
       "memcached/nutcracker.yml.liquid",

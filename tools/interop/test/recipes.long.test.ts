@@ -136,6 +136,15 @@ describe.skipIf(jq === undefined)("recipes for a cluster of five, one of which d
 
   it("lists the living replicas, nearest first", async () => {
     const agent = nth(agents, 2);
+    // A coordinate comes only with the prompt answer to one of the agent's own probes.
+    await using client = await connectRpc({ address: agent.rpc, authKey: agent.token });
+    for (const name of names.slice(1)) {
+      await until(
+        `${name} has a coordinate`,
+        async () => (await client.coordinate(name)) !== undefined,
+      );
+    }
+
     const { stdout } = await run(`${recipes}/nearest-replica/nearest.sh`, ["web"], {
       env: { ...process.env, ...recipeEnvironment(agent.program, agent.rpcPort) },
     });

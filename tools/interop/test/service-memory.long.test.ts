@@ -218,7 +218,9 @@ it("agents of three releases see each other's services, and today's opens the fi
 
   await allHave(8001, 8002, 8003, 8004, 8005);
   for (const name of ["api.v2", "eu.west.api.v2"]) expect(await now.ports(name)).toEqual([8009]);
-  expect((await olderAgent.command(older, ["services", "web"])).stdout).toMatch(/:8001 [^]*:8003 /);
+  await expect
+    .poll(async () => (await olderAgent.command(older, ["services", "web"])).stdout, soon)
+    .toMatch(/:8001 [^]*:8003 /);
   // Each command beside the agent of the other.
   expect((await agent.command(last, ["services", "web"])).stdout).toMatch(/green[^]*web-8004/);
   expect((await lastAgent.command(ours, ["services", "web"])).stdout).toMatch(/green[^]*web-8004/);

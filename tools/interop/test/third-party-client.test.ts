@@ -63,8 +63,9 @@ async function listen(type: string): Promise<{ readonly heard: Reply[]; readonly
 
 beforeAll(async () => {
   const flags = [`-encrypt=${key}`, "-log-level=debug"];
-  agent = await group.start(ours, { node: "served", flags: [...flags, "-tag=role=web"] });
   mate = await group.start(ours, { node: "mate", flags });
+  // It starts last: a second later it tells its own join, which must not meet the response to `stream`.
+  agent = await group.start(ours, { node: "served", flags: [...flags, "-tag=role=web"] });
   await new Promise<void>((resolve, reject) => {
     const options = { rpc_host: "127.0.0.1", rpc_port: agent.rpcPort };
     serf.connect(options, (error) => (error ? reject(error) : resolve()));
