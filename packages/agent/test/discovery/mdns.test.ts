@@ -216,9 +216,9 @@ describe("MdnsDiscovery", () => {
   });
 
   it("names the reason, and nothing crashes, when another program holds the port", async () => {
+    const port = await freePort();
     const holder = createSocket("udp4");
-    await new Promise<void>((resolve) => holder.bind(0, "0.0.0.0", resolve));
-    const { port } = holder.address();
+    await new Promise<void>((resolve) => holder.bind(port, "0.0.0.0", resolve));
     const holder6 = createSocket({ type: "udp6", ipv6Only: true });
     await new Promise<void>((resolve) => holder6.bind(port, "::", resolve));
 

@@ -140,8 +140,10 @@ async function watch(
     ]);
   };
   try {
+    // It subscribes first, so that no change falls between the list and the events.
+    const changes = client.events(events, { signal: terminal.interrupt });
     await show();
-    for await (const _ of client.events(events, { signal: terminal.interrupt })) {
+    for await (const _ of changes) {
       await new Promise((resolve) => setTimeout(resolve, REPAINT_DELAY_MS));
       await show();
     }

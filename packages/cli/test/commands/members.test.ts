@@ -1,5 +1,5 @@
 import { until } from "@x/test-support";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { runCli } from "../../src/main.ts";
 import { FakeAgent, member } from "../support/fake-agent.ts";
 
@@ -182,7 +182,7 @@ describe("serf members -watch", () => {
     agent.memberList = [foo];
     const terminal = agent.terminal({ isInteractive: true });
     const running = runCli(["members", "-watch"], terminal);
-    await until("the first picture", () => agent.commandCount === 3);
+    await until("the first picture", () => terminal.stdout.includes("1 of 1 alive"));
     const first = terminal.stdout;
 
     agent.memberList = [foo, { ...bar, status: "failed" }];
@@ -202,11 +202,26 @@ describe("serf members -watch", () => {
     );
   });
 
+  it("shows a change that happens while it paints its first picture", async () => {
+    agent.memberList = [foo];
+    const terminal = agent.terminal({ isInteractive: true });
+    vi.spyOn(terminal, "writeOut").mockImplementationOnce(() => {
+      agent.memberList = [foo, bar];
+      agent.emit({ kind: "member-join", members: [bar] });
+    });
+    const running = runCli(["members", "-watch"], terminal);
+
+    await until("the second picture", () => terminal.stdout.includes("2 of 2 alive"));
+    terminal.pressInterrupt();
+
+    expect(await running).toBe(0);
+  });
+
   it("keeps the terminal plain with NO_COLOR, and ends with 1 when the agent goes", async () => {
     agent.memberList = [foo];
     const terminal = agent.terminal({ isInteractive: true, environment: { NO_COLOR: "1" } });
     const running = runCli(["members", "-watch"], terminal);
-    await until("the first picture", () => agent.commandCount === 3);
+    await until("the first picture", () => terminal.stdout.includes("1 of 1 alive"));
 
     await agent.close();
 
