@@ -43,7 +43,7 @@ import { RemoteAnswers } from "./remote-answers.ts";
 import { RemoteEvents } from "./remote-events.ts";
 import { dialAgent, type RemoteAddress } from "./remote-address.ts";
 import { followRemoteLog } from "./remote-log.ts";
-import { listedMembers, listForFiles } from "./service-list.ts";
+import { isPending, listedMembers, listForFiles, whilePending } from "./service-list.ts";
 
 /** The address and the token of an agent, and who hears of the connection. */
 export interface RemoteAgentOptions extends RemoteAddress {
@@ -160,7 +160,12 @@ export class RemoteAgent implements ClusterAgent {
 
   /** What a file that does not exist yet would be made of. @internal */
   async listForFiles(): Promise<TrustedList | undefined> {
-    const list = await listForFiles(this, 0);
+    let list = await listForFiles(this, 0);
+    // One lost answer makes a document late. The first update of a file waits for it too.
+    if (list === undefined && (await isPending(this))) {
+      await whilePending(this);
+      list = await listForFiles(this, 0);
+    }
     return list && toTrustedList(list);
   }
 

@@ -1,4 +1,5 @@
 /** What the views do in each state of a list. `docs/details/gateway.md` has it as a table. */
+import { setTimeout as delay } from "node:timers/promises";
 import { RpcError } from "@x/agent/rpc-client";
 import type {
   ClusterAgent,
@@ -10,6 +11,8 @@ import type {
 
 /** How long a request waits for the documents of an unknown list, in milliseconds. */
 const DOCUMENTS_MS = 500;
+/** How often a list for files is read, in milliseconds. */
+export const LOOK_MS = 250;
 
 /** How new a list must be. */
 export interface ListWish {
@@ -65,6 +68,12 @@ export async function listForFiles(
   if (list === undefined) return undefined;
   const { isReady, isAnswering } = agent.link;
   return (list.state === "remembered" ? isAnswering : isReady) ? list : undefined;
+}
+
+/** Resolves when it is no longer worth waiting for a better list, or `signal` is aborted. */
+export async function whilePending(agent: ClusterAgent, signal?: AbortSignal): Promise<void> {
+  const pause = (): Promise<boolean> => delay(LOOK_MS, true, { signal }).catch(() => false);
+  while ((await pause()) && (await isPending(agent)));
 }
 
 /** Whether it is worth waiting for a better list. */

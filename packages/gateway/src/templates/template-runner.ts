@@ -6,7 +6,7 @@
  */
 import { setTimeout as delay } from "node:timers/promises";
 import type { ClusterMember, ClusterAgent, ServiceList } from "../agent/cluster-agent.ts";
-import { isPending, listForFiles } from "../agent/service-list.ts";
+import { isPending, listForFiles, LOOK_MS, whilePending } from "../agent/service-list.ts";
 import { silentMembers } from "../agent/silent-members.ts";
 import { completeAgent, type GatewayAgent } from "../compat/gateway-agent.ts";
 import { TemplateHeartbeat } from "./template-heartbeat.ts";
@@ -23,8 +23,6 @@ export interface ChangeWait {
   readonly maxMs: number;
 }
 
-/** How often the list is read, in milliseconds. */
-const LOOK_MS = 250;
 /** A long list is read less often: it may be this old for each member, in milliseconds. */
 const AGE_PER_MEMBER_MS = 5;
 /** The pause after an update that failed, in milliseconds. Each following one is twice as long. */
@@ -91,7 +89,7 @@ export class TemplateRunner {
     // The first update may be the only one. Later ones come by themselves when the list changes.
     if (isHeldUp && this.#updatedMs === -Infinity && (await isPending(this.#agent))) {
       await TemplateJob.runDueCommands(jobs, signal);
-      while ((await this.#pause(LOOK_MS)) && (await isPending(this.#agent)));
+      await whilePending(this.#agent, signal);
       look = await this.#look(0);
       isWell = await this.#write(look);
     }

@@ -1,0 +1,36 @@
+/** A command that renders once must not give up because some answers were lost. */
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { documentAnswer } from "@x/services/internal";
+import { until } from "@x/test-support";
+import { it } from "vitest";
+import { offering } from "../../../serf/test/support/offers.ts";
+import { FakeAgent, member, response } from "../support/fake-agent.ts";
+
+/** The next question comes when the document is late. */
+const LOST_ANSWERS = 4;
+
+it.concurrent.for(["-dry", "-once"])(
+  "render %s waits for a document that is late",
+  async (flag, { expect, onTestFinished }) => {
+    const agent = await FakeAgent.start();
+    const folder = mkdtempSync(join(tmpdir(), "late-document-"));
+    onTestFinished(() => agent.close());
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const { tags, document } = offering([{ service: "web", id: "blue", port: 80, weight: 7 }]);
+    agent.memberList = [member("lb"), member("web-1", { tags })];
+    const [source, target] = [join(folder, "in"), join(folder, "out")];
+    writeFileSync(source, "{% for s in services.web %}{{ s.id }} {{ s.weight }}{% endfor %}");
+
+    const ends = agent.serf(["render", flag, `-template=${source}:${target}`]);
+    const questions = () => agent.asked.filter(([method]) => method === "query");
+    await until("the first answers are lost", () => questions().length >= LOST_ANSWERS);
+    const page = documentAnswer(Buffer.from(`${document.hash} 0`), document, 1_000);
+    agent.answers = [response("web-1", page ?? "")];
+    const { exitCode, stdout } = await ends;
+
+    expect(exitCode).toBe(0);
+    expect(flag === "-dry" ? stdout : readFileSync(target, "utf8")).toContain("blue 7");
+  },
+);
