@@ -45,15 +45,16 @@ export function checkPlaces(
       `${call} ignores ${name} there, so this member would run unencrypted: give ${place}`,
     );
   }
-  // A complete configuration has both fields. A program that names only this one has meant a key.
-  if (config.encryptKey === "" && config.keyringFile === undefined) {
-    const text = `config.encryptKey of ${call} is empty, so this member runs unencrypted`;
-    process.emitWarning(text, { code: "EMPTY_KEY" });
-  }
   warnOfMisplacing(call, beside, PLACES);
-  const protections = { encryptKey: key, bind: config.bind || config.interfaceName || undefined };
+  // A complete configuration has both fields. A program that names only this one has meant a key.
+  const meansKey = key !== undefined || ("encryptKey" in config && !("keyringFile" in config));
+  const protections = {
+    ...(meansKey && { encryptKey: key }),
+    bind: config.bind || config.interfaceName || undefined,
+  };
   const unplaced = Object.entries(beside).filter(([name]) => !PLACES.has(name));
-  const all = { ...Object.fromEntries(unplaced), ...config, ...protections };
+  const others = Object.entries(config).filter(([name]) => name !== "encryptKey");
+  const all = { ...Object.fromEntries([...unplaced, ...others]), ...protections };
   warnOfExposure(`the config of ${call}`, all, (name) => FIELDS.has(name));
   warnOfMisplacing(
     `the config of ${call}`,

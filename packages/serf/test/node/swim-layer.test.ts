@@ -36,6 +36,14 @@ describe("a member of Serf", () => {
     },
   );
 
+  it("is told that its key is not set", async () => {
+    using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+
+    await (await startSerf({ bind: "127.0.0.1:0", encryptKey: undefined })).close();
+
+    expect(warned.mock.calls).toMatchObject([[expect.stringContaining("runs unencrypted"), {}]]);
+  });
+
   it("is told that a port belongs into bind", async () => {
     using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
 

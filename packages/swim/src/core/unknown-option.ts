@@ -75,7 +75,7 @@ export function warnOfMisplacing(
 }
 
 /**
- * Warns if a member starts without a key or without `bind`, although an unknown option seems to give one.
+ * Warns if a member starts without a key or without `bind`, although an unknown or empty option seems to give one.
  * Other programs have many names for these, which look nothing like ours. Call it before the other two.
  *
  * @param isKnown - whether the call takes an option of this name. Those in `swim` are asked for as `swim.NAME`.
@@ -94,6 +94,9 @@ export function warnOfExposure(
   const ownName = (name: string): string => letters(name.replace("swim.", ""));
   for (const { meant, others, lookalikes, effect } of PROTECTIONS) {
     if (given.some((name) => isKnown(name) && [meant, ...others].includes(name))) continue;
+    // As from an environment variable that is not set.
+    if (meant === "encryptKey" && meant in options)
+      show(`encryptKey of ${call} is empty, so ${effect}`, "EMPTY_KEY");
     for (const name of given) {
       if (!isKnown(name) && lookalikes.test(ownName(name))) warn(call, name, meant, effect);
     }
@@ -106,9 +109,15 @@ function warn(call: string, name: string, meant: string, effect?: string): void 
   if (effect === undefined && (warnedNames.has(name) || !hasRoom)) return;
   if (hasRoom) warnedNames.add(name);
   const ignored = effect === undefined ? "ignored" : `ignored, so ${effect}`;
-  const message = `${name} is no option of ${call} and is ${ignored}: did you mean ${meant}?`;
+  show(
+    `${name} is no option of ${call} and is ${ignored}: did you mean ${meant}?`,
+    "UNKNOWN_OPTION",
+  );
+}
+
+function show(message: string, code: string): void {
   const { process, console } = globalThis as Platform;
-  if (process?.emitWarning) process.emitWarning(message, { code: "UNKNOWN_OPTION" });
+  if (process?.emitWarning) process.emitWarning(message, { code });
   else console?.warn(message);
 }
 

@@ -45,6 +45,18 @@ describe("the options encryptKey and join", () => {
     await expect(startSwim({ bind: "127.0.0.1:0", encryptKey: text })).rejects.toThrow(message);
   });
 
+  it.each([
+    [{}, 1],
+    [{ keyring: Keyring.create([], key) }, 0],
+  ])("warn of a key that is not set, unless a keyring is given: %#", async (beside, count) => {
+    using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
+
+    await (await startSwim({ bind: "127.0.0.1:0", encryptKey: undefined, ...beside })).close();
+
+    const text = "encryptKey of startSwim is empty, so this member runs unencrypted";
+    expect(warned.mock.calls.map(([said]) => said)).toEqual([text].slice(0, count));
+  });
+
   const other = new Uint8Array(16);
   it.each([
     ["an empty keyring gets the key", undefined, key, 0],
