@@ -54,7 +54,9 @@ export function estimatedRttNanoseconds(a: Coordinate, b: Coordinate): number {
 export function rawDistanceSeconds(a: Coordinate, b: Coordinate): number {
   if (!areCompatible(a, b)) {
     throw new RangeError(
-      `coordinates of ${a?.vector?.length ?? 0} and ${b?.vector?.length ?? 0} dimensions have no distance: compare members of one cluster`,
+      isList(a?.vector) && isList(b?.vector)
+        ? `coordinates of ${a.vector.length} and ${b.vector.length} dimensions have no distance: compare members of one cluster`
+        : "a value without a vector is no coordinate: parse a peer's JSON, and ask isCoordinate",
     );
   }
   return euclideanDistance(a.vector, b.vector) + a.height + b.height;

@@ -49,6 +49,14 @@ describe.each([
   });
 });
 
+it("a distance to JSON that was not parsed names that mistake", () => {
+  const client = new CoordinateClient();
+
+  expect(() => client.distanceTo(JSON.stringify(client.coordinate) as never)).toThrow(
+    "is no coordinate: parse",
+  );
+});
+
 it("isCoordinate passes what a client accepts, also as the callback of filter", () => {
   const sent: unknown = JSON.parse(JSON.stringify(valid));
   const [flat, far] = [

@@ -219,7 +219,7 @@ export class RunningSwim implements AsyncDisposable {
    */
   async updateMeta(given: Payload, options: Timed = {}): Promise<void> {
     checkOptions("updateMeta", options, TIMED_KINDS);
-    const meta = requiredBytes(given);
+    const meta = requiredBytes(given, "meta");
     const timeoutMs = options.timeoutMs ?? DEFAULT_BROADCAST_TIMEOUT_MS;
     const { timedOut } = await this.#wait<{ readonly timedOut: boolean }>(
       options.signal,
@@ -373,10 +373,10 @@ function checkTarget(call: string, target: unknown): void {
   );
 }
 
-function requiredBytes(given: Payload): Uint8Array {
-  const bytes = payloadBytes(given);
+function requiredBytes(given: Payload, name = "payload"): Uint8Array {
+  const bytes = payloadBytes(given, name);
   if (bytes === undefined) {
-    throw new TypeError(`payload is ${String(given)}: give text or a Uint8Array`);
+    throw new TypeError(`${name} is ${String(given)}: give text or a Uint8Array`);
   }
   return bytes;
 }

@@ -56,7 +56,7 @@ describe("the calls of a member", () => {
   it.each<[keyof RunningSwim, readonly unknown[], string]>([
     ["join", [7946], "addresses of join is 7946"],
     ["leave", [{ timeoutMs: "5s" }], 'timeoutMs is "5s": give a number'],
-    ["updateMeta", [{ a: 1 }], "payload is of type Object: give text or a Uint8Array"],
+    ["updateMeta", [{ a: 1 }], "meta is of type Object: give text or a Uint8Array"],
     ["ping", [undefined], "target of ping is undefined"],
     ["sendReliable", ["b"], "payload is undefined"],
   ])("%s refuses %j and names it", async (call, words, message) => {
