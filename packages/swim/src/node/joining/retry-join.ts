@@ -31,8 +31,8 @@ export interface RetryJoinOptions {
    * Where to look for other members: `[name/]host[:port]`, a name with SRV records (`_serf._tcp.example.com`),
    * several of these, or a function that returns them. The start does not wait, and does not fail if nobody
    * answers. The member tries until it has met another one, and from then on looks there for members that it
-   * does not know, until it leaves or closes. The list may include the member itself. An entry that is no
-   * address fails the start.
+   * does not know, until it leaves or closes. The list may include the member itself. Name two or more
+   * seeds, since nobody looks for one that has left. An entry that is no address fails the start.
    */
   readonly retryJoin?: string | readonly string[] | FindAddresses;
   /** The time between two attempts, at least 1. It grows while the member stays alone. Default 5,000. */
