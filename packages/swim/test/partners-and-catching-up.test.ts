@@ -227,7 +227,7 @@ describe("a new member that catches up", () => {
   });
 
   it("sends everything again in the next regular exchange", () => {
-    const core = joined(40, { pushPullIntervalMs: 10_000 });
+    const core = joined(40, { pushPullIntervalMs: 40_000, environment: { random: () => 0.5 } });
     for (let count = 0; count < 2; count += 1) {
       core.advance(2_000);
       core.answer(asked(core).streamId, state([]));

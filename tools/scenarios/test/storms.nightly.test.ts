@@ -22,6 +22,10 @@ describe("2,000 members that react to the same news", () => {
     expect(ours.deploy.extraExchanges).toBe(0);
   });
 
+  it("show no more failures after a short cut than with plain gossip", () => {
+    expect(ours.cut.failuresShown).toBeLessThanOrEqual(plain.cut.failuresShown);
+  });
+
   it("drop no more datagrams than with plain gossip, in any situation", () => {
     const situations = Object.keys(ours) as (keyof Storms)[];
 

@@ -12,7 +12,7 @@
  * Source: behaviour specification §3.5, §8, §12, §19.8, §19.24. Read next: `catch-up.ts`.
  */
 import { adoptAddressForm } from "./address-form.ts";
-import { CATCH_UP_WITHIN_MS, CatchUp } from "./catch-up.ts";
+import { CATCH_UP_WITHIN_MS, CatchUp, withoutSuspects } from "./catch-up.ts";
 import { effectivePort, type CoreContext } from "../core-context.ts";
 import type { SpreadPolicy } from "../gossip/spread-policy.ts";
 import type { Membership } from "../claims/membership.ts";
@@ -78,6 +78,7 @@ export class PushPull {
   readonly #spread: SpreadPolicy;
   readonly #merges: MergeQueue;
   #timer: Timer | undefined;
+  #catchUpTimer: Timer | undefined;
   /** Several joins in a row share one extra exchange. */
   #afterJoinTimer: Timer | undefined;
   readonly #catchUp: CatchUp;
@@ -111,16 +112,8 @@ export class PushPull {
     const { options, random, timers } = this.#context;
     if (options.pushPullIntervalMs === 0) return;
     const timer: Timer = timers.set(nowMs + random() * this.#intervalMs, (tickMs) => {
-      const { muchNewsMs } = this.#spread;
-      const readyMs = this.#catchUp.readyMs(tickMs, muchNewsMs, this.#intervalMs);
-      if (readyMs > tickMs) return timers.move(timer, readyMs);
-      const purpose = this.#catchUp.isWanted ? "catch-up" : "regular";
-      // Many members catch up in the same second. Their regular exchanges must not stay in step.
-      const share = purpose === "regular" ? 1 : 0.5 + random();
-      timers.move(timer, tickMs + share * this.#intervalMs);
-      this.#catchUp.begin();
-      const partner = this.#choosePartner();
-      if (partner !== undefined) this.#exchange(partner, purpose, tickMs, () => {});
+      timers.move(timer, tickMs + this.#intervalMs);
+      this.exchangeWithAny(tickMs, () => {});
     });
     this.#timer = timer;
   }
@@ -196,7 +189,8 @@ export class PushPull {
         };
         const oldCount =
           isFirstJoin && options.eagerGossip ? reply.nodes.length - NEWEST_RECORDS : 0;
-        this.#merges.add({ message: reply, endpoint, ...checked, oldCount, merged }, repliedMs);
+        const message = purpose === "catch-up" ? withoutSuspects(reply, options.name) : reply;
+        this.#merges.add({ message, endpoint, ...checked, oldCount, merged }, repliedMs);
       },
     };
     void new StreamExchange(this.#context, this.#streams, request, nowMs);
@@ -230,18 +224,30 @@ export class PushPull {
     return reply;
   }
 
-  /** Exchanges state in about a second, instead of at the next regular time. */
+  /** Exchanges state in about a second. The regular exchanges keep their times. */
   catchUpSoon(nowMs: number): void {
-    const { table, timers } = this.#context;
+    const { table } = this.#context;
     if (this.#timer === undefined) return;
     // In small clusters gossip reaches nearly everybody (`#afterJoin`).
     if (table.size <= UNSCALED_MEMBERS || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
-    timers.move(this.#timer, this.#catchUp.request(nowMs));
+    this.#catchUpAt(this.#catchUp.request(nowMs));
   }
 
   /** Exchanges state once more in a moment, because events are probably missing (`repair.ts`). */
   repairSoon(nowMs: number): void {
     this.repair.request(this.#intervalMs, nowMs);
+  }
+
+  #catchUpAt(dueMs: number): void {
+    const { timers } = this.#context;
+    timers.cancel(this.#catchUpTimer);
+    this.#catchUpTimer = timers.set(dueMs, (nowMs) => {
+      const readyMs = this.#catchUp.readyMs(nowMs, this.#spread.muchNewsMs, this.#intervalMs);
+      if (readyMs > nowMs) return this.#catchUpAt(readyMs);
+      this.#catchUp.begin();
+      const partner = this.#choosePartner();
+      if (partner !== undefined) this.#exchange(partner, "catch-up", nowMs, () => {});
+    });
   }
 
   #exchangeOnceMore(nowMs: number, partner = this.#choosePartner()): void {

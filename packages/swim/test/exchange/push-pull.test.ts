@@ -418,18 +418,31 @@ describe("a join (behaviour specification §9)", () => {
     ]);
   });
 
-  it("draws the time of its next regular exchange anew when it has caught up", () => {
-    const nextMs = [0.1, 0.9].map((drawn) => {
-      const core = new LoneCore({
-        pushPullIntervalMs: 50_000,
-        environment: { random: () => drawn },
-      });
-      caughtUp(core);
-      while (core.reportsOf("push-pull-started").length === 3) core.advance(1_000);
-      return core.nowMs;
-    });
+  it("joins no suspicion when it catches up, but refutes one of itself", () => {
+    const core = new LoneCore({ pushPullIntervalMs: 3_600_000 });
+    const { name, endpoint } = core.swim.localMember;
+    const suspect = { state: 1, incarnation: 9 } as const;
 
-    expect(Math.max(...nextMs) - Math.min(...nextMs)).toBeGreaterThan(50_000);
+    caughtUp(core, [
+      entryOf("m0", 2, { ...suspect, port: 1 }),
+      entryOf(name, 1, { ...suspect, port: endpoint.port }),
+    ]);
+
+    expect(core.swim.member("m0")?.state).toBe("alive");
+    expect(core.reportsOf("refuting")).toMatchObject([{ claim: "suspect", incarnation: 10 }]);
+  });
+
+  it("keeps the times of its regular exchanges when it catches up", () => {
+    const core = new LoneCore({ pushPullIntervalMs: 50_000, environment: { random: () => 0.2 } });
+    const startMs = core.nowMs;
+    const regularCount = (): number =>
+      core.reportsOf("push-pull-started").filter((each) => !each.isJoin && !each.isExtra).length;
+    caughtUp(core);
+
+    core.advance(startMs + 9_999 - core.nowMs);
+    expect(regularCount()).toBe(0);
+    core.advance(1);
+    expect(regularCount()).toBe(1);
   });
 
   it("fails when nobody answers within the stream timeout", () => {

@@ -3,7 +3,7 @@
  *
  * - A *mass join*: a tenth of the cluster has joined within about a second. Members then see different rings.
  * - Many accusations and refutations, as after a cut. The exchanges bring the refutations in time. Without them, a
- *   cut of 10 s among 200 members shows nearly twice as many as failed, more than with plain gossip.
+ *   cut of 8 s among 200 members shows about twice as many as failed, more than with plain gossip.
  *
  * That moves the whole state once for each member. So changed tags and leaves are no such sign, and neither are a
  * few joins in a large cluster: their news goes along a ring on which all agree.
