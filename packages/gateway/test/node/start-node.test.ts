@@ -142,7 +142,11 @@ describe("startNode ignores no option", () => {
     [{ secretKey: encryptKey }, {}, /secretKey .* runs unencrypted: did you mean encryptKey\?/],
     [{}, { key: encryptKey }, /key .* runs unencrypted: did you mean encryptKey\?/],
     [{}, { encryptKey: "" }, /encryptKey .* startNode is empty, so this member runs unencrypted/],
-    [{}, { encryptKey: undefined }, /encryptKey .* is empty, so this member runs unencrypted/],
+    [
+      {},
+      { encryptKey: undefined as never },
+      /encryptKey .* is empty, so this member runs unencrypted/,
+    ],
     [{ logger: console }, {}, /logger is no option .* did you mean log\?/],
     [{}, { join: ["127.0.0.1:1"] }, /join is no option .* startJoin\?/],
     [{}, { http_addr: "127.0.0.1:0" }, /http_addr is no option .* httpAddress\?/],

@@ -39,7 +39,7 @@ describe("a member of Serf", () => {
   it("is told that its key is not set", async () => {
     using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
 
-    await (await startSerf({ bind: "127.0.0.1:0", encryptKey: undefined })).close();
+    await (await startSerf({ bind: "127.0.0.1:0", encryptKey: undefined as never })).close();
 
     expect(warned.mock.calls).toMatchObject([[expect.stringContaining("runs unencrypted"), {}]]);
   });

@@ -51,7 +51,9 @@ describe("the options encryptKey and join", () => {
   ])("warn of a key that is not set, unless a keyring is given: %#", async (beside, count) => {
     using warned = vi.spyOn(process, "emitWarning").mockReturnValue();
 
-    await (await startSwim({ bind: "127.0.0.1:0", encryptKey: undefined, ...beside })).close();
+    await (
+      await startSwim({ bind: "127.0.0.1:0", encryptKey: undefined as never, ...beside })
+    ).close();
 
     const text = "encryptKey of startSwim is empty, so this member runs unencrypted";
     expect(warned.mock.calls.map(([said]) => said)).toEqual([text].slice(0, count));
