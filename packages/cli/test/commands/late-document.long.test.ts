@@ -2,10 +2,10 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { documentAnswer } from "@x/services/internal";
+import { announcement, documentAnswer, instanceFields } from "@x/services/internal";
+import { hashedDocument } from "@x/services/node";
 import { until } from "@x/test-support";
 import { it } from "vitest";
-import { offering } from "../../../serf/test/support/offers.ts";
 import { FakeAgent, member, response } from "../support/fake-agent.ts";
 
 /** The next question comes when the document is late. */
@@ -18,7 +18,10 @@ it.concurrent.for(["-dry", "-once"])(
     const folder = mkdtempSync(join(tmpdir(), "late-document-"));
     onTestFinished(() => agent.close());
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    const { tags, document } = offering([{ service: "web", id: "blue", port: 80, weight: 7 }]);
+    const fields = instanceFields({ service: "web", id: "blue", port: 80, weight: 7 });
+    const document = hashedDocument([fields]);
+    const instances = [{ fields, state: "passing" as const }];
+    const { tags } = announcement({ instances, hash: document.hash, otherTags: {} });
     agent.memberList = [member("lb"), member("web-1", { tags })];
     const [source, target] = [join(folder, "in"), join(folder, "out")];
     writeFileSync(source, "{% for s in services.web %}{{ s.id }} {{ s.weight }}{% endfor %}");
