@@ -77,7 +77,7 @@ export class PushPull {
   readonly #streams: StreamTable;
   readonly #spread: SpreadPolicy;
   readonly #merges: MergeQueue;
-  #timer: Timer | undefined;
+  #hasRegularExchanges = false;
   #catchUpTimer: Timer | undefined;
   /** Several joins in a row share one extra exchange. */
   #afterJoinTimer: Timer | undefined;
@@ -115,7 +115,7 @@ export class PushPull {
       timers.move(timer, tickMs + this.#intervalMs);
       this.exchangeWithAny(tickMs, () => {});
     });
-    this.#timer = timer;
+    this.#hasRegularExchanges = true;
   }
 
   /** Exchanges state with one member. `settled` is called once, after the merge. */
@@ -227,7 +227,7 @@ export class PushPull {
   /** Exchanges state in about a second. The regular exchanges keep their times. */
   catchUpSoon(nowMs: number): void {
     const { table } = this.#context;
-    if (this.#timer === undefined) return;
+    if (!this.#hasRegularExchanges) return;
     // In small clusters gossip reaches nearly everybody (`#afterJoin`).
     if (table.size <= UNSCALED_MEMBERS || this.#intervalMs <= CATCH_UP_WITHIN_MS) return;
     this.#catchUpAt(this.#catchUp.request(nowMs));
