@@ -47,7 +47,8 @@ export function checkPlaces(
   }
   warnOfMisplacing(call, beside, PLACES);
   // A complete configuration has both fields. A program that names only this one has meant a key.
-  const meansKey = key !== undefined || ("encryptKey" in config && !("keyringFile" in config));
+  const meansKey =
+    key !== undefined || ("encryptKey" in config && config.keyringFile === undefined);
   const protections = {
     ...(meansKey && { encryptKey: key }),
     bind: config.bind || config.interfaceName || undefined,

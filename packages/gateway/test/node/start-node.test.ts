@@ -147,6 +147,7 @@ describe("startNode ignores no option", () => {
       { encryptKey: undefined as never },
       /encryptKey .* is empty, so this member runs unencrypted/,
     ],
+    [{}, { encryptKey: "", keyringFile: undefined as never }, /is empty, so .* unencrypted/],
     [{ logger: console }, {}, /logger is no option .* did you mean log\?/],
     [{}, { join: ["127.0.0.1:1"] }, /join is no option .* startJoin\?/],
     [{}, { http_addr: "127.0.0.1:0" }, /http_addr is no option .* httpAddress\?/],
