@@ -7,7 +7,7 @@
  *
  * `--table services`: the requests that a site loses on a bad day, with our agents, with the
  * reference's and `serf check`, and with Consul if it is installed (tools/interop/conda-forge.yml).
- * `--write` puts this table into docs/bench/bad-day.md, and its figures into the README's reasons.
+ * `--write` puts this table into docs/bench/fault-injection.md, and its figures into the README's reasons.
  * `--report` measures nothing: it only writes those reasons again, from that page.
  *
  *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7

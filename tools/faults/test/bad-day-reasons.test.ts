@@ -22,7 +22,7 @@ Measured with Consul v1.7.3.`;
 }
 
 describe("the README's reasons", () => {
-  it("have the figures of bad-day.md (npm run faults -- --report)", async () => {
+  it("have the figures of fault-injection.md (npm run faults -- --report)", async () => {
     const blocks = { "bad-day": badDayReasons(read(BAD_DAY_PAGE)) };
 
     expect(read("README.md")).toBe(await filledPage("README.md", blocks));

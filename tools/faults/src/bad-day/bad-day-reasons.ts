@@ -4,7 +4,7 @@
  */
 
 /** The page with the tables, from the root of the repository. */
-export const BAD_DAY_PAGE = "docs/bench/bad-day.md";
+export const BAD_DAY_PAGE = "docs/bench/fault-injection.md";
 
 /**
  * @param page - the text of `BAD_DAY_PAGE`.

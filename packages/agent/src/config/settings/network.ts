@@ -103,7 +103,7 @@ export const networkSettings: Settings<NetworkConfig> = {
   }),
   packetSizeBytes: oldSetting("packet_size", "count", 1400, {
     flag: "-packet-size=<bytes>",
-    help: `Largest UDP packet in bytes, ${PACKET_BYTES.min} to ${PACKET_BYTES.max}, for networks that [lose large ones](doctor.md#large-packets).`,
+    help: `Largest UDP packet in bytes, ${PACKET_BYTES.min} to ${PACKET_BYTES.max}, for networks that [lose large ones](troubleshooting.md#large-packets).`,
   }),
   userEventSizeLimit: oldSetting("user_event_size_limit", "count", 512, {
     help: "Greatest size of a user event, in bytes, at most 9216.",
