@@ -490,6 +490,9 @@ importers:
       '@x/cli':
         specifier: workspace:^
         version: link:../../packages/cli
+      typescript-5:
+        specifier: npm:typescript@5.9.3
+        version: typescript@5.9.3
 
   tools/test-support: {}
 

@@ -32,14 +32,15 @@ interface Operation {
   readonly responses: Readonly<Record<string, { readonly description?: string }>>;
 }
 
-/** Plain words for types whose names do not say enough. */
+/** Display names for the RPC codec's types. */
 const typeNames: Readonly<Record<string, string>> = {
-  texts: "list of texts",
-  textMap: "map of texts",
-  groups: "map of maps of texts",
+  text: "string",
+  texts: "array of strings",
+  textMap: "map of strings",
+  groups: "map of maps of strings",
   payload: "bytes or nil",
-  members: "list of members",
-  json: "`Json` text",
+  members: "array of members",
+  json: "`Json` string",
   keys: "messages, keys and counts",
 };
 
@@ -59,22 +60,22 @@ export function callsPage(): string {
     fieldList(response),
   ]);
   return [
-    "# Every call over HTTP and RPC",
+    "# HTTP and RPC API reference",
     "",
-    "<!-- Made from the code by `npx vitest run tools/site -u`. -->",
+    "<!-- Generated from the source by `npx vitest run tools/site -u`. -->",
     "",
-    "[HTTP](http.md) is for any program, [RPC](rpc.md) for the clients of HashiCorp Serf.",
+    "This page lists every endpoint of the [HTTP API](http.md) and every command of the [RPC protocol](rpc.md). Use HTTP from any language, or RPC with a client library written for HashiCorp Serf.",
     "",
     "## HTTP",
     "",
-    "`GET /openapi.json` describes the same calls for programs. Errors are `application/problem+json`, and `detail` says what to do.",
+    "`GET /openapi.json` returns an OpenAPI description of these endpoints. Error responses have the type `application/problem+json`, and their `detail` field explains how to fix the problem.",
     "",
     ...calls,
     "## RPC",
     "",
-    "Each request and response has a header, and the body shown here. [The protocol](reference/rpc.md) explains the fields and the records of streams.",
+    "Each request and response consists of a header followed by the body shown here. The [RPC specification](reference/rpc.md) describes the fields and the streamed records.",
     "",
-    ...markdownTable(["command", "request", "response"], commands),
+    ...markdownTable(["Command", "Request", "Response"], commands),
     "",
   ].join("\n");
 }
@@ -106,7 +107,10 @@ function httpCall(title: string, operation: Operation): readonly string[] {
     "",
     ...(inputs.length === 0
       ? []
-      : [...markdownTable(["input", "where", "value", "default", "meaning"], inputs), ""]),
+      : [
+          ...markdownTable(["Parameter", "Location", "Type", "Default", "Description"], inputs),
+          "",
+        ]),
     ...replies,
     "",
   ];
@@ -132,8 +136,8 @@ function inputRow(
 function valueName({ type, enum: words, anyOf, items }: Schema): string {
   if (words !== undefined) return words.map((word) => `\`${String(word)}\``).join(", ");
   if (anyOf !== undefined) return anyOf.map(valueName).join(" or ");
-  if (type === "array") return `list of ${valueName(items ?? {})}s`;
-  return { string: "text", integer: "number", boolean: "true or false" }[type ?? ""] ?? type ?? "";
+  if (type === "array") return `array of ${valueName(items ?? {})}s`;
+  return type ?? "";
 }
 
 function fieldList(body: string | Readonly<Record<string, string>> | null): string {

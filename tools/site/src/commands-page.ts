@@ -22,25 +22,27 @@ export async function commandsPage(): Promise<string> {
       ];
     });
   return [
-    "# Commands",
+    "# Command reference",
     "",
-    "<!-- Made from the code by `npx vitest run tools/site -u`. -->",
+    "<!-- Generated from the source by `npx vitest run tools/site -u`. -->",
     "",
-    "`serf COMMAND -h` shows the same in a terminal. Flags stand before other words, and `-flag=value` and `-flag value` mean the same.",
+    "`serf COMMAND -h` prints the same help in a terminal. Flags must come before positional arguments. You can write either `-flag=value` or `-flag value`.",
     "",
-    "Exit codes: 0 for success, 1 for an error, 127 for an unknown command. Errors are on standard output, as with HashiCorp's program; `SERF_ERRORS=stderr` sends them to standard error.",
+    "Exit codes: 0 for success, 1 for an error, 127 for an unknown command. As in HashiCorp Serf, errors are printed to standard output. Set `SERF_ERRORS=stderr` to send them to standard error.",
     "",
-    "## Flags of every command that talks to an agent",
+    "## Common flags",
+    "",
+    "Every command that connects to an agent accepts these flags.",
     "",
     ...flagTable(shared),
     "",
     "## serf agent",
     "",
-    "Runs an agent. [configuration.md](configuration.md) has its flags, each beside its key for files.",
+    "Runs an agent. [Agent configuration](configuration.md) lists its flags and the equivalent settings for configuration files.",
     "",
     "## serf validate",
     "",
-    "Takes the flags of `serf agent`, names every fault of that configuration, and starts nothing.",
+    "Checks a configuration and reports all its errors without starting an agent. It accepts the same flags as `serf agent`.",
     "",
     ...sections,
   ].join("\n");
@@ -62,5 +64,5 @@ function flagTable(flags: readonly FlagSpec[]): readonly string[] {
     const shownDefault = flag.shownDefault === undefined ? "" : `\`${flag.shownDefault}\``;
     return [`\`-${flag.name}${value}\``, shownDefault, `${flag.help}${choices}`];
   });
-  return markdownTable(["flag", "default", "what it does"], rows);
+  return markdownTable(["Flag", "Default", "Description"], rows);
 }

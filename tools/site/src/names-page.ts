@@ -1,11 +1,11 @@
-/** The page `API.md` of a package: every name that programs may import. */
+/** The page `API.md` of a package: the signature of every public export. */
 import {
   type ExportedName,
   exportedNames,
   type Library,
   type PublicEntry,
 } from "./exported-names.ts";
-import { markdownTable } from "./markdown-table.ts";
+import { signatureOf } from "./signatures.ts";
 
 const VALUE_KINDS = new Set(["function", "class", "const"]);
 
@@ -16,31 +16,47 @@ export function namesPage({ name, entries }: Library): string {
     .toSorted((a, b) => isFirst(b) - isFirst(a))
     .map(({ specifier, file }) => {
       const names = exportedNames(file).toSorted((a, b) => a.name.localeCompare(b.name, "en"));
-      return { specifier, names };
+      return { specifier, file, names };
     });
-  const tables = all.flatMap(({ specifier, names }) => {
+  const sections = all.flatMap(({ specifier, file, names }) => {
     const current = names.filter(({ advice }) => advice === undefined);
-    const rows = current
+    const lines = current
       .toSorted((a, b) => Number(VALUE_KINDS.has(b.kind)) - Number(VALUE_KINDS.has(a.kind)))
-      .map((each) => [code(each.name), kindText(each), summaryOf(each)]);
-    if (rows.length === 0) return [];
-    return ["", `## ${specifier}`, "", ...markdownTable(["name", "kind", "meaning"], rows)];
+      .flatMap((each) => [
+        "",
+        `### ${each.name}`,
+        "",
+        summaryOf(each),
+        "",
+        "```ts",
+        signatureOf(file, each.name),
+        "```",
+      ]);
+    return lines.length === 0 ? [] : ["", `## ${specifier}`, ...lines];
   });
   const deprecated = all.flatMap(({ specifier, names }) =>
     [...new Set(names.flatMap(({ advice }) => advice ?? []))].map((advice) => {
       const these = names.filter((each) => each.advice === advice).map((each) => code(each.name));
-      return `- ${these.join(", ")} of ${code(specifier)}. ${advice}`;
+      return `- ${these.join(", ")} from ${code(specifier)}. ${advice}`;
     }),
   );
   return [
-    `# The names of ${name}`,
+    `# ${name} API reference`,
     "",
-    "<!-- Made from the docstrings: npx vitest run tools/site -u -->",
+    "<!-- Generated from the source by `npx vitest run tools/site -u`. -->",
     "",
-    "Start with [the README](README.md). Your editor shows more about each name. " +
-      "Entries that end in `/internal` are for our own packages, and any version may change them.",
-    ...tables,
-    ...(deprecated.length === 0 ? [] : ["", "## Deprecated", "", "These keep working.", ""]),
+    "This page lists every public export, grouped by import path. See [the README](README.md) for an introduction, and [Library options](../../docs/library-options.md) for default values. " +
+      "Import paths that end in `/internal` are not public API and may change in any release.",
+    ...sections,
+    ...(deprecated.length === 0
+      ? []
+      : [
+          "",
+          "## Deprecated",
+          "",
+          "These exports still work, but new code should not use them.",
+          "",
+        ]),
     ...deprecated,
     "",
   ].join("\n");
@@ -52,10 +68,6 @@ export function summaryOf({ docstring }: ExportedName): string {
     .replaceAll(/\{@link ([^}]+)\}/g, "`$1`")
     .split(/\n|(?:^| )@(?!x\/)/);
   return text.split(/(?<=\.) (?=[A-Z`])/, 1).join("");
-}
-
-function kindText({ kind }: ExportedName): string {
-  return kind === "interface" ? "type" : kind === "const" ? "constant" : kind;
 }
 
 function code(text: string): string {

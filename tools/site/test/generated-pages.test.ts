@@ -20,7 +20,7 @@ describe("pages made from the code", () => {
   it("say what the agent's tables say", async () => {
     const page = await formatted(settingsPage());
 
-    expect(page).toMatch(/`retry_join` +\| `-retry-join` +\| `retryJoin` +\| list of texts/);
+    expect(page).toMatch(/`retry_join` +\| `-retry-join` +\| `retryJoin` +\| array of strings/);
     await expect(page).toMatchFileSnapshot(`${docs}configuration.md`);
   });
 
@@ -35,7 +35,7 @@ describe("pages made from the code", () => {
     const page = await formatted(callsPage());
 
     expect(page).toContain("### POST /v1/events");
-    expect(page).toMatch(/`get-coordinate` +\| `Node` text/);
+    expect(page).toMatch(/`get-coordinate` +\| `Node` string/);
     await expect(page).toMatchFileSnapshot(`${docs}calls.md`);
   });
 });

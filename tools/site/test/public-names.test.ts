@@ -5,9 +5,28 @@ import { format } from "oxfmt";
 import { describe, expect, it } from "vitest";
 import { exportedNames, libraries } from "../src/exported-names.ts";
 import { namesPage, summaryOf } from "../src/names-page.ts";
+import { optionsPage } from "../src/options-page.ts";
 
 it("knows the packages", () => {
   expect(libraries.map(({ name }) => name)).toEqual(expect.arrayContaining(["@x/serf", "@x/cli"]));
+});
+
+it("prints signatures without bodies or private members", () => {
+  const pages = libraries.map(namesPage).join("\n");
+
+  expect(pages).toMatch(/^function startSwim\(\w+\?: StartSwimOptions\): Promise<RunningSwim>;$/m);
+  expect(pages).not.toMatch(/[ .]#[a-z]/);
+});
+
+it("lists the library options with their types and defaults", async () => {
+  const page = optionsPage();
+
+  expect(page).toContain("| `probeIntervalMs` | `number` | lan `1000`, wan `5000`, local `1000` |");
+  expect(page).toContain("| `refinement.memorySize` | `number` | `128` |");
+  // This default comes from a docstring.
+  expect(page).toContain("| `bind` | `string` | `0.0.0.0:7946` |");
+  const { code } = await format("page.md", page);
+  await expect(code).toMatchFileSnapshot("../../../docs/library-options.md");
 });
 
 describe.each(libraries)("$name", (library) => {

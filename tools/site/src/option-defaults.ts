@@ -1,0 +1,67 @@
+/** The default of each library option: from the code that applies it where possible, else from its docstring. */
+import { defaultConnectionLimits } from "../../../packages/agent/src/rpc/server/streams/connection-limits.ts";
+import { httpLimits } from "../../../packages/gateway/src/http/http-limits.ts";
+import {
+  DEFAULT_MAX_PAYLOAD_BYTES,
+  DEFAULT_QUEUE_LIMIT,
+} from "../../../packages/gossip-broadcast/src/transmit-limited-queue.ts";
+import { resolveSerfOptions } from "../../../packages/serf/src/serf-options.ts";
+import { defaultTcpStreamLimits } from "../../../packages/swim/src/node/index.ts";
+import { resolveSwimOptions } from "../../../packages/swim/src/option-defaults.ts";
+import { defaultWireLimits } from "../../../packages/swim/src/wire/index.ts";
+import { defaultVivaldiOptions } from "../../../packages/vivaldi/src/index.ts";
+import type { Option } from "./option-sets.ts";
+import { UNDOCUMENTED } from "./undocumented-options.ts";
+
+const PROFILES = ["lan", "wan", "local"] as const;
+const advertiseEndpoint = { address: "127.0.0.1", port: 7946 };
+
+/** The resolved defaults by `Option.owner`: one object, or one per profile. */
+const RESOLVED: Readonly<Record<string, readonly (object | undefined)[]>> = {
+  SwimOptions: PROFILES.map((profile) =>
+    resolveSwimOptions({ name: "a", advertiseEndpoint, profile }),
+  ),
+  SerfOptions: PROFILES.map((profile) =>
+    resolveSerfOptions({ name: "a", swim: { advertiseEndpoint, profile } }),
+  ),
+  httpLimits: [httpLimits],
+  defaultConnectionLimits: [defaultConnectionLimits],
+  TransmitLimitedQueueOptions: [
+    { limit: DEFAULT_QUEUE_LIMIT, maxPayloadBytes: DEFAULT_MAX_PAYLOAD_BYTES },
+  ],
+  WireLimits: [defaultWireLimits],
+  TcpStreamLimits: [defaultTcpStreamLimits],
+  VivaldiOptions: [defaultVivaldiOptions],
+  DefenceOptions: [defaultVivaldiOptions.defence],
+  RefinementOptions: [defaultVivaldiOptions.refinement],
+};
+
+/** `startSwim` and `startSerf` override the resolver's defaults for these. */
+const FROM_ADDRESS = new Set(["nameSource", "mappedAddress"]);
+
+const DEFAULT_SENTENCE =
+  /(?:^|(?<=[.;] ))[Dd]efault(?::|s to)? (?!port|timeout)(.+?)(?:\.$|[.;:] |, except)/;
+
+/** The text of the "Default" cell. */
+export function defaultText(option: Option): string {
+  if (FROM_ADDRESS.has(option.name)) return "depends on `bind` and `advertise`";
+  const fallback = option.isRequired ? "required" : DEFAULT_SENTENCE.exec(option.description)?.[1];
+  const stated = fallback?.replace(
+    /^(?:[\d, ]+|true|false)$/,
+    (value) => `\`${value.replaceAll(/[, ]/g, "")}\``,
+  );
+  return resolvedText(option) ?? stated ?? UNDOCUMENTED[option.name]?.[0] ?? "";
+}
+
+function resolvedText({ name, owner }: Option): string | undefined {
+  const key = name.split(".").at(-1) ?? name;
+  const values = (RESOLVED[owner] ?? []).map((each = {}): unknown => Reflect.get(each, key));
+  const [first] = values;
+  if (first === undefined) return undefined;
+  if (typeof first === "object" && !Array.isArray(first)) return "see below";
+  const texts = values.map(
+    (value) => `\`${typeof value === "number" ? value : JSON.stringify(value)}\``,
+  );
+  if (new Set(texts).size === 1) return texts[0];
+  return texts.map((text, index) => `${PROFILES[index]} ${text}`).join(", ");
+}

@@ -1,0 +1,87 @@
+/** `docs/library-options.md`: the options of every public call, with their types and defaults. */
+import { libraries } from "./exported-names.ts";
+import { markdownTable } from "./markdown-table.ts";
+import { defaultText } from "./option-defaults.ts";
+import { type OptionSet, optionSets } from "./option-sets.ts";
+import { UNDOCUMENTED } from "./undocumented-options.ts";
+
+/** The page starts with these packages, and each package with its main call. */
+const FIRST_PACKAGES = ["@x/swim", "@x/serf", "@x/vivaldi", "@x/shards", "@x/gateway"];
+const FIRST_CALLS = ["startSwim", "startSerf", "followShards", "startNode", "connectRpc"];
+
+/** These would repeat the table of `startSwim` or `startSerf`, so a note covers them. */
+const CORE_CALL = /^(resolve(Swim|Serf)Options|new (Swim|Serf))$/;
+
+const NOTES: Readonly<Record<string, string>> = {
+  startSwim:
+    "`startSerf` accepts the protocol options in this table under `swim`, for example `{ swim: { probeIntervalMs: 500 } }`. " +
+    "To drive the `Swim` state machine yourself, pass the protocol options to `resolveSwimOptions`. It requires `name` and `advertiseEndpoint`, and its `bindPort` defaults to the advertised port.",
+  startSerf:
+    "`swim` takes the protocol options of [`startSwim`](#startswim), with three differences. `acceptNewAddress` defaults to the value of `resolveNameConflicts`. " +
+    "`deathMemoryMs` defaults to the larger of `tombstoneTimeoutMs` and `reconnectTimeoutMs`. Serf sets the three `delegateProtocol` options itself. " +
+    "To drive the `Serf` state machine yourself, pass the protocol options to `resolveSerfOptions`, which requires `name` and `swim.advertiseEndpoint`.",
+  startNode: "[Agent configuration](configuration.md) lists the settings that `config` accepts.",
+  "new CoordinateClient":
+    "If you pass options, the object must be complete. To change one value, write `{ ...defaultVivaldiOptions, gravityRho: 150 }`.",
+};
+
+/** The whole page. */
+export function optionsPage(): string {
+  const sections = sortedBy(libraries, FIRST_PACKAGES, ({ name }) => name).flatMap((library) => {
+    const all = optionSets(library).filter(({ calls }) => !CORE_CALL.test(calls.join()));
+    const sets = sortedBy(all, FIRST_CALLS, ({ calls }) => calls.join());
+    return sets.length === 0
+      ? []
+      : [`## ${library.name}`, "", ...sets.flatMap((set) => section(set, sets))];
+  });
+  return [
+    "# Library options",
+    "",
+    "<!-- Generated from the source by `npx vitest run tools/site -u`. -->",
+    "",
+    "This page lists the options of every public function, constructor and method. The `API.md` of each package has the full signatures, and [Tuning](tuning.md) explains the trade-offs in failure detection.",
+    "",
+    "- Options whose names end in `Ms` are in milliseconds.",
+    "- Some defaults depend on `profile`, which is `lan` (the default), `wan` or `local`. The table then shows all three values.",
+    "- An empty default means that the option is unset unless you pass it.",
+    "- Calls whose only option is `signal`, an `AbortSignal` that cancels the call, are not listed.",
+    "",
+    ...sections,
+  ].join("\n");
+}
+
+function section({ calls, options }: OptionSet, all: readonly OptionSet[]): readonly string[] {
+  const title = calls.toSorted((a, b) => +b.startsWith("new ") - +a.startsWith("new ")).join(", ");
+  const notes = calls.flatMap((call) => NOTES[call] ?? []);
+  // A thread variant lists only how it differs from its base call.
+  const base = all.find((other) => `${other.calls.join()}Thread` === title);
+  if (base !== undefined) {
+    const missing = base.options.filter(({ name }) => !options.some((each) => each.name === name));
+    const names = missing.map(({ name }) => `\`${name}\``).join(", ");
+    notes.push(
+      `It accepts the options below, and those of \`${base.calls.join()}\` except ${names}.`,
+    );
+  }
+  const inherited = new Set(base?.options.map((each) => JSON.stringify(each)));
+  const rows = options
+    .filter((each) => !inherited.has(JSON.stringify(each)))
+    .map((each) => [
+      `\`${each.name}\``,
+      `\`${each.type}\``,
+      defaultText(each),
+      each.description || (UNDOCUMENTED[each.name]?.[1] ?? ""),
+    ]);
+  const table = markdownTable(["Option", "Type", "Default", "Description"], rows);
+  // Padding the columns would triple the size of the page.
+  return [`### ${title}`, "", ...notes, "", "<!-- prettier-ignore -->", ...table, ""];
+}
+
+/** Moves the items that `first` names to the front, in that order. */
+function sortedBy<Item>(
+  items: readonly Item[],
+  first: readonly string[],
+  nameOf: (item: Item) => string,
+): readonly Item[] {
+  const rank = (item: Item): number => [...first, nameOf(item)].indexOf(nameOf(item));
+  return items.toSorted((a, b) => rank(a) - rank(b));
+}
