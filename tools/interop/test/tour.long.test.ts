@@ -83,7 +83,7 @@ const PAGE_LIMIT_MS = 180_000;
 const haproxy = programOnPath("haproxy", "haproxy");
 
 describe.each([
-  { page: "docs/tour.md", start: "## Two members", files: [], isPossible: true },
+  { page: "docs/tour.md", start: "## Start a cluster", files: [], isPossible: true },
   {
     page: "examples/recipes/haproxy/README.md",
     start: "## Try it",
