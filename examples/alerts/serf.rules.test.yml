@@ -12,7 +12,7 @@ tests:
       - { series: 'serf_members{job="serf",instance="a",status="alive"}', values: 3x9 }
       - { series: 'serf_members{job="serf",instance="a",status="failed"}', values: 0x9 }
       - { series: 'serf_lost_events{job="serf",instance="a"}', values: 7x9 }
-      # The members of an old partition are forgotten by now.
+      # The members that failed in an earlier partition have been reaped.
       - { series: 'reports_partition_detected{job="serf",instance="a"}', values: 1x9 }
       - { series: 'reports_partition_healed{job="serf",instance="a"}', values: 0x9 }
       - series: 'serf_service_instances{job="serf",instance="a",service="web",state="passing"}'
@@ -40,16 +40,16 @@ tests:
           - exp_labels: { job: serf, severity: warning }
             exp_annotations:
               summary: "Failed members in serf: 1"
-              description: "`serf members -status=failed` names them. If one is gone for good, run `serf force-leave NAME`."
+              description: "`serf members -status=failed` lists the failed members. If a member is permanently gone, run `serf force-leave NAME`."
       - alertname: SerfAgentDown
         eval_time: 20m
         exp_alerts:
           - exp_labels: { job: serf, instance: c, severity: warning }
             exp_annotations:
               summary: c cannot be scraped
-              description: "Check that the agent, or `serf ui`, runs there, and that the token is right."
+              description: "Check that the agent or `serf ui` is running, and that Prometheus has the correct token."
 
-  - name: a split with both sides scraped, and one with only one side
+  - name: partitions with both sides scraped and with only one side scraped
     interval: 1m
     input_series:
       - { series: 'serf_agent_up{job="both",instance="a"}', values: 1x9 }
@@ -65,13 +65,19 @@ tests:
         exp_alerts:
           - exp_labels: { job: both, severity: critical }
             exp_annotations:
-              { summary: The cluster both is split, description: "Run `serf doctor` on each side." }
+              {
+                summary: The cluster both is partitioned,
+                description: "Run `serf doctor` on each side of the partition.",
+              }
           - exp_labels: { job: one, severity: critical }
             exp_annotations:
-              { summary: The cluster one is split, description: "Run `serf doctor` on each side." }
+              {
+                summary: The cluster one is partitioned,
+                description: "Run `serf doctor` on each side of the partition.",
+              }
       - { alertname: SerfPartition, eval_time: 7m, exp_alerts: [] }
 
-  - name: a service dies while a gateway without its agent still shows it
+  - name: a service dies while a disconnected gateway still reports it as passing
     interval: 1m
     input_series:
       - series: 'serf_service_instances{job="serf",instance="a",service="web",state="passing"}'
@@ -88,7 +94,7 @@ tests:
           - exp_labels: { job: serf, service: web, severity: critical }
             exp_annotations:
               summary: The service web has no usable instance
-              description: "`serf services NAME` shows each instance, and what its check says."
+              description: "Run `serf services NAME` to see each instance's state and health check output."
 
   - name: a member loses events once
     interval: 1m
@@ -101,10 +107,10 @@ tests:
           - exp_labels: { job: serf, instance: a, severity: warning }
             exp_annotations:
               summary: a has lost user events
-              description: Its log says how many, and why. Send again what this member must have.
+              description: Check the agent's log for the number of lost events and the cause. Resend any events that this member needs.
       - { alertname: SerfEventsLost, eval_time: 15m, exp_alerts: [] }
 
-  - name: an agent finds nobody, also after its ready_timeout
+  - name: an agent is still isolated after ready_timeout
     interval: 1m
     input_series:
       - { series: 'serf_agent_ready{job="serf",instance="a"}', values: 0 1x5 }
@@ -115,8 +121,8 @@ tests:
         exp_alerts:
           - exp_labels: { job: serf, instance: a, severity: warning }
             exp_annotations:
-              summary: The list of a is not complete
-              description: /v1/status or serf services there says why.
+              summary: The service list on a is incomplete
+              description: Run `serf services` or request /v1/status on that agent to see the reason.
 
   - name: a member stays dead after a power cut
     interval: 1m
@@ -129,10 +135,10 @@ tests:
         exp_alerts:
           - exp_labels: { job: serf, instance: a, severity: warning }
             exp_annotations:
-              summary: a has had missing members since its start
-              description: /v1/status there names them. Start them, or run serf force-leave.
+              summary: a has not heard from some known members since it restarted
+              description: Request /v1/status on that agent to list the missing members. Start them, or remove them with `serf force-leave NAME`.
 
-  - name: a standby is no trouble, until it fails or becomes a second active instance
+  - name: a standby raises no alert until it fails or becomes a second active instance
     interval: 1m
     input_series:
       - series: 'serf_service_instances{job="serf",instance="a",service="db",state="passing"}'
@@ -150,14 +156,14 @@ tests:
           - exp_labels: { job: serf, service: db, severity: warning }
             exp_annotations:
               summary: "Critical instances of db: 1"
-              description: "`serf doctor` names the earliest failure first."
+              description: "Run `serf doctor` to list the failing instances, starting with the earliest failure."
       - alertname: SerfSeveralActive
         eval_time: 25m
         exp_alerts:
           - exp_labels: { job: serf, service: db, severity: critical }
             exp_annotations:
-              summary: "The service db has standbys, and 2 active instances"
-              description: "Writes may go to each of them. `serf services NAME` names them."
+              summary: "The service db should have one active instance, but has 2"
+              description: "Possible split brain: writes can go to any active instance. Run `serf services NAME` to list the instances."
 
   - name: a drain is forgotten, in a service that has several active instances and no standby
     interval: 4m
@@ -177,7 +183,7 @@ tests:
           - exp_labels: { job: serf, service: web, severity: warning }
             exp_annotations:
               summary: "The service web has had a drained instance for a day"
-              description: "`serf services NAME` shows since when, and why. `serf drain -off` ends it."
+              description: "Run `serf services NAME` to see when and why the drain started. End the drain with `serf drain -off`."
 
   - name: a certificate has eight days left, and then six
     interval: 1m
@@ -191,5 +197,5 @@ tests:
         exp_alerts:
           - exp_labels: { job: serf, instance: a, severity: warning }
             exp_annotations:
-              summary: "The certificate of a expires within a week, or has expired"
-              description: "Renew its file. The gateway takes the new one without a reload."
+              summary: "The TLS certificate of a expires within a week, or has expired"
+              description: "Replace the certificate file. The gateway picks up the new certificate without a reload."

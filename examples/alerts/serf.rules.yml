@@ -1,10 +1,10 @@
-# Alerts for Prometheus. Add this file to `rule_files`, and scrape each cluster in a job of its own,
-# with one gateway for each agent. Test changes with `promtool test rules serf.rules.test.yml`.
+# Prometheus alerting rules. Add this file to `rule_files`. The rules assume one scrape job per
+# cluster and one gateway per agent. Test changes with `promtool test rules serf.rules.test.yml`.
 groups:
   - name: serf
     rules:
-      # Every agent sees the same failure, so the views are not added. An agent that is not ready
-      # shows an old list, and is left out.
+      # Every agent reports the same failures, so take the maximum rather than the sum.
+      # Agents that are not ready are excluded, because their data is stale.
       - alert: SerfMemberFailed
         expr: |
           max by (job) (serf_members{status="failed"} unless on (job, instance) serf_agent_ready == 0) > 0
@@ -12,10 +12,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Failed members in {{ $labels.job }}: {{ $value }}"
-          description: "`serf members -status=failed` names them. If one is gone for good, run `serf force-leave NAME`."
+          description: "`serf members -status=failed` lists the failed members. If a member is permanently gone, run `serf force-leave NAME`."
 
-      # More agents answer than one of them sees alive. Or, for when Prometheus reaches only one
-      # side, an agent has seen many members fail together.
+      # Fires if Prometheus can reach more agents than some agent considers alive. In case Prometheus
+      # reaches only one side, it also fires if an agent has seen many members fail at once.
       - alert: SerfPartition
         expr: |
           count by (job) (serf_agent_up == 1)
@@ -28,8 +28,8 @@ groups:
         for: 2m
         labels: { severity: critical }
         annotations:
-          summary: "The cluster {{ $labels.job }} is split"
-          description: "Run `serf doctor` on each side."
+          summary: "The cluster {{ $labels.job }} is partitioned"
+          description: "Run `serf doctor` on each side of the partition."
 
       - alert: SerfServiceUnusable
         expr: |
@@ -41,9 +41,9 @@ groups:
         labels: { severity: critical }
         annotations:
           summary: "The service {{ $labels.service }} has no usable instance"
-          description: "`serf services NAME` shows each instance, and what its check says."
+          description: "Run `serf services NAME` to see each instance's state and health check output."
 
-      # Standbys count as critical, but are so on purpose.
+      # Standbys are counted as critical by design, so subtract them.
       - alert: SerfInstanceCritical
         expr: |
           max by (job, service) (
@@ -55,9 +55,10 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "Critical instances of {{ $labels.service }}: {{ $value }}"
-          description: "`serf doctor` names the earliest failure first."
+          description: "Run `serf doctor` to list the failing instances, starting with the earliest failure."
 
-      # When both of two instances are active, none stands by. So yesterday's standbys count too.
+      # Detects split brain in an active/standby service. If every instance is active, no standby
+      # is left, so the rule covers any service that had a standby in the last day.
       - alert: SerfSeveralActive
         expr: |
           max by (job, service) (
@@ -68,8 +69,8 @@ groups:
         for: 1m
         labels: { severity: critical }
         annotations:
-          summary: "The service {{ $labels.service }} has standbys, and {{ $value }} active instances"
-          description: "Writes may go to each of them. `serf services NAME` names them."
+          summary: "The service {{ $labels.service }} should have one active instance, but has {{ $value }}"
+          description: "Possible split brain: writes can go to any active instance. Run `serf services NAME` to list the instances."
 
       - alert: SerfOldDrain
         expr: max by (job, service) (serf_service_instances{state="draining"}) > 0
@@ -77,46 +78,46 @@ groups:
         labels: { severity: warning }
         annotations:
           summary: "The service {{ $labels.service }} has had a drained instance for a day"
-          description: "`serf services NAME` shows since when, and why. `serf drain -off` ends it."
+          description: "Run `serf services NAME` to see when and why the drain started. End the drain with `serf drain -off`."
 
-      # The metric exists only with HTTPS. Lower the limit for certificates that live only for days.
+      # This metric exists only with HTTPS. Lower the threshold for short-lived certificates.
       - alert: SerfCertificateExpires
         expr: serf_http_certificate_remaining_seconds < 7 * 86400
         labels: { severity: warning }
         annotations:
-          summary: "The certificate of {{ $labels.instance }} expires within a week, or has expired"
-          description: "Renew its file. The gateway takes the new one without a reload."
+          summary: "The TLS certificate of {{ $labels.instance }} expires within a week, or has expired"
+          description: "Replace the certificate file. The gateway picks up the new certificate without a reload."
 
       - alert: SerfEventsLost
         expr: increase(serf_lost_events[10m]) > 0
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} has lost user events"
-          description: "Its log says how many, and why. Send again what this member must have."
+          description: "Check the agent's log for the number of lost events and the cause. Resend any events that this member needs."
 
-      # After `ready_timeout` an agent that has met nobody is ready, but its list is not complete.
+      # An isolated agent reports ready after `ready_timeout`, so also check for an incomplete list.
       - alert: SerfAgentNotReady
         expr: serf_agent_ready == 0 or serf_agent_in_doubt == 1 or serf_catalogue_complete == 0
         for: 2m
         labels: { severity: warning }
         annotations:
-          summary: "The list of {{ $labels.instance }} is not complete"
-          description: "/v1/status or serf services there says why."
+          summary: "The service list on {{ $labels.instance }} is incomplete"
+          description: "Run `serf services` or request /v1/status on that agent to see the reason."
 
-      # After a restart of the whole site, a machine that stays dead is in no list of members.
+      # After the whole cluster restarts, a machine that stays down is never listed as failed.
       - alert: SerfMemberMissing
         expr: serf_members_missing > 0
         for: 10m
         labels: { severity: warning }
         annotations:
-          summary: "{{ $labels.instance }} has had missing members since its start"
-          description: "/v1/status there names them. Start them, or run serf force-leave."
+          summary: "{{ $labels.instance }} has not heard from some known members since it restarted"
+          description: "Request /v1/status on that agent to list the missing members. Start them, or remove them with `serf force-leave NAME`."
 
-      # A gateway that has died has no metrics. Prometheus' own `up` tells of it.
+      # A gateway that is down exports no metrics, so use Prometheus's own `up` metric.
       - alert: SerfAgentDown
         expr: up == 0 and on (job, instance) last_over_time(serf_agent_up[1d])
         for: 1m
         labels: { severity: warning }
         annotations:
           summary: "{{ $labels.instance }} cannot be scraped"
-          description: "Check that the agent, or `serf ui`, runs there, and that the token is right."
+          description: "Check that the agent or `serf ui` is running, and that Prometheus has the correct token."

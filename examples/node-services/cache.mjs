@@ -1,12 +1,12 @@
 /**
- * A cache in front of a shared store, and a chat. Any process takes any request:
+ * A cache in front of a shared store, plus a chat. Any process can serve any request:
  *
- *     PUT /values/KEY    stores a value, and tells all processes to forget their copy
- *     GET /values/KEY    from the cache, or else from the store
- *     POST /chat         sends a line to all processes
- *     GET /chat          the last lines
+ *     PUT /values/KEY    stores a value and invalidates it in every cache
+ *     GET /values/KEY    reads from the cache, falling back to the store
+ *     POST /chat         broadcasts a message to all processes
+ *     GET /chat          returns the most recent messages
  *
- * Usage: cache.mjs NAME BIND HTTP_PORT FOLDER [JOIN...]. The folder stands for your database.
+ * Usage: cache.mjs NAME BIND HTTP_PORT DIRECTORY [JOIN...]. The directory stands in for your database.
  */
 import { randomUUID } from "node:crypto";
 import { readFile, rename, writeFile } from "node:fs/promises";
@@ -21,10 +21,10 @@ const serf = await startSerf({ name, bind, retryJoin });
 const changed = defineEvent("changed");
 const said = defineEvent("said");
 
-// It holds promises, so that a read which a change overtakes is forgotten too.
+// Cache promises rather than values, so that an invalidation also discards a read in progress.
 const cache = new Map();
 const chat = [];
-// After a loss of events, nobody knows which values have changed.
+// If events were lost, any value could be stale, so clear the whole cache.
 void forEach(changed.receive(serf, { onProblem: () => cache.clear() }), (key) => cache.delete(key));
 void forEach(said.receive(serf), (line) => chat.push(line) > 1_000 && chat.shift());
 
@@ -52,7 +52,7 @@ async function serve(request) {
   return cache.get(key);
 }
 
-// Before the member has met the cluster, it would not hear of changes.
+// Join the cluster before serving requests, so that no invalidation is missed.
 await serf.ready;
 const server = createServer((request, response) => {
   serve(request).then(

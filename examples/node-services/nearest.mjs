@@ -1,8 +1,8 @@
 /**
- * Passes each GET request to the nearest instance of the service `web`. If that one does not answer
- * within a second, it asks the next.
+ * Proxies each GET request to the nearest instance of the `web` service. If that instance does not
+ * respond within a second, the request is retried on the next nearest.
  *
- * Usage: nearest.mjs NAME BIND HTTP_PORT [JOIN...]. `../node-program/service.mjs` is such an instance.
+ * Usage: nearest.mjs NAME BIND HTTP_PORT [JOIN...]. Use `../node-program/service.mjs` as a backend.
  */
 import { createServer } from "node:http";
 import { announceService, startSerf } from "@x/serf/node";
@@ -21,10 +21,10 @@ async function ask(path) {
       const answer = await fetch(`http://${instanceAddress(instance)}${path}`, { signal });
       return { status: answer.status, body: await answer.text() };
     } catch (error) {
-      console.error(`${instance.member.name} did not answer: ${error.message}`);
+      console.error(`${instance.member.name} did not respond: ${error.message}`);
     }
   }
-  return { status: 503, body: "no instance answers\n" };
+  return { status: 503, body: "no instance responded\n" };
 }
 
 const server = createServer((request, response) => {

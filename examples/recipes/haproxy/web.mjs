@@ -1,4 +1,4 @@
-/** `node web.mjs NAME PORT`: a web server that answers with its name. */
+/** `node web.mjs NAME PORT`: a web server that responds with its name. */
 import { createServer } from "node:http";
 
 const [, , name, port] = process.argv;

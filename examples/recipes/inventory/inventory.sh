@@ -1,5 +1,5 @@
 #!/bin/sh
-# Answers the query "inventory" with one line about this machine.
+# Responds to the "inventory" query with a one-line summary of this machine.
 set -eu
 
 kernel=$(uname -sr)

@@ -1,5 +1,6 @@
 #!/bin/sh
-# Runs on every candidate when members change. The first living candidate by name leads.
+# Runs on every candidate when the membership changes.
+# The leader is the alive candidate whose name sorts first.
 set -eu
 
 serf=${SERF:-serf}

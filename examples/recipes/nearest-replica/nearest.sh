@@ -1,5 +1,5 @@
 #!/bin/sh
-# Prints the living members with a role, nearest first: milliseconds, name, address.
+# Lists the alive members with a given role, nearest first. Columns: RTT in ms, name, address.
 # Usage: nearest.sh ROLE
 set -eu
 
@@ -8,8 +8,8 @@ members=$("$serf" members -status=alive -tag "role=${1:?usage: nearest.sh ROLE}"
 
 printf '%s' "$members" | jq -c '.members[]?' | while read -r member; do
   name=$(printf '%s' "$member" | jq -r .name)
-  # A member chooses its own name. After "--" that cannot be taken for a flag.
-  # The answer ends with "rtt: 0.321 ms". Members without a coordinate yet come last.
+  # Member names are untrusted, so "--" stops a name from being parsed as a flag.
+  # The output ends with "rtt: 0.321 ms". Members that have no coordinate yet are sorted last.
   answer=$("$serf" rtt -- "$name") || answer=
   milliseconds=$(printf '%s\n' "$answer" | sed -n '$s/.* rtt: \([0-9.]*\) ms$/\1/p')
   printf '%s' "$member" | jq -r --arg ms "${milliseconds:-999999}" \

@@ -1,5 +1,6 @@
 #!/bin/sh
-# check.sh FILE: whether nginx accepts a new list of servers, before that takes the place of the old one.
+# Validates a new upstream file with nginx before it is installed.
+# Usage: check.sh FILE
 set -eu
 folder=$(mktemp -d)
 trap 'rm -r "$folder"' EXIT

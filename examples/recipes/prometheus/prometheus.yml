@@ -1,6 +1,6 @@
 scrape_configs:
-  # The servers: every living member with the service web, on its port for metrics. Those that are
-  # critical or drained stay, since their metrics say why.
+  # Scrape the metrics port of every alive member that runs the "web" service. Critical and drained
+  # instances are included, because their metrics help with diagnosis.
   - job_name: web
     http_sd_configs:
       - url: http://127.0.0.1:8373/v1/prometheus-targets?service=web&port=9100
@@ -10,7 +10,7 @@ scrape_configs:
       - source_labels: [__meta_serf_node]
         target_label: instance
 
-  # The cluster itself.
+  # Scrape Serf's own cluster metrics.
   - job_name: serf
     authorization: { credentials_file: /etc/prometheus/serf-read-token }
     static_configs:

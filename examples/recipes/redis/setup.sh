@@ -1,5 +1,6 @@
 #!/bin/sh
-# setup.sh [first]: makes the Redis and the Sentinel of this machine a part of the group.
+# Adds this machine's Redis and Sentinel to the replication group.
+# Usage: setup.sh [first]
 set -eu
 folder=$(cd "$(dirname "$0")" && pwd)
 . "$folder/redis.sh"
@@ -10,18 +11,18 @@ fail() {
   exit 1
 }
 
-# The first call finds no password set, and redis-cli complains of that.
+# Show output only on failure, because redis-cli warns on the first call that no password is set yet.
 redis() { said=$(timeout 10 redis-cli -e "$@" 2>&1) || { echo "$said" >&2 && exit 1; }; }
 
 case $REDISCLI_AUTH in
   '' | *[!A-Za-z0-9+/=_.-]*) fail "the password must consist of letters, digits and + / = _ . -" ;;
 esac
 role=$(field role 127.0.0.1 2> /dev/null)
-[ -n "$role" ] || fail "the local Redis does not run, or has another password"
+[ -n "$role" ] || fail "the local Redis is not running, or has a different password"
 
-members=$("$serf" members -status=alive -format=json) || fail "the agent does not answer"
+members=$("$serf" members -status=alive -format=json) || fail "the agent is not responding"
 self=$("$serf" info -format=json | jq -r .agent.name)
-# The addresses of the living members that pass a test.
+# Prints the addresses of the alive members that match a jq condition.
 hosts() {
   printf '%s' "$members" | jq -r --arg self "$self" \
     ".members[] | select($1) | .addr | sub(\":[0-9]+\$\"; \"\") | ltrimstr(\"[\") | rtrimstr(\"]\")"
@@ -30,24 +31,25 @@ own=$(hosts '.name == $self')
 sentinels=$(hosts '.name != $self and (.tags["service.redis-sentinel"] // "" | test(":(passing|warning)"))')
 
 if [ "${1:-}" = first ]; then
-  [ -z "$sentinels" ] || fail "the group exists already. Run this without \"first\""
+  [ -z "$sentinels" ] || fail "the group already exists. Run this without \"first\""
   [ "$role" = master ] || fail "the local Redis is a replica"
   primary=$own
 else
   primary=
   for host in $sentinels; do primary=$(primary_of "$host") && break; done
-  [ -n "$primary" ] || fail "no Sentinel names a primary. See \"serf services redis-sentinel\", and try again"
-  [ "$primary" != "$own" ] || fail "this machine is the primary already"
+  [ -n "$primary" ] || fail "no Sentinel reports a primary. Check \"serf services redis-sentinel\", and try again"
+  [ "$primary" != "$own" ] || fail "this machine is already the primary"
   [ "$role" = slave ] || [ "$(ask 127.0.0.1 6379 info keyspace 2> /dev/null | grep -c ^db)" = 0 ] ||
-    fail "the local Redis has data, which a copy of the primary would replace"
+    fail "the local Redis has data that replication from the primary would overwrite"
 fi
 
 for key in requirepass masterauth; do printf '%s' "$REDISCLI_AUTH" | redis -x config set "$key"; done
 [ "$primary" = "$own" ] || redis replicaof "$primary" 6379
 redis config set bind '* -::*'
-# Replicas copy a primary that restarts with less than it had. So each write is on disk before its answer.
+# Sync each write to disk before acknowledging it. If the primary lost data in a restart,
+# the replicas would lose that data too.
 redis config set appendonly yes appendfsync always
-# A primary that no replica has answered for 3 s takes no writes: Sentinel replaces it after 4 s.
+# Reject writes after 3 s without contact with a replica, before Sentinel fails over at 4 s.
 redis config set min-replicas-to-write 1 min-replicas-max-lag 2
 until [ "$primary" != "$own" ] || ask 127.0.0.1 6379 info persistence | grep -q aof_rewrite_in_progress:0; do
   sleep 1
@@ -55,7 +57,7 @@ done
 redis config rewrite
 
 systemctl stop redis-sentinel
-# A Sentinel that keeps its id does not count twice if this machine is set up again.
+# Keep the Sentinel ID, so that setting this machine up again does not add a second voter.
 kept=$(grep -E '^(dir|logfile|pidfile|sentinel myid) ' /etc/redis/sentinel.conf)
 cat > /etc/redis/sentinel.conf <<END
 $kept

@@ -1,21 +1,21 @@
 #!/bin/sh
-# Runs on every web server when the event "deploy" arrives. Its payload is the version.
-# The servers take turns, in the order of their names, and a server that dies does not stop the rest.
+# Handles the "deploy" event on every web server. The payload is the version to install.
+# Servers take turns in name order, and failed servers are skipped.
 set -eu
 
 serf=${SERF:-serf}
 install=${INSTALL:-./install.sh}
 read -r version || [ -n "$version" ]
 
-# The value of one of this member's tags; empty if it has none.
+# Prints the value of one of this member's tags, or an empty line if the tag is not set.
 own_tag() {
   info=$("$serf" info -format=json)
   printf '%s' "$info" | jq -r --arg tag "$1" '.tags[$tag] // ""'
 }
 
-# Whether this is the first living web server that does not run the version yet.
+# Succeeds if this is the first alive web server, by name, that still needs the new version.
 is_next() {
-  # Without its agent, this script would wait for ever.
+  # Exit if the agent is unreachable, rather than waiting forever.
   services=$("$serf" services -format=json) || exit 1
   next=$(printf '%s' "$services" | jq --arg version "$version" '
     [.services[] | select(.name == "web") | .instances[]
@@ -28,18 +28,18 @@ installed=$(own_tag version)
 [ "$installed" != "$version" ] || exit 0
 until is_next; do sleep 1; done
 
-# A drain that somebody else has begun stays as it is.
+# If the service is already drained for another reason, leave that drain in place.
 reason=$(own_tag serf.drain.web)
 "$serf" drain -service=web -reason="${reason:=deployment}" -wait="${DRAIN_WAIT:-10s}"
 "$install" "$version"
 
-# The check needs two runs to notice a version that does not work.
+# The health check must run twice before it marks a broken version as critical.
 sleep "${CHECK_SECONDS:-3}"
 tries=60
 while :; do
   announced=$(own_tag service.web)
   [ "${announced#*:}" = critical ] || break
-  [ $((tries -= 1)) -gt 0 ] || { echo "web does not pass its check with $version"; exit 1; }
+  [ $((tries -= 1)) -gt 0 ] || { echo "web is failing its health check on $version"; exit 1; }
   sleep 1
 done
 

@@ -1,6 +1,6 @@
 /**
- * `node shop.mjs ID PORT AGENT`: a web server that answers with its id. It registers itself as it
- * would with Consul, at the address that its agent has in `-consul-addr`.
+ * `node shop.mjs ID PORT AGENT`: a web server that responds with its ID. It registers itself through
+ * the Consul-compatible API. AGENT is the agent's `-consul-addr`.
  */
 import { once } from "node:events";
 import { createServer } from "node:http";

@@ -7,16 +7,16 @@ entryPoints:
     address: ":8000"
 
 providers:
-  # By default Traefik waits 2 s after one change before it applies the next.
+  # Apply changes quickly. By default, Traefik waits 2 s between updates.
   providersThrottleDuration: 100ms
   consulCatalog:
     endpoint:
       address: 127.0.0.1:8500
     exposedByDefault: false
-    # Without it Traefik asks every 15 s.
+    # Use blocking queries instead of polling every 15 s.
     watch: true
 
-# A dead machine does not answer at all. Give up early, so that the retry has time for another one.
+# Connections to a dead machine hang. Time out early, so that the retry can reach another instance.
 serversTransport:
   forwardingTimeouts:
     dialTimeout: 500ms

@@ -95,7 +95,7 @@ scrape_configs:
       const becomes = (expression: string | undefined, ...expected: number[]): Promise<void> =>
         expect.poll(() => values(expression), { timeout: patienceMs }).toEqual(expected);
       const silent = (job: string): string | undefined =>
-        grafanaExpressions(job, "Agents that do not answer")[0];
+        grafanaExpressions(job, "Unreachable agents")[0];
 
       await becomes('serf_members{status="alive"}', 3, 3, 3, 3, 3, 3);
       await becomes(`up{member="${names[0]}",check="critical"}`, 1);

@@ -30,13 +30,13 @@ describe.skipIf(!(await canRunRedis()))("the Redis recipe", { timeout: 2 * FAILO
     const [first, second, third] = group.machines as [RedisMachine, RedisMachine, RedisMachine];
     await first.ask("set older data");
     await third.ask("-n 3 set other data");
-    await expect(second.setUp("other")).rejects.toThrow("no Sentinel names a primary");
+    await expect(second.setUp("other")).rejects.toThrow("no Sentinel reports a primary");
 
     await first.setUp("first");
     for (const machine of [second, third]) {
       await slowly("it is known", async () => (await machine.resolve("redis-sentinel")).length > 0);
     }
-    await expect(second.setUp("first")).rejects.toThrow("the group exists already");
+    await expect(second.setUp("first")).rejects.toThrow("the group already exists");
     await expect(third.setUp("other")).rejects.toThrow("the local Redis has data");
     await third.ask("flushall");
     await Promise.all([second.setUp("other"), third.setUp("other")]);
