@@ -103,11 +103,11 @@ try {
   }
   const woken: number[] = [];
   for (const cluster of clusters) woken.push(await wokenCount(cluster));
-  const rows = ["a registration", "a failed TTL report"].map((change, column) => {
+  const rows = ["a registration", "a TTL check fails"].map((change, column) => {
     const sides = times.map((rounds) => summarize(rounds.flatMap((each) => each[column] ?? [])));
     const [ours = 0, theirs = 0] = sides.map(({ median }) => median);
     return [
-      `from ${change} to the reader's answer`,
+      `Watch latency after ${change}`,
       ...sides.map(
         ({ median, min, max }) => `${shown(median)} ms (${shown(min)} to ${shown(max)})`,
       ),
@@ -117,7 +117,7 @@ try {
   const text = table([
     ["", "ours", "Consul", "ours / Consul"],
     ...rows,
-    ["of 1,000 readers of 100 services, woken by one change", ...woken.map(String), ""],
+    ["Watchers woken by one change (1,000 watchers, 100 services)", ...woken.map(String), ""],
   ]);
   const source = `Medians of ${options.rounds} rounds, with the range in brackets. Measured on ${today()} on ${machine()}, with Consul 1.7.3.`;
   console.log(`${text}\n\n${source}`);

@@ -33,46 +33,49 @@ const FILES = inFile("packages/cli/test/agent-connection")("shows the token by f
 const TESTS: Readonly<Record<string, Test | undefined>> = {
   "RPC port": inFile("tools/interop/test/agent-start.long")("takes the RPC token from a file"),
   "HTTP API and dashboard": server("does not listen at %s with the tokens"),
-  "Consul's API": consul("takes a token in any of its places"),
-  "Three requests need no token": consul("answers three requests without a valid token"),
-  "It registers services and checks": consul("refuses %s %s whatever the token is"),
-  "Access to the RPC port means": CONTROL,
-  "Whoever may use it can": CONTROL,
-  "Without a token this includes": WARNING,
-  "A socket file avoids that": SOCKET,
+  "Cross-site requests are rejected": access("is refused for a foreign one"),
+  "Consul-compatible API": consul("takes a token in any of its places"),
+  "Three endpoints need no token": consul("answers three requests without a valid token"),
+  "Writes are limited to": consul("refuses %s %s whatever the token is"),
+  "Access to the RPC port gives": CONTROL,
+  "A client can read and change": CONTROL,
+  "Without a token, every local user": WARNING,
+  "A Unix socket restricts": SOCKET,
   "If a TCP port has no token": WARNING,
   "The HTTP port gives the same": CONTROL,
-  "Without a token it is open": server("warns at its start if it is open to accounts"),
-  "This holds even if": PRIVATE_RPC,
-  "Then only the requests for keys": PRIVATE_RPC,
+  "Without a token, it is open": server("warns at its start if it is open to accounts"),
+  "This is true even if": PRIVATE_RPC,
+  "In that configuration only the key": PRIVATE_RPC,
   "Give Prometheus and dashboards": undefined,
-  "It shows members, tags, events": SHOWN,
-  "It shows neither keys": secrets("is in no answer of the %s to a reader"),
-  "What an `exec:` command prints": SHOWN,
-  "The token cannot take all": readers("leaves streams for the full token"),
+  "The read token can see": SHOWN,
+  "It cannot see encryption keys": secrets("is in no answer of the %s to a reader"),
+  "The standard output of an `exec:`": SHOWN,
+  "Clients with the read token cannot": readers("leaves streams for the full token"),
   "`/readyz` needs no token": access("are needed for everything but the health requests"),
-  "It says why an agent is not ready": readers("learns what is the matter, but no place"),
-  "Give programs that register": undefined,
-  "It shows what the read token shows": OWN_SERVICES,
-  "So its holder can announce": ANY_ADDRESS,
-  "It allows nothing about keys": tokens("nothing about keys, membership, events or the log"),
-  "It may send the queries": HANDLERS,
-  "Our agents give them only": HANDLERS,
-  "A handler for all queries on": HANDLERS,
-  "So does a program that reads": HANDLERS,
-  "It cannot move a check": ANY_ADDRESS,
-  "But an instance that it has moved": inFile("packages/services/test/member/registrations")(
+  "It explains why an agent is not ready": readers("learns what is the matter, but no place"),
+  "Give the services token": undefined,
+  "It adds to the read token": OWN_SERVICES,
+  "Its holder can therefore announce": ANY_ADDRESS,
+  "It cannot access keys": tokens("nothing about keys, membership, events or the log"),
+  "The services token can send": HANDLERS,
+  "Our agents deliver these queries": HANDLERS,
+  "On HashiCorp Serf agents": HANDLERS,
+  "The same applies to an application": HANDLERS,
+  "Restrict such handlers": undefined,
+  "The services token cannot change": ANY_ADDRESS,
+  "However, if the token has": inFile("packages/services/test/member/registrations")(
     "inherits what a reload adds",
   ),
-  "Every member can read the last output": SHOWN,
-  "Let check scripts print no secrets": undefined,
-  "Scripts come only from": instances("are refused as a whole"),
-  "Whoever may register a service": ANY_ADDRESS,
+  "Deregister the moved instance": undefined,
+  "Every member can read a check": SHOWN,
+  "Make sure that check scripts": undefined,
+  "Script checks can be defined only": instances("are refused as a whole"),
+  "Anyone who can register a service": ANY_ADDRESS,
   "Pass keys and tokens in files": FILES,
-  "Checks and handlers get the token": ENVIRONMENT,
-  "Start the agents again": undefined,
-  "Like check scripts, they get": ENVIRONMENT,
-  "If a command takes it for a flag": inFile("packages/cli/test/agent-connection")(
+  "Checks and handlers receive the RPC token": ENVIRONMENT,
+  "Replace the RPC token": undefined,
+  "Like check scripts, they receive": ENVIRONMENT,
+  "If a command mistakes a name": inFile("packages/cli/test/agent-connection")(
     "which does not get its token",
   ),
 };
@@ -83,7 +86,11 @@ function tokenSentences(): readonly string[] {
   const [, first = "", ...others] = text.split(/\n## .*/);
   const sentencesOf = (part: string): readonly string[] =>
     part.split(/\n|(?<=\.) (?=[A-Z`])/).map((each) => each.replace(/^(?:[-|]|\d\.) /, ""));
-  const paragraphs = first.replaceAll("\n\n- ", " ").replaceAll("\n- ", " ").split("\n");
+  const paragraphs = first
+    .replaceAll(/\n### .*/g, "")
+    .replaceAll("\n\n- ", " ")
+    .replaceAll("\n- ", " ")
+    .split("\n");
   const isAboutToken = (part: string): boolean => /token/.test(part);
   return [
     ...paragraphs.filter(isAboutToken).flatMap(sentencesOf),
