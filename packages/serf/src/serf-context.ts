@@ -56,6 +56,8 @@ export interface SnapshotPort {
   recordCoordinate(coordinate: Coordinate): void;
   /** A member of an earlier run is no longer expected. */
   recordGone?(name: string): void;
+  /** A member of an earlier run is failed or missing. Stores the current date, unless the absence already has one. */
+  recordAbsent?(name: string): void;
   /** Called before `record` for each event that has a run, and when events are skipped. */
   recordRun?(position: RunPosition): void;
   /** The id of this member's cluster. It is mostly the same as at the last call. */
@@ -79,6 +81,8 @@ export interface RecoveredState {
   readonly alive: ReadonlyMap<string, string>;
   /** The same for members that had failed. */
   readonly failed: ReadonlyMap<string, string>;
+  /** By name: the time since a member failed or went missing, including downtime. Without it, the timeout starts again. */
+  readonly absentForMs?: ReadonlyMap<string, number> | undefined;
   readonly lamportTime: LamportTime;
   readonly eventLamportTime: LamportTime;
   readonly queryLamportTime: LamportTime;

@@ -95,7 +95,7 @@ export interface SerfOptions {
 
   /** How often old members and intents are removed. Default 15 s. */
   readonly reapIntervalMs: number;
-  /** A failed member is forgotten after this time. Default 24 h. */
+  /** Failed members, members of the snapshot and seeds that did not answer a `join` expire after this time. Default 24 h. */
   readonly reconnectTimeoutMs: number;
   /** A member that left is forgotten after this time. Default 24 h. */
   readonly tombstoneTimeoutMs: number;
@@ -259,10 +259,14 @@ export function resolveSerfOptions(input: SerfOptionsInput): ResolvedSerfOptions
   checkBounds(settings);
   const nameProblem = validateMemberName(input.name, settings.validateNames);
   if (nameProblem !== undefined) throw new SerfError("invalid-name", nameProblem);
+  // Serf reconnects to failed members itself. SWIM's list would also keep those that were force-left.
+  const wantsLostMembers =
+    (swim.lostMemberLimit ?? swim.lostMemberRetryMs ?? swim.lostMemberTimeoutMs) !== undefined;
   const swimOptions = resolveSwimOptions({
     acceptNewAddress: settings.resolveNameConflicts,
     deathMemoryMs: Math.max(settings.tombstoneTimeoutMs, settings.reconnectTimeoutMs),
     ...swim,
+    ...(!wantsLostMembers && { lostMemberLimit: 0 }),
     name: input.name,
     meta: checkedTags(tags, settings.protocolVersion),
     // Every version of Serf since 0.3 speaks version 2 of SWIM.

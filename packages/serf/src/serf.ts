@@ -29,7 +29,7 @@ import { EventChain } from "./events/event-chain.ts";
 import { IntentBuffer } from "./members/intent-buffer.ts";
 import { InternalQueries } from "./internal-query.ts";
 import { keepSearching } from "./joining/address-search.ts";
-import { failedMembers } from "./joining/failed-members.ts";
+import { failedMembers, recentlyFailedMembers } from "./joining/failed-members.ts";
 import { Joins } from "./joining/joins.ts";
 import { completeOptions, completeSnapshot } from "./compat/core-arguments.ts";
 import { SnapshotMembers } from "./joining/snapshot-members.ts";
@@ -88,7 +88,11 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     const membership = new Membership(context, {
       intents,
       chain,
-      erased: (name) => this.#coordinates?.forget(name),
+      erased: (name, endpoint) => {
+        this.#coordinates?.forget(name);
+        this.#joins.seeds.forget(endpoint);
+      },
+      unknownLeft: (intent) => this.#joins.seeds.noteUnknownLeave(intent),
     });
     this.#membership = membership;
     this.#userEvents = new UserEvents(context, chain);
@@ -145,6 +149,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#upkeep.start();
     keepSearching(context, this.#joins.seeds);
     keepSearching(context, failedMembers(context, this.#membership));
+    keepSearching(context, recentlyFailedMembers(context, this.#membership));
     if (recovered === undefined) return;
     new SnapshotMembers(context, this.#membership).rejoin(recovered, nowMs);
   }
@@ -155,10 +160,14 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#joins.sought.expect();
   }
 
-  /** @param settled - receives how many addresses answered. @throws {SerfError} `not-alive`. */
+  /**
+   * @param options - with `isPolled`, the caller retries the addresses that do not answer. Otherwise this member does.
+   * @param settled - receives how many addresses answered.
+   * @throws {SerfError} `not-alive`.
+   */
   join(
     targets: readonly JoinTarget[],
-    options: { readonly ignoreOldEvents: boolean },
+    options: { readonly ignoreOldEvents: boolean; readonly isPolled?: boolean },
     nowMs: number,
     settled: (outcome: JoinOutcome) => void,
   ): void {

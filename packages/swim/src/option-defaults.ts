@@ -9,7 +9,7 @@ import { encodeName } from "./wire/utf8.ts";
 const PROFILES: readonly SwimProfile[] = ["lan", "wan", "local"];
 
 /** The longest time. A longer one is probably in the wrong unit. */
-const DAY_MS = 86_400_000;
+export const DAY_MS = 86_400_000;
 
 type NumericOption = {
   [Name in keyof SwimOptions]-?: Required<SwimOptions>[Name] extends number ? Name : never;
@@ -48,6 +48,7 @@ const NUMBERS: Readonly<
   joinParallelism: [8, 1, 255],
   lostMemberLimit: [256, 0, 65_536],
   lostMemberRetryMs: [30_000, 0, DAY_MS],
+  lostMemberTimeoutMs: [DAY_MS, 0, Infinity],
   deathMemoryMs: [DAY_MS, 0, Infinity],
   deadReclaimMs: [0, 0, 365 * DAY_MS],
   datagramBytes: [1_400, 512, 65_507],

@@ -104,10 +104,15 @@ export interface SwimOptions {
   readonly streamTimeoutMs: number;
   /** Addresses contacted at the same time by `join`, 1 to 255. */
   readonly joinParallelism: number;
-  /** How many reaped dead members are still contacted from time to time, 0 to 65,536. */
+  /**
+   * How many failed members this member keeps reconnecting to after they were reaped, 0 to 65,536. Default 256.
+   * Serf has its own reconnect policy, and sets this to 0 unless one of the `lostMember` options is given.
+   */
   readonly lostMemberLimit: number;
-  /** Time before such a member is contacted first; it doubles each time, up to 64 times this. 0 = never. */
+  /** Delay before the first reconnect attempt, with exponential backoff up to 64 times this. Default 30 s; 0 = never. */
   readonly lostMemberRetryMs: number;
+  /** Reconnect attempts stop this long after the failure, since the address may be reused. Default 24 hours. */
+  readonly lostMemberTimeoutMs?: number;
 
   /**
    * How long the incarnation of a reaped member is remembered, so that old claims cannot bring it back. Default
@@ -169,7 +174,8 @@ export interface SwimOptions {
   readonly strangerAnswersPerSecond: number;
   /**
    * How far the incarnation of an accusation may be above the known one, 1 to 4,294,967,295. A member
-   * raises its incarnation by one per refutation.
+   * raises its incarnation by one per refutation or metadata change. A member always refutes an accusation of
+   * itself below 2³¹, because it does not know its previous incarnation after a restart.
    */
   readonly incarnationJumpLimit: number;
   /** Records of a push/pull merged at once, 1 to 65,536. Limits how long the event loop is blocked. */

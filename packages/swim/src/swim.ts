@@ -118,7 +118,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   ): void {
     this.#requireRunning();
     if (this.#membership.isLeaving) this.#membership.announceSelf(this.localMember.meta, nowMs);
-    joinCluster(this.#pushPull, targets, this.#context.options.joinParallelism, nowMs, settled);
+    joinCluster(this.#context, this.#pushPull, targets, nowMs, settled);
   }
 
   /** Announces that this member leaves. It still answers until `shutdown`. `timeoutMs` 0 = no limit. */

@@ -3,7 +3,14 @@
  * (`join-sources.ts`), its log lines, and reloads.
  */
 import { isDeepStrictEqual } from "node:util";
-import { type FirstAttempts, JoinSearch, longDelay, type SearchingMember } from "@x/swim/internal";
+import {
+  type FirstAttempts,
+  type JoinList,
+  JoinSearch,
+  type ListedJoin,
+  longDelay,
+  type SearchingMember,
+} from "@x/swim/internal";
 import type { AddressOutcome } from "@x/swim/node";
 import type { CompleteAgentConfig } from "../config/agent-config.ts";
 import { withoutUrlSecrets } from "../config/shown-config.ts";
@@ -32,6 +39,7 @@ export interface JoinRetriesOptions {
     options: {
       readonly ignoreOldEvents: boolean;
       readonly willRetry?: boolean;
+      readonly listed: ListedJoin;
       readonly onOutcomes: (outcomes: Outcomes) => void;
     },
   ) => Promise<number>;
@@ -95,11 +103,16 @@ export class JoinRetries {
             if (!signal.aborted) this.#joinMeanwhile(slow, found);
           },
         }),
-      async join({ addresses, unresolved }, { onOutcomes }) {
+      async join({ addresses, unresolved }, { listed, onOutcomes }) {
         const failures = unresolved.map(({ text, message }) => `${text}: ${message}`);
         if (addresses.length === 0) throw new Error(failures.join("; "));
         for (const failure of failures) log("WARN", `Cannot look up members to join: ${failure}`);
-        return join(addresses, { ignoreOldEvents: !replayOnJoin, onOutcomes, willRetry: true });
+        return join(addresses, {
+          ignoreOldEvents: !replayOnJoin,
+          listed,
+          onOutcomes,
+          willRetry: true,
+        });
       },
       maxAttempts: this.#config.retryMaxAttempts,
       onStep(step) {
@@ -122,13 +135,15 @@ export class JoinRetries {
   }
 
   /** A command that hangs must not keep the agent from the other seeds. A success ends the attempts (`noteJoined`). */
-  #joinMeanwhile(slow: readonly string[], found: readonly string[]): void {
+  #joinMeanwhile(slow: readonly string[], { addresses, origins }: JoinList): void {
     const { join, log } = this.#options;
     log("INFO", `Still looking up members to join: ${withoutUrlSecrets(slow.join(", "))}`);
-    if (found.length === 0) return;
+    if (addresses.length === 0) return;
+    const { replayOnJoin, retryJoinOnce } = this.#config;
+    const listed = { origins, isPolled: !retryJoinOnce };
     const onOutcomes = (outcomes: Outcomes): void => this.#note(outcomes);
     // The join logs its failure, and the attempt tries these addresses again.
-    join(found, { ignoreOldEvents: !this.#config.replayOnJoin, onOutcomes }).catch(() => undefined);
+    join(addresses, { ignoreOldEvents: !replayOnJoin, listed, onOutcomes }).catch(() => undefined);
   }
 
   /** Only changes are logged above DEBUG, since a seed may be away for weeks. */

@@ -4,7 +4,7 @@
  * An entry is one of these:
  *
  *     10.0.0.1:7946               an address; the port may be left out
- *     serf.example.com            a name, whose addresses are all tried (a headless service)
+ *     serf.example.com            a name with one or more addresses (a headless service)
  *     _serf._tcp.example.com      a name with SRV records
  *     file:/etc/serf/seeds        a file with addresses, separated by blanks or line breaks
  *     exec:/usr/bin/find-seeds    a command that prints addresses in the same way
@@ -41,7 +41,7 @@ export interface JoinSourceOptions {
   /** Returns numbers in [0, 1). Absent = `Math.random`. */
   readonly random?: () => number;
   /** Called once if some entries are slow: with those, and with the addresses that the others gave. */
-  readonly onSlow?: (entries: readonly string[], found: readonly string[]) => void;
+  readonly onSlow?: (entries: readonly string[], found: JoinList) => void;
 }
 
 /** Only with a path: `file:7946` is a host called `file`. */
@@ -53,14 +53,23 @@ export async function readJoinList(
   options: JoinSourceOptions = {},
 ): Promise<JoinList> {
   const lists: (JoinList | undefined)[] = [];
-  const found = (): string[] => [...new Set(lists.flatMap((list) => list?.addresses ?? []))];
+  const found = (): JoinList => mergeLists(lists.filter((list) => list !== undefined));
   const slow = (): string[] => entries.filter((_, index) => lists[index] === undefined);
   const timer = setTimeout(() => options.onSlow?.(slow(), found()), SLOW_MS);
   await Promise.all(
     entries.map(async (entry, index) => (lists[index] = await readEntry(entry, options))),
   );
   clearTimeout(timer);
-  return { addresses: found(), unresolved: lists.flatMap((list) => list?.unresolved ?? []) };
+  return found();
+}
+
+function mergeLists(lists: readonly JoinList[]): JoinList {
+  const origins = new Map(lists.flatMap((list) => [...(list.origins ?? [])]));
+  return {
+    addresses: [...new Set(lists.flatMap(({ addresses }) => addresses))],
+    unresolved: lists.flatMap(({ unresolved }) => unresolved),
+    ...(origins.size > 0 && { origins }),
+  };
 }
 
 async function readEntry(entry: string, options: JoinSourceOptions): Promise<JoinList> {
@@ -73,6 +82,7 @@ async function readEntry(entry: string, options: JoinSourceOptions): Promise<Joi
     return {
       addresses: some(addresses, options.random ?? Math.random),
       unresolved: addresses.length < words.length ? [unresolvedOutcome(entry, fault)] : [],
+      ...(entry.startsWith("_") && { origins: new Map(addresses.map((each) => [each, entry])) }),
     };
   } catch (error) {
     return { addresses: [], unresolved: [unresolvedOutcome(entry, errnoText(error))] };

@@ -16,6 +16,7 @@ export function completeSnapshot(port: SnapshotPort): SnapshotRecorder {
     recordCoordinate: (coordinate) => port.recordCoordinate(coordinate),
     recordLeave: (settled) => port.recordLeave(settled),
     recordGone: (name) => port.recordGone?.(name),
+    recordAbsent: (name) => port.recordAbsent?.(name),
     recordRun: (position) => port.recordRun?.(position),
     recordCluster: (id) => port.recordCluster?.(id),
     recordArrival: (eventTime) => port.recordArrival?.(eventTime),

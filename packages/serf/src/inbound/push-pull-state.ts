@@ -13,6 +13,8 @@ import type { UserEvents } from "../events/user-event.ts";
 import type { PushPullStateMessage } from "../wire/message.ts";
 import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-codec.ts";
 import { pushPullStateLimits } from "../wire/push-pull-codec.ts";
+import { QueryClockSync } from "../queries/query-clock-sync.ts";
+import { MergeDetector } from "./merge-detector.ts";
 import { StateEvents } from "./state-events.ts";
 
 /** Joins from a received state that have not been merged yet. */
@@ -21,11 +23,6 @@ interface WaitingJoins {
   /** Members that have left, according to the state. */
   readonly left: ReadonlySet<string>;
 }
-
-/** A new cluster may form in several places that then find each other. That is not remarkable. */
-const FORMING_MS = 30_000;
-/** A single member that joins is no cluster. */
-const LEAST_CLUSTER = 2;
 
 /** Several seeds may name this member itself, and each such exchange writes two states. */
 const SENT_LIMIT = 16;
@@ -43,11 +40,15 @@ export class PushPullState {
   readonly #context: SerfContext;
   readonly #membership: Membership;
   readonly #events: StateEvents;
+  readonly #merges: MergeDetector;
+  readonly #queryClock: QueryClockSync;
 
   constructor(context: SerfContext, membership: Membership, userEvents: UserEvents) {
     this.#context = context;
     this.#membership = membership;
     this.#events = new StateEvents(context, userEvents);
+    this.#merges = new MergeDetector(context);
+    this.#queryClock = new QueryClockSync(context);
   }
 
   /** @param partnerName - as in `SwimDelegate.localState`. */
@@ -83,7 +84,8 @@ export class PushPullState {
       this.#context.report({ kind: "remote-state-rejected", message: state.message });
       return;
     }
-    this.#noticeMerger(state, nowMs);
+    this.#merges.observe(state, nowMs);
+    this.#queryClock.observe(state, nowMs);
     const { firstMeeting, registry } = this.#context;
     const isBelieved = this.#witnessClocks(state, joins === false ? "state" : "join");
     this.#mergeIntents(state, nowMs);
@@ -108,28 +110,6 @@ export class PushPullState {
     this.#sent = undefined;
     this.#context.missing.noteFirstExchange();
     this.#context.report({ kind: "state-exchanged" });
-  }
-
-  /** Reports a state of another cluster: it lists several members, but not this one. */
-  #noticeMerger({ leftMembers, statusTimes }: PushPullStateMessage, nowMs: number): void {
-    const { name, registry } = this.#context;
-    const startedMs = registry.find(name)?.changedAtMs ?? nowMs;
-    if (statusTimes === undefined || nowMs - startedMs < FORMING_MS) return;
-    // For the usual states, which list all members or only a new one, nothing else is read.
-    const ownCount = registry.presentCount - statusTimes.size;
-    if (statusTimes.size < LEAST_CLUSTER || ownCount < LEAST_CLUSTER) return;
-    const left = new Set(leftMembers ?? []);
-    const others: string[] = [];
-    for (const [other] of statusTimes) {
-      if (other === name) return;
-      if (!left.has(other)) others.push(other);
-    }
-    if (others.length < LEAST_CLUSTER) return;
-    // Members of this cluster that have restarted together do not list this one either.
-    const isNew = (other: string): boolean =>
-      nowMs - (registry.find(other)?.metMs ?? nowMs) < FORMING_MS;
-    if (!others.some(isNew)) return;
-    this.#context.report({ kind: "clusters-merged", names: others, ownCount });
   }
 
   /** Subtracts one, for the last used times. @returns whether the event clock is plausible. */

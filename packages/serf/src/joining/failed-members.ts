@@ -5,6 +5,9 @@ import type { Membership } from "../members/membership.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { AddressSource } from "./address-search.ts";
 
+/** How many members of the cluster contact a recently failed member in one round, on average. */
+const RECENT_ATTEMPTS = 3;
+
 /** The whole cluster tries each one about once per `reconnectIntervalMs`. Source: Serf specification §15. */
 export function failedMembers(
   context: SerfContext,
@@ -22,5 +25,29 @@ export function failedMembers(
         context.report({ kind: "reconnected", name, endpoint }),
       );
     },
+  };
+}
+
+/**
+ * Extra attempts with a bias towards recent failures, while failed members outnumber live ones. A member makes only
+ * one uniform attempt per round, so among hundreds of dead members it would need an hour to find a partitioned one.
+ * The k-th most recent failure is chosen with probability 1 / (k · (k + 1)).
+ *
+ * Deviation: HashiCorp Serf makes only the uniform attempt.
+ */
+export function recentlyFailedMembers(
+  context: SerfContext,
+  membership: Membership,
+): AddressSource<RegistryEntry> {
+  const all = failedMembers(context, membership);
+  return {
+    ...all,
+    due(nowMs) {
+      const oldestFirst = all.due(nowMs);
+      if (oldestFirst.length <= context.registry.presentCount) return [];
+      const chosen = oldestFirst.at(-Math.floor(1 / (1 - context.random())));
+      return chosen === undefined ? [] : [chosen];
+    },
+    tryingMembers: () => RECENT_ATTEMPTS,
   };
 }

@@ -13,6 +13,7 @@ const WAITING_LIMIT = 1_024;
 interface WaitingJoin {
   readonly targets: readonly JoinTarget[];
   readonly ignoresOldEvents: boolean;
+  readonly isPolled: boolean;
   readonly settled: (outcome: JoinOutcome) => void;
 }
 
@@ -79,7 +80,7 @@ export class Joins {
   /** @throws {SerfError} `not-alive`. */
   join(
     targets: readonly JoinTarget[],
-    options: { readonly ignoreOldEvents: boolean },
+    options: { readonly ignoreOldEvents: boolean; readonly isPolled?: boolean },
     nowMs: number,
     settled: (outcome: JoinOutcome) => void,
   ): void {
@@ -89,7 +90,8 @@ export class Joins {
     if (this.#waiting.length >= WAITING_LIMIT) {
       throw new SerfError("join-failed", `${WAITING_LIMIT} joins are waiting already`);
     }
-    this.#waiting.push({ targets, ignoresOldEvents: options.ignoreOldEvents, settled });
+    const { ignoreOldEvents, isPolled = false } = options;
+    this.#waiting.push({ targets, ignoresOldEvents: ignoreOldEvents, isPolled, settled });
     if (this.#current === undefined) this.#next(nowMs);
   }
 
@@ -112,10 +114,10 @@ export class Joins {
       const { clocks, state } = this.#context;
       this.#hasJoined ||= outcome.joinedCount > 0 && registry.size > 1;
       this.#isStillIgnoring = join.ignoresOldEvents && registry.size <= 1;
+      if (!join.isPolled) this.seeds.note(join.targets, outcome, this.#context.nowMs);
       if (outcome.joinedCount > 0 && state === "alive") {
         this.#membership.announce(clocks.member.time, this.#context.nowMs);
       }
-      this.seeds.note(join.targets, outcome, this.#context.nowMs);
       this.sought.noteOutcome(join.targets, outcome, this.#context.nowMs);
       this.#current = undefined;
       join.settled(outcome);

@@ -4,13 +4,17 @@
  * They may be on the other side of a partition. If all members of one side have restarted meanwhile, they
  * have no failed members to try. Then the addresses given to `join` are the only way back.
  *
+ * Like a failed member, such an address expires after `reconnectTimeoutMs`, or on a force-leave.
+ *
  * Deviation: once one address has answered, the reference forgets the others.
  */
-import type { JoinOutcome, JoinTarget } from "@x/swim";
+import type { Endpoint, JoinOutcome, JoinTarget } from "@x/swim";
 import { endpointText } from "@x/swim/address/internal";
 import { setBounded } from "../core/bounded-map.ts";
 import type { Membership } from "../members/membership.ts";
 import type { SerfContext } from "../serf-context.ts";
+import type { LamportTime } from "../serf-event.ts";
+import type { LeaveIntentMessage } from "../wire/message.ts";
 import { type AddressSource, knownAddresses } from "./address-search.ts";
 
 /** How many addresses are remembered; the latest ones. */
@@ -22,6 +26,9 @@ const BACKOFF_LIMIT = 64;
 
 interface Seed {
   readonly target: JoinTarget;
+  readonly expiresMs: number;
+  /** The member clock at the join. */
+  readonly joinTime: LamportTime;
   /** Wait between the next attempt and the one after it, in intervals. */
   backoff: number;
   nextTryMs: number;
@@ -45,19 +52,39 @@ export class SilentSeeds implements AddressSource<Seed> {
     { failures, joinedCount }: JoinOutcome,
     nowMs: number,
   ): void {
-    const { seedRetryMs } = this.#context.options;
+    const { reconnectTimeoutMs, seedRetryMs } = this.#context.options;
     if (joinedCount === 0 || seedRetryMs === 0) return;
     const failed = new Set(failures.map(({ target }) => target));
     // A host name may resolve to several addresses. One that answers is enough.
-    const answered = new Set(
-      targets.filter((target) => !failed.has(target)).map(({ text }) => text),
-    );
+    const nameOf = ({ group, text }: JoinTarget): string => group ?? text;
+    const answered = new Set(targets.filter((target) => !failed.has(target)).map(nameOf));
     for (const target of failed) {
-      if (answered.has(target.text)) continue;
+      if (answered.has(nameOf(target))) continue;
       const key = endpointText(target.endpoint);
       this.#silent.delete(key);
-      const seed = { target, backoff: 1, nextTryMs: nowMs + seedRetryMs };
+      const seed = {
+        target,
+        expiresMs: nowMs + reconnectTimeoutMs,
+        joinTime: this.#context.clocks.member.time,
+        backoff: 1,
+        nextTryMs: nowMs + seedRetryMs,
+      };
       setBounded(this.#silent, key, seed, SEED_LIMIT);
+    }
+  }
+
+  /** The member at this address was pruned or reaped. */
+  forget(endpoint: Endpoint): void {
+    this.#silent.delete(endpointText(endpoint));
+  }
+
+  /**
+   * Handles the force-leave of a member that this one has never met. A leave intent carries no address, so every
+   * seed that might be that member is dropped. Leaves from before the join say nothing about its seeds.
+   */
+  noteUnknownLeave({ lamportTime, node }: LeaveIntentMessage): void {
+    for (const [address, { joinTime, target }] of this.#silent) {
+      if (lamportTime >= joinTime && (target.name ?? node) === node) this.#silent.delete(address);
     }
   }
 
@@ -67,7 +94,10 @@ export class SilentSeeds implements AddressSource<Seed> {
 
   due(nowMs: number): readonly Seed[] {
     if (this.#silent.size === 0) return [];
-    for (const address of knownAddresses(this.#context)) this.#silent.delete(address);
+    const known = knownAddresses(this.#context);
+    for (const [address, { expiresMs }] of this.#silent) {
+      if (known.has(address) || nowMs > expiresMs) this.#silent.delete(address);
+    }
     return [...this.#silent.values()].filter(({ nextTryMs }) => nextTryMs <= nowMs);
   }
 

@@ -7,6 +7,9 @@
  * When all members restart together, the first ones to find each other may form several clusters.
  * So from then on, those that are still missing are a source of addresses for `address-search.ts`.
  *
+ * The first round tries every member, however old the snapshot is. The search ends `reconnectTimeoutMs` after
+ * the start, and earlier for members that had already failed (`missing-members.ts`).
+ *
  * Deviation: the reference tries each member once, and ends with the first answer. There a member
  * that restarts during an outage stays alone for ever, and clusters that formed apart stay apart.
  *
@@ -38,6 +41,7 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
   readonly #membership: Membership;
   #members: readonly KnownMember[] = [];
   #backoff = 1;
+  #endMs = Infinity;
 
   constructor(context: SerfContext, membership: Membership) {
     this.#context = context;
@@ -49,10 +53,17 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
       [...members]
         .flatMap(([name, address]) => {
           const target = this.#targetOf(name, address);
-          return target === undefined ? [] : { name, address, target, lot: this.#context.random() };
+          if (target === undefined) return [];
+          const ageMs =
+            recovered.absentForMs?.get(name) ?? (recovered.failed.has(name) ? 0 : undefined);
+          const absentSinceMs = ageMs === undefined ? undefined : nowMs - ageMs;
+          return { name, address, target, absentSinceMs, lot: this.#context.random() };
         })
         .sort((a, b) => a.lot - b.lot);
     this.#members = [...known(recovered.alive), ...known(recovered.failed)];
+    this.#endMs = nowMs + this.#context.options.reconnectTimeoutMs;
+    // Snapshots of earlier releases have no failure dates.
+    for (const name of recovered.failed.keys()) this.#context.snapshot?.recordAbsent(name);
     this.#context.missing.start(this.#members);
     if (this.#members.length === 0) return;
     this.#context.firstMeeting.expect(nowMs);
@@ -67,7 +78,8 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
     return waitMs;
   }
 
-  due(): readonly KnownMember[] {
+  due(nowMs: number): readonly KnownMember[] {
+    if (nowMs >= this.#endMs) this.#members = [];
     const found = knownAddresses(this.#context);
     this.#members = this.#members.filter(
       ({ name, target }) =>
@@ -86,10 +98,11 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
     });
   }
 
-  #tryFrom(index: number, nowMs: number): void {
-    const { registry, state } = this.#context;
+  #tryFrom(first: number, nowMs: number): void {
+    const { missing, registry, state } = this.#context;
     if (state !== "alive") return;
     if (registry.presentCount > 1) return this.#beginSearch();
+    const index = this.#members.findIndex(({ name }, at) => at >= first && missing.has(name));
     const member = this.#members[index];
     if (member === undefined) return this.#retryLater(nowMs);
     this.#try(member, nowMs, (hasAnswered) => {
@@ -114,10 +127,17 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
   }
 
   #retryLater(nowMs: number): void {
-    if (this.due().length === 0) return;
+    if (!this.#hasNextRound(nowMs)) return;
     const retryInMs = this.nextWaitMs();
     this.#context.report({ kind: "rejoin-failed", triedCount: this.#members.length, retryInMs });
-    this.#context.timers.set(nowMs + retryInMs, (atMs) => this.#tryFrom(0, atMs));
+    this.#context.timers.set(nowMs + retryInMs, (atMs) => {
+      if (this.#hasNextRound(atMs)) this.#tryFrom(0, atMs);
+    });
+  }
+
+  #hasNextRound(nowMs: number): boolean {
+    this.#context.missing.expireWhileAlone();
+    return this.due(nowMs).length > 0;
   }
 
   #beginSearch(): void {

@@ -7,7 +7,7 @@
  *
  * Source: Serf specification §5, §6.2, §8.5; its weaknesses 1 to 4.
  */
-import type { JoinTarget, Member as SwimMember, SwimEvent } from "@x/swim";
+import type { Endpoint, JoinTarget, Member as SwimMember, SwimEvent } from "@x/swim";
 import { endpointText } from "@x/swim/address/internal";
 import type { EventChain } from "../events/event-chain.ts";
 import { FlapDamping } from "./flap-damping.ts";
@@ -33,7 +33,10 @@ const CHANGE_OF: Readonly<Record<MemberEventKind, MemberChange>> = {
 };
 
 /** Called when a member is erased, so that others can remove their data about it. */
-export type EraseHook = (name: string) => void;
+export type EraseHook = (name: string, endpoint: Endpoint) => void;
+
+/** Called for a leave intent about a name that is not in the member table. */
+export type UnknownLeaveHook = (intent: LeaveIntentMessage) => void;
 
 /** Applies the consequences of each transition. */
 export class Membership {
@@ -41,6 +44,7 @@ export class Membership {
   readonly #intents: IntentBuffer;
   readonly #chain: EventChain;
   readonly #erased: EraseHook;
+  readonly #unknownLeft: UnknownLeaveHook;
   readonly #damping: FlapDamping;
   readonly #partition: PartitionWatch;
   readonly pruned: PrunedMembers = new PrunedMembers();
@@ -53,12 +57,14 @@ export class Membership {
       readonly intents: IntentBuffer;
       readonly chain: EventChain;
       readonly erased: EraseHook;
+      readonly unknownLeft: UnknownLeaveHook;
     },
   ) {
     this.#context = context;
     this.#intents = parts.intents;
     this.#chain = parts.chain;
     this.#erased = parts.erased;
+    this.#unknownLeft = parts.unknownLeft;
     this.#damping = new FlapDamping(context, (name, nowMs) => this.#release(name, nowMs));
     this.#partition = new PartitionWatch(context, (name) => {
       // If it is alive again already, show it: once forgotten, nothing would.
@@ -100,6 +106,7 @@ export class Membership {
     const entry = registry.find(message.node);
     if (entry === undefined) {
       this.#context.missing.giveUp(message.node);
+      if (!this.pruned.has(message.node)) this.#unknownLeft(message);
       const isNews = this.#buffer(message, nowMs);
       if (isNews) this.#context.report({ kind: "stranger-left", name: message.node });
       return isNews;
@@ -233,7 +240,7 @@ export class Membership {
     if (isForced) this.pruned.add(entry.name, entry.statusTime, nowMs);
     this.#damping.forget(entry.name);
     this.#context.registry.erase(entry);
-    this.#erased(entry.name);
+    this.#erased(entry.name, entry.swimMember.endpoint);
     this.#raise("member-reap", entry, nowMs, isForced);
   }
 

@@ -9,6 +9,9 @@
 import type { Endpoint, JoinTarget } from "@x/swim";
 import type { TimerTable } from "@x/swim/core/internal";
 
+/** How long a lone member still tries members that expired during its downtime, since its network may come up late. */
+const START_GRACE_MS = 600_000;
+
 /** A member that was known before the start, and has not been heard of since. */
 export interface MissingMember {
   readonly name: string;
@@ -19,6 +22,8 @@ export interface MissingMember {
 /** A member of the snapshot, with its address as a join takes it. */
 export interface KnownMember extends MissingMember {
   readonly target: JoinTarget;
+  /** Since when the member is known to be failed or missing; `undefined` if it was alive when last seen. */
+  readonly absentSinceMs: number | undefined;
 }
 
 /** What the list needs of the context that holds it. */
@@ -26,32 +31,48 @@ interface Holder {
   readonly nowMs: number;
   readonly options: { readonly reconnectTimeoutMs: number };
   readonly timers: TimerTable;
-  readonly snapshot: { recordGone(name: string): void } | undefined;
+  readonly snapshot:
+    | { recordGone(name: string): void; recordAbsent(name: string): void }
+    | undefined;
 }
 
 /**
- * A member stops being missing when it is back, has left, or `reconnectTimeoutMs` after the first
- * exchange. An agent stores a clock for each, and gives it up earlier.
+ * A member stops being missing when it is back, has left, or has been absent for `reconnectTimeoutMs`. The
+ * snapshot stores the start of each absence, so a restart does not renew the timeout.
  */
 export class MissingMembers {
   readonly #context: Holder;
   readonly #byName = new Map<string, KnownMember>();
+  #startedMs = 0;
 
   constructor(context: Holder) {
     this.#context = context;
   }
 
   start(members: readonly KnownMember[]): void {
+    this.#startedMs = this.#context.nowMs;
     for (const member of members) this.#byName.set(member.name, member);
   }
 
-  /** Until this member has heard from its cluster, it may be the one that is cut off. */
+  /** Starts the timeout of the members that were alive. Until now, this member may have been the partitioned one. */
   noteFirstExchange(): void {
-    const { nowMs, options, timers } = this.#context;
-    if (this.#byName.size === 0) return;
-    timers.set(nowMs + options.reconnectTimeoutMs, () => {
-      for (const name of this.#byName.keys()) this.giveUp(name);
-    });
+    const { nowMs, options, snapshot, timers } = this.#context;
+    for (const { name, absentSinceMs = nowMs } of this.#byName.values()) {
+      snapshot?.recordAbsent(name);
+      timers.set(Math.max(nowMs, absentSinceMs + options.reconnectTimeoutMs), () =>
+        this.giveUp(name),
+      );
+    }
+  }
+
+  /** Expires the members that were already absent before the start. Call it only after each has been tried. */
+  expireWhileAlone(): void {
+    const { nowMs, options } = this.#context;
+    const graceEndMs = this.#startedMs + Math.min(START_GRACE_MS, options.reconnectTimeoutMs);
+    for (const { name, absentSinceMs = Infinity } of this.#byName.values()) {
+      const expiresMs = absentSinceMs + options.reconnectTimeoutMs;
+      if (nowMs >= (expiresMs > this.#startedMs ? expiresMs : graceEndMs)) this.giveUp(name);
+    }
   }
 
   has(name: string): boolean {

@@ -9,6 +9,7 @@
 import { type JoinOutcome, type SwimReport, SwimError, type JoinTarget } from "@x/swim";
 import {
   addressOutcomes,
+  groupedTargets,
   type ClusterWait,
   type EventBuffer,
   type NodeDriver,
@@ -150,15 +151,18 @@ export class LiveSerf implements LocalSerf {
       signal,
       ignoreOldEvents: flag,
       willRetry: flag,
+      listed: argumentKinds.record,
       onOutcomes: argumentKinds.callback,
     });
-    const { signal: abort, ignoreOldEvents = true } = options;
+    const { signal: abort, ignoreOldEvents = true, listed } = options;
     const addresses = typeof given === "string" ? [given] : given;
     if (addresses.length === 0) return 0;
     if (options.willRetry === true) this.#call((nowMs) => this.#core.expectCluster(nowMs));
-    const { targets, unresolved } = await resolveAll(this.#resolve, addresses, abort);
+    const { targets: resolved, unresolved } = await resolveAll(this.#resolve, addresses, abort);
+    const targets = groupedTargets(resolved, listed);
+    const isPolled = listed?.isPolled === true;
     const outcome = await this.#wait<JoinOutcome>(abort, (nowMs, settled) =>
-      this.#core.join(targets, { ignoreOldEvents }, nowMs, settled),
+      this.#core.join(targets, { ignoreOldEvents, isPolled }, nowMs, settled),
     );
     const { localMember, memberCount } = this.#core.swim;
     const self = { endpoint: localMember.endpoint, hasCompany: memberCount > 1 };

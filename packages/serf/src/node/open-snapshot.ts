@@ -47,7 +47,7 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
     if (hasOldLineBreaks) replay = other;
   }
   const { state, completeBytes } = replay;
-  const recovered = state.copy();
+  const recovered = state.copy(options.dateMs?.());
   const handle = await filesystem.open(path, "append");
   const tornBytes = replay.readBytes - completeBytes;
   try {

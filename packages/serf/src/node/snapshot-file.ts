@@ -116,6 +116,7 @@ export class SnapshotFile {
       recordClock: (memberTime) => this.recordClock(memberTime),
       recordCoordinate: (coordinate) => this.recordCoordinate(coordinate),
       recordGone: (name) => this.recordGone(name),
+      recordAbsent: (name) => this.#note((nowMs) => this.#log.recordAbsent(name, nowMs)),
       recordRun: (position) => this.recordRun(position),
       recordCluster: (id) => this.recordCluster(id),
       recordArrival: (eventTime) => this.recordArrival(eventTime),

@@ -288,6 +288,7 @@ async function openSnapshotOf(options: StartSerfOptions): Promise<SnapshotFile |
   if (snapshotPath === undefined) return undefined;
   return openSnapshot({
     path: snapshotPath,
+    dateMs: () => options.transport?.simulation?.clock.nowMs() ?? Date.now(),
     ...(rejoinAfterLeave === undefined ? {} : { rejoinAfterLeave }),
     ...(onSnapshotReport === undefined ? {} : { onReport: onSnapshotReport }),
     ...(onMeasure && { onMeasure }),

@@ -15,6 +15,7 @@
  *                                    # arrival: TIME
  *                                    # call: RUN NUMBER
  *                                    # copy: HASH
+ *                                    # absent: UNIX_MILLISECONDS NAME
  *
  * Names are raw bytes and may contain spaces. Addresses contain none, so a line is split at its
  * last space. A name with a line break is not written, since it would create false lines.
@@ -37,6 +38,8 @@ export type SnapshotLine =
   | { readonly kind: "failed"; readonly name: string; readonly address: string }
   /** Beyond the reference: a failed member that need not be tried any more. */
   | { readonly kind: "forget"; readonly name: string }
+  /** Our extension: when the member of an earlier line failed or went missing. */
+  | { readonly kind: "absent"; readonly name: string; readonly dateMs: number }
   | { readonly kind: keyof typeof CLOCK_TITLES; readonly lamportTime: LamportTime }
   | { readonly kind: "leave" }
   /** Beyond the reference: how far this member has got in the events of a run. */
@@ -67,6 +70,7 @@ const FORGET_PREFIX = "# forget: ";
 
 const POSITION = /^# (?:run: (\d{1,15}) (\d{1,10})|cluster: (\d{1,15})) (\d{1,19})$/;
 
+const ABSENT = /^# absent: (\d{1,15}) (.*)$/s;
 const HOME = /^# home: (\d{1,15}) (\d{1,15})$/;
 const ARRIVAL = /^# arrival: (\d{1,19})$/;
 const CALL = /^# call: (\d{1,15}) (\d{1,10})$/;
@@ -96,6 +100,8 @@ export function formatSnapshotLine(line: SnapshotLine): string | undefined {
       return formatName("not-alive: ", line.name);
     case "forget":
       return formatName(FORGET_PREFIX, line.name);
+    case "absent":
+      return formatName(`# absent: ${line.dateMs} `, line.name);
     case "run":
       return `# run: ${line.id} ${line.next} ${line.lastTime}\n`;
     case "home":
@@ -170,6 +176,8 @@ function parseComment(line: string): ParsedLine {
   if (line.startsWith(FORGET_PREFIX)) {
     return { kind: "forget", name: line.slice(FORGET_PREFIX.length) };
   }
+  const [, date, name] = ABSENT.exec(line) ?? [];
+  if (name !== undefined) return { kind: "absent", name, dateMs: Number(date) };
   const home = HOME.exec(line);
   if (home !== null && Number(home[2]) < ID_SPAN)
     return { kind: "home", run: Number(home[1]), cluster: Number(home[2]) };

@@ -33,6 +33,8 @@ export interface SnapshotLogOptions {
   readonly flushPeriodMs?: number;
   /** If more characters wait, they are dropped and a compaction replaces them. Default 1 MiB. */
   readonly pendingLimit?: number;
+  /** The wall clock that dates failures, in Unix milliseconds. Default: none are dated; `startSerf` passes `Date.now`. */
+  readonly dateMs?: () => number;
 }
 
 const DEFAULT_MINIMUM_COMPACTION_BYTES = 128 * 1024;
@@ -54,6 +56,7 @@ export class SnapshotLog {
   readonly #minimumCompactionBytes: number;
   readonly #flushPeriodMs: number;
   readonly #pendingLimit: number;
+  readonly #dateMs: (() => number) | undefined;
   #pending: string[] = [];
   #pendingLength = 0;
   #pendingSinceMs = Infinity;
@@ -71,6 +74,7 @@ export class SnapshotLog {
       options.minimumCompactionBytes ?? DEFAULT_MINIMUM_COMPACTION_BYTES;
     this.#flushPeriodMs = options.flushPeriodMs ?? DEFAULT_FLUSH_PERIOD_MS;
     this.#pendingLimit = options.pendingLimit ?? DEFAULT_PENDING_LIMIT;
+    this.#dateMs = options.dateMs;
   }
 
   /** Characters waiting to be written. */
@@ -122,6 +126,12 @@ export class SnapshotLog {
   /** Records that a member of an earlier run is no longer expected. */
   recordGone(name: string, nowMs: number): void {
     if (!this.#hasLeft) this.#append({ kind: "not-alive", name }, nowMs);
+  }
+
+  /** Records the date at which a member failed or went missing, unless its absence already has one. */
+  recordAbsent(name: string, nowMs: number): void {
+    if (this.#hasLeft || this.#dateMs === undefined || this.#state.absentDates.has(name)) return;
+    this.#append({ kind: "absent", name, dateMs: Math.floor(this.#dateMs()) }, nowMs);
   }
 
   /** Records how far this member has got in a run. */
@@ -245,22 +255,24 @@ export class SnapshotLog {
 
   #recordMember(kind: MemberEvent["kind"], member: Member, nowMs: number): void {
     const { name } = member;
+    const { absentDates, alive, failed } = this.#state;
     const address = endpointText(member.endpoint);
     switch (kind) {
       case "member-join":
-        if (this.#state.alive.get(name) !== address || this.#state.failed.has(name)) {
+        if (alive.get(name) !== address || failed.has(name) || absentDates.has(name)) {
           this.#append({ kind: "alive", name, address }, nowMs);
         }
         return;
       case "member-leave":
       case "member-failed":
-        if (this.#state.alive.has(name) || this.#state.failed.has(name)) {
+        if (alive.has(name) || failed.has(name)) {
           this.#append({ kind: "not-alive", name }, nowMs);
         }
-        if (kind === "member-failed") this.#append({ kind: "failed", name, address }, nowMs);
-        return;
+        if (kind === "member-leave") return;
+        this.#append({ kind: "failed", name, address }, nowMs);
+        return this.recordAbsent(name, nowMs);
       case "member-reap":
-        if (this.#state.failed.has(name)) this.#append({ kind: "forget", name }, nowMs);
+        if (failed.has(name)) this.#append({ kind: "forget", name }, nowMs);
         return;
       case "member-update":
     }

@@ -52,6 +52,8 @@ const LINE_FEED = 0x0a;
 export class SnapshotState implements RecoveredSnapshot {
   readonly alive: Map<string, string> = new Map();
   readonly failed: Map<string, string> = new Map();
+  /** When members of `alive` or `failed` failed or went missing, in Unix milliseconds. */
+  readonly absentDates: Map<string, number> = new Map();
   readonly problems: string[] = [];
   lamportTime: LamportTime = 0n;
   eventLamportTime: LamportTime = 0n;
@@ -84,27 +86,22 @@ export class SnapshotState implements RecoveredSnapshot {
     switch (line.kind) {
       case "alive":
         this.failed.delete(line.name);
-        setBounded(
-          this.alive,
-          line.name,
-          line.address,
-          this.#options.aliveLimit ?? DEFAULT_ALIVE_LIMIT,
-        );
-        return;
+        return this.#addMember(this.alive, line, this.#options.aliveLimit ?? DEFAULT_ALIVE_LIMIT);
       case "not-alive":
         this.alive.delete(line.name);
-        this.failed.delete(line.name);
-        return;
+        return this.#removeMember(this.failed, line.name);
       case "failed":
-        setBounded(
+        return this.#addMember(
           this.failed,
-          line.name,
-          line.address,
+          line,
           this.#options.failedLimit ?? DEFAULT_FAILED_LIMIT,
         );
-        return;
       case "forget":
-        this.failed.delete(line.name);
+        return this.#removeMember(this.failed, line.name);
+      case "absent":
+        if (this.alive.has(line.name) || this.failed.has(line.name)) {
+          this.absentDates.set(line.name, line.dateMs);
+        }
         return;
       case "clock":
         this.lamportTime = line.lamportTime;
@@ -142,11 +139,20 @@ export class SnapshotState implements RecoveredSnapshot {
     }
   }
 
-  /** A copy of the current state that later lines do not change. */
-  copy(): RecoveredSnapshot {
+  /**
+   * A copy of the current state that later lines do not change.
+   *
+   * @param dateMs - the current date, from which `absentForMs` is computed.
+   */
+  copy(dateMs: number = 0): RecoveredSnapshot {
+    // The clock may have been set back.
+    const ages = [...this.absentDates].map(
+      ([name, ms]) => [name, Math.max(0, dateMs - ms)] as const,
+    );
     return {
       alive: new Map(this.alive),
       failed: new Map(this.failed),
+      ...(ages.length > 0 && { absentForMs: new Map(ages) }),
       lamportTime: this.lamportTime,
       eventLamportTime: this.eventLamportTime,
       queryLamportTime: this.queryLamportTime,
@@ -168,6 +174,7 @@ export class SnapshotState implements RecoveredSnapshot {
     const lines: SnapshotLine[] = [];
     for (const [name, address] of this.alive) lines.push({ kind: "alive", name, address });
     for (const [name, address] of this.failed) lines.push({ kind: "failed", name, address });
+    for (const [name, dateMs] of this.absentDates) lines.push({ kind: "absent", name, dateMs });
     for (const position of this.positions.values()) {
       lines.push({ kind: "run", ...position });
       if (position.home !== undefined)
@@ -187,6 +194,24 @@ export class SnapshotState implements RecoveredSnapshot {
     if (this.arrivalTime !== undefined)
       lines.push({ kind: "arrival", lamportTime: this.arrivalTime });
     return lines.map((line) => formatSnapshotLine(line) ?? "").join("");
+  }
+
+  /** At the limit, the oldest member is evicted together with its date. */
+  #addMember(
+    members: Map<string, string>,
+    { name, address }: Extract<SnapshotLine, { kind: "alive" | "failed" }>,
+    limit: number,
+  ): void {
+    this.absentDates.delete(name);
+    members.set(name, address);
+    if (members.size <= limit) return;
+    const [oldest = name] = members.keys();
+    this.#removeMember(members, oldest);
+  }
+
+  #removeMember(members: Map<string, string>, name: string): void {
+    members.delete(name);
+    this.absentDates.delete(name);
   }
 
   #applyPosition(line: Extract<SnapshotLine, { kind: "run" | "cluster" }>): void {
@@ -215,6 +240,7 @@ export class SnapshotState implements RecoveredSnapshot {
     }
     this.alive.clear();
     this.failed.clear();
+    this.absentDates.clear();
     this.#clearPositions();
     this.copyHashes.clear();
     this.lamportTime = 0n;

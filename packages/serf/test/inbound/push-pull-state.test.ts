@@ -264,6 +264,14 @@ describe("the state of another cluster", () => {
 
   it("is reported with its present members, and the size of the own cluster", () => {
     expect(mergers(["bar", "baz"], listing("a", "gone", "b"))).toEqual([
+      { kind: "clusters-merged", names: ["a", "b"], ownCount: 3 },
+    ]);
+  });
+
+  it("is reported however many departed members it lists", () => {
+    const failed = Array.from({ length: 100 }, (_, index) => `failed-${index}`);
+
+    expect(mergers(["bar"], listing("a", "b", ...failed))).toEqual([
       { kind: "clusters-merged", names: ["a", "b"], ownCount: 2 },
     ]);
   });
@@ -276,7 +284,7 @@ describe("the state of another cluster", () => {
     expect(mergers(["bar"], listing("a", "b"), 29_999)).toHaveLength(1);
     expect(mergers(["bar"], listing("a", "b"), 30_000)).toEqual([]);
     expect(mergers(["bar"], listing("a", "bar"))).toHaveLength(1);
-    expect(mergers(["bar"], listing("a", "unknown"), 30_000)).toHaveLength(1);
+    expect(mergers(["bar"], listing("a", "unknown"), 30_000)).toEqual([]);
   });
 
   it("is not reported in the first 30 s of a member, whenever it has started", () => {

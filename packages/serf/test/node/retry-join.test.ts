@@ -76,16 +76,12 @@ describe("retryJoin of startSerf", () => {
   it("still delivers the events that a member has missed while it was cut off", async () => {
     await using network = createTestNetwork();
     const { names, onEvent } = userEvents();
-    const [a] = await network.startCluster(["a", "b"], {
-      reconnectIntervalMs: 0,
-      swim: { lostMemberRetryMs: 0 },
-    });
+    const [a] = await network.startCluster(["a", "b"], { reconnectIntervalMs: 0 });
     const c = await network.start({
       name: "c",
       retryJoin: "a",
       onEvent,
       reconnectIntervalMs: 0,
-      swim: { lostMemberRetryMs: 0 },
     });
     await network.advance(2_000);
     network.partition(["c"]);
@@ -101,19 +97,38 @@ describe("retryJoin of startSerf", () => {
     expect(names).toEqual(["missed"]);
   });
 
-  it("leaves a member alone that has left and runs again", async () => {
+  it.each([
+    ["another seed", ["seed", "kept"]],
+    ["the member itself", ["seed", "web"]],
+  ])("leaves a retired seed alone while %s is listed and alive", async (_, retryJoin) => {
     await using network = createTestNetwork();
-    const seed = await network.start({ name: "seed" });
-    const member = await network.start({ name: "web", retryJoin: "seed" });
-    await network.until(() => alive(seed) === "seed,web");
+    const [seed] = await network.startCluster(["seed", "kept"]);
+    const member = await network.start({ name: "web", retryJoin });
+    await network.until(() => alive(seed) === "kept,seed,web");
     await network.until(seed.leave());
     await seed.close();
 
     const again = await network.start({ name: "seed" });
     await network.advance(300_000);
 
-    expect([alive(again), alive(member)]).toEqual(["seed", "web"]);
+    expect([alive(again), alive(member)]).toEqual(["seed", "kept,web"]);
   });
+
+  it.each([[["s1"]], [["s1", "s2"]]])(
+    "finds %j after all seeds have left and restarted",
+    async (retryJoin) => {
+      await using network = createTestNetwork();
+      const seeds = await network.startCluster(retryJoin, { retryJoin });
+      const [web] = await network.startCluster(["w1", "w2"], { retryJoin });
+      await network.until(Promise.all(seeds.map((seed) => seed.leave().then(() => seed.close()))));
+      await network.advance(20_000);
+      expect(alive(web)).toBe("w1,w2");
+
+      await network.startCluster(retryJoin, { retryJoin });
+
+      await network.until(() => alive(web) === `${retryJoin.join()},w1,w2`, { withinMs: 8_000 });
+    },
+  );
 
   it("reads the list about twice per interval in the whole cluster, whatever its size", async () => {
     await using network = createTestNetwork();

@@ -78,6 +78,7 @@ export class SerfParts {
     this.membership = new Membership(this.context, {
       intents: this.intents,
       chain: this.chain,
+      unknownLeft() {},
       erased: (name) => this.erased.push(name),
     });
     this.userEvents = new UserEvents(this.context, this.chain);

@@ -11,6 +11,12 @@
 /** The greatest incarnation. Nobody could refute a claim that has it. */
 export const LAST_INCARNATION = 0xffff_ffff;
 
+/**
+ * A restarted member counts from 0 again, so an accusation far ahead of its counter may be genuine. Refuting any
+ * accusation below this bound still leaves half of the range.
+ */
+export const ALWAYS_REFUTED_BELOW = 0x8000_0000;
+
 /** Counts the incarnations of this member. */
 export class Incarnation {
   #current = 0;

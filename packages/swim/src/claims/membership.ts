@@ -15,7 +15,7 @@ import type { MemberDescription, NameKey } from "../members/member-record.ts";
 import { judgeAlive, judgeDead, judgeSuspect, type Standing } from "./override-rules.ts";
 import type { ProbeOrder } from "../members/probe-order.ts";
 import type { Endpoint } from "../endpoint.ts";
-import { Incarnation } from "./incarnation.ts";
+import { ALWAYS_REFUTED_BELOW, Incarnation } from "./incarnation.ts";
 import { RefusedReturns, type CallMember, type HeardIn } from "./refused-returns.ts";
 import { Reminders } from "./reminders.ts";
 import { describeSelf, claimedMember } from "../members/self-description.ts";
@@ -273,7 +273,9 @@ export class Membership {
     claim: SuspectMessage | DeadMessage,
     origin: ClaimOrigin,
   ): boolean {
-    const known = this.#context.table.incarnation(row);
+    const { options, table } = this.#context;
+    if (claim.node === options.name && claim.incarnation < ALWAYS_REFUTED_BELOW) return false;
+    const known = table.incarnation(row);
     const refusal = this.#admission.refuseAccusation(claim.incarnation, known);
     if (refusal !== undefined) this.#reportRefusal(claim.node, refusal, origin);
     return refusal !== undefined;

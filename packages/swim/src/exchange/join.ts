@@ -6,10 +6,12 @@
  *
  * Source: behaviour specification §9.
  */
+import type { CoreContext } from "../core-context.ts";
 import type { Endpoint } from "../endpoint.ts";
 import type { ExchangeFailure } from "../streams/stream-exchange.ts";
 import type { ExchangeFailureCode } from "../swim-report.ts";
 import type { WireErrorCode } from "../wire/index.ts";
+import { JoinSample } from "./join-sample.ts";
 import type { PushPull } from "./push-pull.ts";
 
 /** One address to contact. */
@@ -19,6 +21,11 @@ export interface JoinTarget {
   readonly endpoint: Endpoint;
   /** The address as the user wrote it, for error messages. */
   readonly text: string;
+  /**
+   * Marks interchangeable targets, such as the addresses of one DNS name. The join contacts a group in random
+   * order, and skips the rest of the group once three other members have answered. Default: always contacted.
+   */
+  readonly group?: string;
 }
 
 /** One address that could not be joined, with the reason. */
@@ -34,37 +41,43 @@ export interface JoinFailure {
 export interface JoinOutcome {
   readonly joinedCount: number;
   readonly failures: readonly JoinFailure[];
+  /** The targets of a `group` that were not contacted. Absent if there are none. */
+  readonly skipped?: readonly JoinTarget[];
 }
 
-/** Contacts every target once. Calls `settled` when all have answered or failed. */
+/** Contacts each target at most once. Calls `settled` when every exchange has succeeded or failed. */
 export function joinCluster(
+  context: CoreContext,
   pushPull: PushPull,
   targets: readonly JoinTarget[],
-  parallelism: number,
   nowMs: number,
   settled: (outcome: JoinOutcome) => void,
 ): void {
-  const failures: (JoinFailure | undefined)[] = targets.map(() => undefined);
+  const sample = new JoinSample(context, targets);
+  const failureOf = new Map<JoinTarget, JoinFailure>();
   let joinedCount = 0;
-  let next = 0;
-  let pendingCount = targets.length;
-  if (pendingCount === 0) return settled({ joinedCount, failures: [] });
+  let workerCount = context.options.joinParallelism;
 
+  const endWorker = (): void => {
+    workerCount -= 1;
+    if (workerCount > 0) return;
+    const { skipped } = sample;
+    const failures = targets.flatMap((target) => failureOf.get(target) ?? []);
+    settled({ joinedCount, failures, ...(skipped.length > 0 && { skipped }) });
+  };
   const contactNext = (atMs: number): void => {
-    const place = next;
-    const target = targets[place];
-    next += 1;
-    if (target === undefined) return;
+    const target = sample.takeNext();
+    if (target === undefined) return endWorker();
     const partner = { name: target.name ?? "", endpoint: target.endpoint };
     pushPull.exchange(partner, true, atMs, (failure, settledMs) => {
-      if (failure === undefined) joinedCount += 1;
-      else failures[place] = failureAt(target, failure);
-      pendingCount -= 1;
-      if (pendingCount > 0) return contactNext(settledMs);
-      settled({ joinedCount, failures: failures.filter((each) => each !== undefined) });
+      if (failure === undefined) {
+        joinedCount += 1;
+        sample.noteAnswer(target);
+      } else failureOf.set(target, failureAt(target, failure));
+      contactNext(settledMs);
     });
   };
-  for (let started = 0; started < parallelism; started += 1) contactNext(nowMs);
+  for (let count = workerCount; count > 0; count -= 1) contactNext(nowMs);
 }
 
 function failureAt(target: JoinTarget, { code, message, wireCode }: ExchangeFailure): JoinFailure {

@@ -1,8 +1,9 @@
 /**
  * Reaps members: removes those that died or left long ago from the table.
  *
- * Only the incarnation stays (`reaped-members.ts`). A member that was reaped after it died is called *lost*. We contact lost members from time to time: if the
- * network was split, this is how the two halves find each other again.
+ * Only the incarnation stays (`reaped-members.ts`). A member that was reaped after it died is called *lost*.
+ * Reconnect attempts to lost members heal a partition. They stop after `lostMemberTimeoutMs`, because another
+ * cluster may get the address.
  *
  * Deviation: the reference reaps at the end of a probe round. So it never reaps if it does not probe, and
  * only after hours in a large cluster. And it never contacts lost members, so that a cluster stays split
@@ -13,6 +14,7 @@
 import type { CoreContext } from "../core-context.ts";
 import type { Membership } from "../claims/membership.ts";
 import type { ExchangePartner, PushPull } from "./push-pull.ts";
+import { DAY_MS } from "../option-defaults.ts";
 import type { Timer } from "../core/timer-table.ts";
 
 /** The reaper runs this many times in `gossipToTheDeadMs`, but with an interval within these bounds. */
@@ -26,6 +28,7 @@ const CONTACTING_MEMBERS = 3;
 
 interface LostMember {
   readonly partner: ExchangePartner;
+  readonly diedMs: number;
   failureCount: number;
   nextTryMs: number;
 }
@@ -56,6 +59,7 @@ export class Reaper {
     const timer: Timer = timers.set(nowMs + random() * intervalMs, (tickMs) => {
       timers.move(timer, tickMs + intervalMs);
       this.#reap(tickMs);
+      this.#expireLost(tickMs);
       this.#contactLostMember(tickMs);
     });
   }
@@ -68,7 +72,8 @@ export class Reaper {
     for (let row = table.size - 1; row >= 0; row -= 1) {
       const { name, endpoint } = table.record(row);
       if (table.isLive(row) || name === options.name) continue;
-      if (nowMs - table.changedMs(row) <= options.gossipToTheDeadMs) continue;
+      const changedMs = table.changedMs(row);
+      if (nowMs - changedMs <= options.gossipToTheDeadMs) continue;
       const hasDied = table.state(row) === "dead";
       const incarnation = table.incarnation(row);
       this.#membership.remove(row);
@@ -76,18 +81,18 @@ export class Reaper {
       // An old claim had brought the row back. That is no second death.
       if (table.reaped.has(name)) continue;
       this.#rememberDeath(name, incarnation, nowMs);
-      if (hasDied) this.#addLost({ name, endpoint }, nowMs);
+      if (hasDied) this.#addLost({ name, endpoint }, changedMs, nowMs);
     }
   }
 
   #rememberDeath(name: string, incarnation: number, nowMs: number): void {
     const { deathMemoryMs = 0, incarnationJumpLimit } = this.#context.options;
-    // A new process would refuse to hear of such an incarnation, so one forged claim would lock its name out.
+    // A restarted member of an earlier release cannot refute such an incarnation, and would be locked out.
     if (deathMemoryMs === 0 || incarnation > incarnationJumpLimit) return;
     this.#context.table.reaped.remember(name, { incarnation, untilMs: nowMs + deathMemoryMs });
   }
 
-  #addLost(partner: ExchangePartner, nowMs: number): void {
+  #addLost(partner: ExchangePartner, diedMs: number, nowMs: number): void {
     const { lostMemberLimit, lostMemberRetryMs } = this.#context.options;
     if (lostMemberLimit === 0 || lostMemberRetryMs === 0) return;
     if (this.#lost.size >= lostMemberLimit) {
@@ -95,17 +100,22 @@ export class Reaper {
       if (oldest !== undefined) this.#lost.delete(oldest);
     }
     const nextTryMs = nowMs + lostMemberRetryMs;
-    this.#lost.set(partner.name, { partner, failureCount: 0, nextTryMs });
+    this.#lost.set(partner.name, { partner, diedMs, failureCount: 0, nextTryMs });
+  }
+
+  #expireLost(nowMs: number): void {
+    const { options, table } = this.#context;
+    const { lostMemberTimeoutMs = DAY_MS } = options;
+    for (const [name, { diedMs }] of this.#lost) {
+      const isBack = !table.reaped.has(name) && table.find(name) !== undefined;
+      if (isBack || nowMs - diedMs > lostMemberTimeoutMs) this.#lost.delete(name);
+    }
   }
 
   /** Contacts at most one lost member per run: after a large partition there may be very many. */
   #contactLostMember(nowMs: number): void {
     const { options, outbox, random, table } = this.#context;
     for (const [name, lost] of this.#lost) {
-      if (!table.reaped.has(name) && table.find(name) !== undefined) {
-        this.#lost.delete(name);
-        continue;
-      }
       if (lost.nextTryMs > nowMs || this.#membership.isLeaving) continue;
       lost.failureCount = Math.min(lost.failureCount + 1, DOUBLING_LIMIT);
       lost.nextTryMs = nowMs + options.lostMemberRetryMs * 2 ** lost.failureCount;

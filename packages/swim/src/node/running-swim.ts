@@ -31,6 +31,7 @@ import {
   unresolvedOutcome,
   type AddressOutcomeKind,
 } from "./joining/address-outcome.ts";
+import { groupedTargets, type ListedJoin } from "./joining/listed-join.ts";
 import type { EventBuffer, Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
 import type { JoinResolver } from "./lookup/join-resolver.ts";
 import type { LoopDelay } from "./driver/loop-delay.ts";
@@ -52,6 +53,8 @@ export interface Timed extends Cancellable {
 export interface JoinOptions extends Cancellable {
   /** Receives what happened at each address, before the call resolves or rejects. */
   readonly onOutcomes?: (outcomes: readonly AddressOutcome[]) => void;
+  /** @internal Set if the addresses come from `retryJoin` or `retry_join`. */
+  readonly listed?: ListedJoin;
 }
 
 /** A member's name, or an address with the name of the member there. */
@@ -174,10 +177,15 @@ export class RunningSwim implements AsyncDisposable {
    */
   async join(given: string | readonly string[], options: JoinOptions = {}): Promise<number> {
     checkArgument("addresses of join", given, argumentKinds.textOrTexts);
-    checkOptions("join", options, { ...CANCELLABLE_KINDS, onOutcomes: argumentKinds.callback });
+    checkOptions("join", options, {
+      ...CANCELLABLE_KINDS,
+      onOutcomes: argumentKinds.callback,
+      listed: argumentKinds.record,
+    });
     const addresses = typeof given === "string" ? [given] : given;
     if (addresses.length === 0) return 0;
-    const { targets, failures } = await this.#resolveAll(addresses, options.signal);
+    const { targets: resolved, failures } = await this.#resolveAll(addresses, options.signal);
+    const targets = groupedTargets(resolved, options.listed);
     const outcome = await this.#wait<JoinOutcome>(options.signal, (nowMs, settled) =>
       this.#core.join(targets, nowMs, settled),
     );

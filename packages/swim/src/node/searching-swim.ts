@@ -1,6 +1,6 @@
 /** Runs the option `retryJoin` for a member that `startSwim` has started. */
 import type { Endpoint } from "../endpoint.ts";
-import { addressKey } from "./joining/address-outcome.ts";
+import { addressKey } from "../exchange/address-key.ts";
 import type { FirstAttempts, SearchingMember } from "./joining/join-search.ts";
 import { type RetryJoinSetup, startRetryJoin } from "./joining/retry-join.ts";
 import type { RunningSwim } from "./running-swim.ts";

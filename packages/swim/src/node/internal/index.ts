@@ -12,6 +12,7 @@ export { PauseRecovery } from "../driver/pause-recovery.ts";
 export { errorCode, isError, messageOf } from "../runtime/thrown.ts";
 
 // Finding a cluster.
+export { groupedTargets, type ListedJoin } from "../joining/listed-join.ts";
 export { addressOutcomes, unresolvedOutcome } from "../joining/address-outcome.ts";
 export { ClusterWait } from "../joining/cluster-wait.ts";
 export { configuredAddresses } from "../addresses/idle-addresses.ts";

@@ -2,8 +2,7 @@
 import type { Endpoint } from "../../endpoint.ts";
 import type { JoinFailure, JoinOutcome, JoinTarget } from "../../exchange/join.ts";
 import type { WireErrorCode } from "../../wire/index.ts";
-import { addressBytes, addressText } from "../../wire/ip.ts";
-import { endpointText } from "../../address.ts";
+import { addressKey } from "../../exchange/address-key.ts";
 
 /** What happened at one address. */
 export type AddressOutcomeKind =
@@ -49,14 +48,16 @@ export interface JoiningMember {
   readonly hasCompany: boolean;
 }
 
-/** The outcome of each target of a join, in their order. */
+/** The outcome of each target that a join has contacted, in the given order. */
 export function addressOutcomes(
   targets: readonly JoinTarget[],
-  { failures }: JoinOutcome,
+  { failures, skipped }: JoinOutcome,
   self: JoiningMember,
 ): AddressOutcome[] {
   const failureOf = new Map(failures.map((failure) => [failure.target, failure]));
-  return targets.map((target) => {
+  const uncontacted = new Set(skipped);
+  const contacted = targets.filter((target) => !uncontacted.has(target));
+  return contacted.map((target) => {
     const place = { text: target.text, address: addressKey(target.endpoint) };
     const failure = failureOf.get(target);
     if (failure !== undefined) return { ...place, kind: kindOf(failure), message: failure.message };
@@ -68,16 +69,6 @@ export function addressOutcomes(
 /** The outcome of a text that led to no address. */
 export function unresolvedOutcome(text: string, message: string): AddressOutcome {
   return { text, address: "", kind: "unresolved", message };
-}
-
-/**
- * One text for all ways to write an endpoint.
- *
- * @example
- * addressKey({ address: "FD00:0::1", port: 7946 }); // => "[fd00::1]:7946"
- */
-export function addressKey({ address, port }: Endpoint): string {
-  return endpointText({ address: addressText(addressBytes(address)), port });
 }
 
 function kindOf({ code, wireCode }: JoinFailure): AddressOutcomeKind {

@@ -13,8 +13,10 @@
 import type { Endpoint } from "../../endpoint.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
 import { endpointText } from "../../address.ts";
-import { addressKey, type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
+import { addressKey } from "../../exchange/address-key.ts";
+import { type AddressOutcome, unresolvedOutcome } from "./address-outcome.ts";
 import { type AttemptStep, type Pace, repeatJoin, retryWaitMs } from "./join-attempts.ts";
+import type { ListedJoin } from "./listed-join.ts";
 import { ListedPlaces } from "./listed-places.ts";
 
 type Outcomes = readonly AddressOutcome[];
@@ -34,6 +36,7 @@ export interface SearchingMember {
 /** The options of one join of the search. */
 export interface SearchJoinOptions {
   readonly signal: AbortSignal;
+  readonly listed: ListedJoin;
   readonly onOutcomes: (outcomes: readonly AddressOutcome[]) => void;
 }
 
@@ -43,6 +46,8 @@ export interface JoinList {
   readonly addresses: readonly string[];
   /** The sources of the list that could not be read. */
   readonly unresolved: Outcomes;
+  /** Maps an address to the SRV name that it was resolved from. */
+  readonly origins?: ReadonlyMap<string, string>;
 }
 
 /** Reads a list from its sources. Must not reject. */
@@ -129,7 +134,8 @@ export class JoinSearch {
       const onOutcomes = (each: Outcomes): void => this.#tell([...list.unresolved, ...each]);
       // A join without addresses has no outcomes.
       if (list.addresses.length === 0) onOutcomes([]);
-      return attempts.join(list, { signal, onOutcomes });
+      const listed = { origins: list.origins, isPolled: this.#options.readList !== undefined };
+      return attempts.join(list, { signal, listed, onOutcomes });
     };
     const hasCompany = (): boolean => this.#hasCompany();
     const hasJoined = await repeatJoin({ ...this.#options, ...attempts, join, hasCompany, signal });
@@ -153,17 +159,20 @@ export class JoinSearch {
     if (signal.aborted) return;
     const strangers = places.sortOut(targets.flat(), member.endpoints());
     const chosen = this.#hasCompany() ? places.choose(strangers, random) : strangers;
-    const contacted = await this.#contact(chosen);
+    const contacted = await this.#contact(chosen, list);
     if (signal.aborted) return;
     for (const outcome of contacted) places.note(outcome);
     onRound?.([...contacted, ...unresolved]);
     this.#tell([...unresolved, ...places.outcomes]);
   }
 
-  async #contact(targets: readonly JoinTarget[]): Promise<Outcomes> {
+  async #contact(targets: readonly JoinTarget[], list: JoinList): Promise<Outcomes> {
     const textOf = new Map(targets.map(({ endpoint, text }) => [addressKey(endpoint), text]));
-    const addresses = targets.map(
-      ({ endpoint, name }) => (name === undefined ? "" : `${name}/`) + endpointText(endpoint),
+    const origins = new Map(
+      targets.map(({ endpoint, name, text }) => [
+        (name === undefined ? "" : `${name}/`) + endpointText(endpoint),
+        list.origins?.get(text) ?? text,
+      ]),
     );
     let contacted: Outcomes = [];
     const onOutcomes = (outcomes: Outcomes): void => {
@@ -172,9 +181,13 @@ export class JoinSearch {
         text: textOf.get(each.address) ?? each.text,
       }));
     };
-    const { signal } = this.#running;
+    const options = {
+      signal: this.#running.signal,
+      listed: { origins, isPolled: true },
+      onOutcomes,
+    };
     // The outcomes say why a join has failed. It has none only if the member is leaving.
-    await this.#options.member.join(addresses, { signal, onOutcomes }).catch(() => undefined);
+    await this.#options.member.join([...origins.keys()], options).catch(() => undefined);
     return contacted;
   }
 

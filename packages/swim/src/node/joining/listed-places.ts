@@ -2,7 +2,8 @@
 import { randomIndex } from "../../core/random-choice.ts";
 import type { Endpoint } from "../../endpoint.ts";
 import type { JoinTarget } from "../../exchange/join.ts";
-import { addressKey, type AddressOutcome } from "./address-outcome.ts";
+import { addressKey } from "../../exchange/address-key.ts";
+import type { AddressOutcome } from "./address-outcome.ts";
 
 /** The longest pause for an address at which something answers that is no new member, in rounds. */
 const PAUSE_LIMIT = 16;
@@ -40,14 +41,18 @@ export class ListedPlaces {
   /**
    * Takes in the list.
    *
-   * @returns the targets that belong to no member that is alive or has left. One that has left may run again
-   *   without wanting to return.
+   * A seed that has left may have been retired and run again on its own, so its address is skipped. That holds
+   * only while another listed address belongs to a live member, through which the seed could rejoin by itself.
+   *
+   * @returns the targets that are worth contacting.
    */
   sortOut(
     targets: readonly JoinTarget[],
     { live, left }: Readonly<Record<"live" | "left", readonly Endpoint[]>>,
   ): readonly JoinTarget[] {
-    const [liveKeys, leftKeys] = [new Set(live.map(addressKey)), new Set(left.map(addressKey))];
+    const liveKeys = new Set(live.map(addressKey));
+    const hasLiveSeed = targets.some(({ endpoint }) => liveKeys.has(addressKey(endpoint)));
+    const retiredKeys = new Set(hasLiveSeed ? left.map(addressKey) : []);
     const places = new Map<string, Place>();
     const strangers: JoinTarget[] = [];
     for (const target of targets) {
@@ -57,7 +62,7 @@ export class ListedPlaces {
         const kind = address === this.#ownAddress ? "only-itself" : "joined";
         const outcome = { text: target.text, address, kind, message: "" } as const;
         places.set(address, { outcome, dueRound: 0, pauseRounds: 1 });
-      } else if (!leftKeys.has(address)) {
+      } else if (!retiredKeys.has(address)) {
         const fresh = { outcome: undefined, dueRound: -1, pauseRounds: 1 };
         places.set(address, this.#places.get(address) ?? fresh);
         strangers.push(target);

@@ -28,11 +28,10 @@ export type FindAddresses = (signal: AbortSignal) => readonly string[] | Promise
 /** The options of a member that finds its cluster by itself. */
 export interface RetryJoinOptions {
   /**
-   * Where to look for other members: `[name/]host[:port]`, a name with SRV records (`_serf._tcp.example.com`),
-   * several of these, or a function that returns them. The start does not wait, and does not fail if nobody
-   * answers. The member tries until it has met another one, and from then on looks there for members that it
-   * does not know, until it leaves or closes. The list may include the member itself. Name two or more
-   * seeds, since nobody looks for one that has left. An entry that is no address fails the start.
+   * The seeds: `[name/]host[:port]`, a name with SRV records (`_serf._tcp.example.com`), an array of these, or a
+   * function that returns them. The list may include the member itself. The member retries in the background
+   * until it has joined, and then keeps polling the list for unknown members until it leaves or closes, so remove
+   * retired seeds from the list. The start fails if an entry is malformed, but not if no seed answers.
    */
   readonly retryJoin?: string | readonly string[] | FindAddresses;
   /** The time between two attempts, at least 1. It grows while the member stays alone. Default 5,000. */
@@ -137,14 +136,17 @@ async function currentList(options: RetryJoinSetup, signal: AbortSignal): Promis
     typeof retryJoin === "function"
       ? await callFinder(retryJoin, signal).catch(failed("retryJoin"))
       : [retryJoin].flat();
+  const origins = new Map<string, string>();
   const found = entries.map(async (entry) => {
     if (!entry.startsWith("_")) return [entry];
-    return lookupSrv(entry, options).then(
+    const addresses = await lookupSrv(entry, options).then(
       (targets) => targets.map(({ name, port }) => endpointText({ address: name, port })),
       failed(entry),
     );
+    for (const address of addresses) origins.set(address, entry);
+    return addresses;
   });
-  return { addresses: (await Promise.all(found)).flat(), unresolved };
+  return { addresses: (await Promise.all(found)).flat(), unresolved, origins };
 }
 
 async function callFinder(find: FindAddresses, signal: AbortSignal): Promise<readonly string[]> {

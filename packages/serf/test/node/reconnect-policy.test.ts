@@ -1,0 +1,324 @@
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { beforeEach, describe, expect, it } from "vitest";
+import { type LocalSerf, startSerf, type StartSerfOptions } from "@x/serf/node";
+import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
+import { encodeMessage } from "@x/swim/wire";
+
+const MINUTE_MS = 60_000;
+const MONTH_MS = 30 * 86_400_000;
+const reconnectTimeoutMs = 5 * MINUTE_MS;
+/** Slow probes only make the runs cheaper. */
+const options = { reconnectTimeoutMs, swim: { probeIntervalMs: 2_000, gossipIntervalMs: 1_000 } };
+
+let network: SerfTestNetwork;
+let folder: string;
+
+beforeEach(() => {
+  network = createTestNetwork({ latencyMs: 1 });
+  folder = mkdtempSync(join(tmpdir(), "reconnect-"));
+  return async () => {
+    await network.close();
+    rmSync(folder, { recursive: true, force: true });
+  };
+});
+
+function alive({ members }: LocalSerf): string {
+  const names = members.filter(({ status }) => status === "alive").map(({ name }) => name);
+  return names.sort().join();
+}
+
+function start(name: string, more: StartSerfOptions = {}): Promise<LocalSerf> {
+  return network.start({ ...options, onRetryJoin() {}, ...more, name });
+}
+
+function startWithSnapshot(name: string, more: StartSerfOptions = {}): Promise<LocalSerf> {
+  return start(name, { ...more, snapshotPath: join(folder, name) });
+}
+
+/** Gives the address to a member of another cluster. @returns whether anybody contacts it. */
+async function isContacted(host: string): Promise<boolean> {
+  const transport = network.transport(host);
+  await using stranger = await startSerf({ ...options, name: "stranger", transport });
+  await network.advance(4 * MINUTE_MS);
+  return stranger.members.length > 1;
+}
+
+/** An alive message for a member that does not run. */
+function aliveClaim(node: string, incarnation: number, address: Uint8Array): Uint8Array {
+  const description = { meta: new Uint8Array(0), versions: Uint8Array.of(1, 5, 2, 2, 5, 5) };
+  return encodeMessage({ kind: "alive", node, incarnation, address, port: 7946, ...description });
+}
+
+/** Each leaves `a` with the address of a host `gone`, on which nothing runs. */
+const SOURCES: Record<string, () => Promise<LocalSerf>> = {
+  async "a failed member"() {
+    const [a] = await network.startCluster(["a", "b", "gone"], options);
+    network.crash("gone");
+    return a;
+  },
+  async "a seed that did not answer a join"() {
+    await network.transport("gone").close();
+    await start("b");
+    return start("a", { join: ["b", "gone"] });
+  },
+  async "a member of the snapshot"() {
+    await (await SOURCES["a member of a lone member's snapshot"]!()).close();
+    await start("b");
+    return startWithSnapshot("a", { join: "b" });
+  },
+  async "a member of a lone member's snapshot"() {
+    await start("gone");
+    await (await startWithSnapshot("a", { join: "gone" })).close();
+    network.crash("gone");
+    return startWithSnapshot("a");
+  },
+};
+
+describe.each(Object.entries(SOURCES))("the address of %s", (_, setUp) => {
+  it("is contacted before the reconnect timeout", async () => {
+    await setUp();
+    await network.advance(MINUTE_MS);
+
+    expect(await isContacted("gone")).toBe(true);
+  });
+
+  it("expires after the reconnect timeout", async () => {
+    await setUp();
+    await network.advance(reconnectTimeoutMs + MINUTE_MS);
+
+    expect(await isContacted("gone")).toBe(false);
+  });
+
+  it.each([false, true])("expires at once on force-leave (prune: %s)", async (prune) => {
+    const a = await setUp();
+    await network.advance(MINUTE_MS);
+
+    await network.until(a.forceLeave("gone", { prune }));
+
+    expect(await isContacted("gone")).toBe(false);
+  });
+});
+
+it("an address that is removed from retryJoin is not contacted again", async () => {
+  await network.transport("gone").close();
+  await start("b");
+  let seeds = ["b", "gone"];
+  await start("a", { retryJoin: () => seeds });
+  await network.advance(10_000);
+
+  seeds = ["b"];
+
+  expect(await isContacted("gone")).toBe(false);
+});
+
+describe("a restart", () => {
+  it.each([
+    ["failed", ["gone"]],
+    ["failed", ["gone", "b"]],
+    ["gone missing", ["gone", "b"]],
+  ])("does not renew the expiry of a member that has %s (cluster: %j)", async (how, others) => {
+    await network.startCluster(others, options);
+    let a = await startWithSnapshot("a", { join: "gone" });
+    network.crash("gone");
+    if (how === "failed") await network.until(() => a.member("gone")?.status === "failed");
+
+    for (let count = 0; count < 3; count += 1) {
+      await a.close();
+      a = await startWithSnapshot("a");
+      expect(a.missingMembers?.map(({ name }) => name)).toContain("gone");
+      await network.advance(2 * MINUTE_MS);
+    }
+
+    expect(await isContacted("gone")).toBe(false);
+    await a.close();
+    expect((await startWithSnapshot("a")).missingMembers).not.toContainEqual(
+      expect.objectContaining({ name: "gone" }),
+    );
+  });
+
+  it.each(["alive", "failed"])(
+    "after a month tries a member that was %s, also if the network is late",
+    async (status) => {
+      await start("b");
+      const before = await startWithSnapshot("a", { join: "b" });
+      network.crash("b");
+      await network.until(() => before.member("b")?.status === status);
+      await before.close();
+      await network.advance(MONTH_MS);
+
+      const a = await startWithSnapshot("a");
+      await network.advance(MINUTE_MS);
+      await start("b");
+
+      await network.until(() => alive(a) === "a,b", { withinMs: 3 * MINUTE_MS });
+    },
+  );
+
+  it("dates the failed members of an earlier release's snapshot once", async () => {
+    writeFileSync(join(folder, "a"), "# failed: web 1 198.18.0.9:7946\n");
+
+    for (let count = 0; count < 2; count += 1) {
+      await network.advance(1_000);
+      await (await startWithSnapshot("a")).close();
+    }
+
+    expect(readFileSync(join(folder, "a"), "utf8").match(/^# absent.*/gm)).toEqual([
+      "# absent: 1000 web 1",
+    ]);
+  });
+
+  it("is accepted at once after millions of tag changes", async () => {
+    const [a, old] = await network.startCluster(["a", "old"]);
+    const { addressBytes, endpoint } = old.localMember;
+    network.transport("past").sendDatagram(endpoint, aliveClaim("old", 5_000_000, addressBytes));
+    await network.advance(5_000);
+    await network.until(old.leave());
+    await old.close();
+
+    await network.start({ name: "old", join: "a" });
+
+    await network.until(() => alive(a) === "a,old", { withinMs: 2_000 });
+  });
+});
+
+it("a partition heals quickly among hundreds of failed members", async () => {
+  const members = await network.startCluster(["a", "b", "c"], { swim: options.swim });
+  const past = network.transport("past");
+  for (let index = 0; index < 300; index += 1) {
+    const node = `spot-${index}`;
+    const death = encodeMessage({ kind: "dead", incarnation: 1, node, from: "past" });
+    for (const bytes of [aliveClaim(node, 1, Uint8Array.of(198, 19, index >> 8, index)), death]) {
+      for (const { localMember } of members) past.sendDatagram(localMember.endpoint, bytes);
+      await network.advance(2);
+    }
+  }
+  await network.advance(MINUTE_MS);
+  network.partition(["c"]);
+  await network.advance(3 * MINUTE_MS);
+  expect(members[0].stats()["failed"]).toBe("301");
+
+  network.heal();
+
+  await network.until(() => members.every((each) => alive(each) === "a,b,c"), {
+    withinMs: 2 * MINUTE_MS,
+  });
+});
+
+describe("a DNS name with many addresses", () => {
+  const hosts = Array.from({ length: 24 }, (_, index) => `pod-${index}`);
+
+  /** Starts a member for which `pods` resolves to all hosts. */
+  function startPod(name: string, more: StartSerfOptions): Promise<LocalSerf> {
+    const transport = network.transport(name);
+    const simulation = transport.simulation!;
+    const resolve = (text: string) =>
+      (text === "pods" ? hosts : [text]).map((host) => ({ ...simulation.resolve(host)[0]!, text }));
+    Object.defineProperty(transport, "simulation", { value: { ...simulation, resolve } });
+    return startSerf({ ...options, ...more, name, transport });
+  }
+
+  it("is sampled at random by retryJoin, and contacted in full by join", async () => {
+    await network.startCluster(hosts, options);
+    const samples: string[][] = [];
+    const retry: StartSerfOptions = {
+      retryJoin: "pods",
+      onRetryJoin: (outcomes) => samples.push(outcomes.map(({ address }) => address)),
+    };
+
+    await using first = await startPod("first", retry);
+    await using second = await startPod("second", retry);
+    await network.until(() => samples.length === 2);
+
+    for (const { length } of samples) expect(length >= 3 && length <= 10).toBe(true);
+    expect(samples[0]).not.toEqual(samples[1]);
+    expect(first.members.length).toBeGreaterThan(hosts.length);
+    expect(await network.until(second.join("pods"))).toBe(hosts.length);
+  });
+
+  it("is sampled in the later rounds of a lone member too", async () => {
+    await network.startCluster(hosts, options);
+    await start("seed");
+    let [seeds, count] = [["seed"], 0];
+    await using pod = await startPod("lone", {
+      retryJoin: () => seeds,
+      onRetryJoin: (outcomes) => (count = outcomes.length),
+    });
+    await network.until(() => alive(pod) === "lone,seed");
+    network.crash("seed");
+    await network.until(() => alive(pod) === "lone");
+
+    seeds = ["pods"];
+    await network.until(() => count > 1);
+
+    expect(count).toBeLessThanOrEqual(10);
+  });
+
+  it("is searched to the end while too few addresses answer", async () => {
+    for (const host of hosts) await network.transport(host).close();
+    for (const host of ["pod-3", "pod-23"]) await start(host);
+
+    await using pod = await startPod("new", { retryJoin: "pods" });
+
+    await network.until(() => alive(pod) === "new,pod-23,pod-3", { withinMs: 1_000 });
+  });
+});
+
+describe("a machine that moves to another cluster with its snapshot", () => {
+  it("reports the merge, but nobody reports a cluster that restarts in islands", async () => {
+    const merges: unknown[] = [];
+    const watching: StartSerfOptions = {
+      rejoinAfterLeave: true,
+      onReport: (report) =>
+        void (report.kind === "clusters-merged" && merges.push(report.names.toSorted())),
+    };
+    const names = ["t1", "t2", "t3", "t4", "moved"];
+    const startAll = async (more: StartSerfOptions): Promise<LocalSerf[]> => {
+      const members = [];
+      for (const name of names)
+        members.push(await startWithSnapshot(name, { ...watching, ...more }));
+      await network.advance(5_000);
+      return members;
+    };
+    await network.startCluster(["p1", "p2"], options);
+    await Promise.all((await startAll({ join: "t1" })).map((member) => member.close()));
+    network.partition(["t1", "t2"]);
+    const moved = (await startAll({})).at(-1)!;
+    network.heal();
+    await network.advance(MINUTE_MS);
+    expect([alive(moved), merges]).toEqual(["moved,t1,t2,t3,t4", []]);
+    await network.until(moved.leave());
+    await moved.close();
+
+    await startWithSnapshot("moved", { ...watching, retryJoin: "p1" });
+    await network.advance(5_000);
+
+    expect(merges).toContainEqual(["p1", "p2"]);
+  });
+
+  it.each([20, 600])(
+    "costs the younger cluster no query after %i of its own",
+    async (queryCount) => {
+      const young = await network.startCluster(["a", "b", "c", "d", "e"]);
+      const before = await startWithSnapshot("moved");
+      for (let count = 0; count < queryCount; count += 1) {
+        before.query("old", undefined, { timeoutMs: 1 });
+        await network.advance(2);
+      }
+      await network.until(before.leave());
+      await before.close();
+
+      const ran: string[] = [];
+      await startWithSnapshot("moved", {
+        join: "a",
+        onEvent: (event) => void (event.kind === "query" && ran.push(event.name)),
+      });
+      await network.advance(500);
+      for (const member of young) member.query(member.localMember.name);
+      await network.advance(2_000);
+
+      expect(ran.sort()).toEqual(["a", "b", "c", "d", "e"]);
+    },
+  );
+});
