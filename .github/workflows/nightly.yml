@@ -59,6 +59,8 @@ jobs:
               apt-get update -qq && apt-get install -y -qq iproute2 && npx vitest run consul-client.nightly
           - what: a day of churn
             run: npx vitest run day.nightly
+          - what: four days of machines being replaced
+            run: HISTORY_SEED=$GITHUB_RUN_NUMBER npx vitest run fleet-churn.sim.nightly
           - what: storms among 2,000 members
             run: NODE_OPTIONS=--max-old-space-size=8000 npx vitest run storms.nightly
           - what: plain joins from a hundred seeds

@@ -1,11 +1,17 @@
 /** How `serf services` and `serf top` show services and their instances. */
 import { harmless } from "@x/agent/formats/internal";
-import { doubtText, type InstanceJson, lastResortText, shownState } from "@x/services/internal";
+import {
+  currentInstanceCount,
+  doubtText,
+  type InstanceJson,
+  lastResortText,
+  shownState,
+} from "@x/services/internal";
 import type { CatalogueService, Service } from "@x/agent/services";
 
 /** Usable and all instances: `2/3`. */
 export function usableText({ usableCount, instances }: Service): string {
-  return `${usableCount}/${instances.length}`;
+  return `${usableCount}/${currentInstanceCount(instances)}`;
 }
 
 /** What a service's last resort is; nothing if it has none. */

@@ -191,3 +191,8 @@ function absenceOf({ status }: TaggedMember): "failed" | "left" | undefined {
   if (status === "alive") return undefined;
   return status === "leaving" || status === "left" ? "left" : "failed";
 }
+
+/** The instance count shown to people. It excludes members that have left, which stay listed for a day. */
+export function currentInstanceCount(instances: readonly { readonly state: string }[]): number {
+  return instances.filter(({ state }) => state !== "left").length;
+}

@@ -2,6 +2,7 @@
  * Applies the rules to the facts, so that each cause has one finding, and what explains most comes
  * first.
  */
+import { currentInstanceCount } from "@x/services/internal";
 import type { Examination } from "../facts/examination.ts";
 import { familyFault } from "./family-finding.ts";
 import type { Diagnosis, Finding } from "./finding.ts";
@@ -42,7 +43,10 @@ export function diagnosisOf(examination: Examination, rpcAddress?: string): Diag
       ...stateFileFindings(examination),
     ],
     memberCount: members.length,
-    services: services.map(({ instances: _instances, ...counts }) => counts),
+    services: services.map(({ instances, ...counts }) => ({
+      ...counts,
+      total: currentInstanceCount(instances),
+    })),
     unchecked: [
       // A finding about a failed join says more.
       ...(cluster.some(({ member }) => member === self.name) ? [] : aloneNotes(examination, serf)),

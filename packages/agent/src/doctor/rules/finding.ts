@@ -52,6 +52,7 @@ export interface Finding {
 export interface ServiceCount {
   readonly name: string;
   readonly usable: number;
+  /** Excludes the instances of members that have left. */
   readonly total: number;
   readonly last_resort?: LastResort;
 }

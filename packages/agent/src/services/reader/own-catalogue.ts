@@ -12,6 +12,7 @@ import { respondWithin } from "@x/serf/internal";
 import { documentsThrough, MemberNewsFeed } from "@x/serf/services/internal";
 import {
   DOCUMENT_QUERY,
+  mayBeRemembered,
   type MemberNews,
   type Memories,
   type TaggedMember,
@@ -56,6 +57,8 @@ export class OwnCatalogue {
   /** Shared by all readers that wait. */
   #nextChange: { readonly promise: Promise<void>; readonly end: () => void } | undefined;
   #isRead = false;
+  /** The members that `parts` returned last. */
+  #savedNames: ReadonlySet<string> = new Set();
 
   constructor(ports: OwnCataloguePorts) {
     this.#ports = ports;
@@ -106,16 +109,18 @@ export class OwnCatalogue {
     };
   }
 
-  /** All members but the own one, in pages. */
+  /** The members that a restart would restore, in pages. */
   *parts(): Generator<Memories<RpcMember>> {
+    const self = this.#ports.serf.localMember.name;
+    const members = this.#reader?.catalogue.members().filter(mayBeRemembered) ?? [];
+    this.#savedNames = new Set(members.map(({ name }) => name).filter((name) => name !== self));
     // It ends even if changes come faster than they are written.
-    const left = new Set(this.#reader?.catalogue.members().map(({ name }) => name));
-    left.delete(this.#ports.serf.localMember.name);
-    while (left.size > 0) {
+    const pending = new Set(this.#savedNames);
+    while (pending.size > 0) {
       const [takes, names] = [this.#pageRoom(), [] as string[]];
-      for (const name of left) {
+      for (const name of pending) {
         if (!takes(name)) break;
-        left.delete(name);
+        pending.delete(name);
         names.push(name);
       }
       yield this.#memoriesOf(names);
@@ -185,7 +190,7 @@ export class OwnCatalogue {
     this.#reader = reader;
     reader.catalogue.subscribe(({ members }) => {
       for (const name of members) if (!reader.catalogue.member(name)) serf.giveUpMissing?.(name);
-      this.#note(members);
+      this.#note([...members]);
     });
     let { state, expectsDocument } = reader;
     reader.watch(() => {
@@ -211,11 +216,17 @@ export class OwnCatalogue {
     this.#reader?.observe({ ...news, memories: undefined, members }, agentFacts(this.#knowledge));
   }
 
-  #note(names: Iterable<string>): void {
+  #note(names: readonly string[]): void {
     for (const name of names) this.#log.note(name);
     this.#log.note();
     this.#nextChange?.end();
-    this.#onChange();
+    if (names.length === 0 || names.some((name) => this.#affectsFile(name))) this.#onChange();
+  }
+
+  /** Reaping a member that has left, for example, needs no write. */
+  #affectsFile(name: string): boolean {
+    const member = this.#reader?.catalogue.member(name);
+    return this.#savedNames.has(name) || (member !== undefined && mayBeRemembered(member));
   }
 
   /** @returns a test that says for each further member whether the page still takes it. */

@@ -1,0 +1,163 @@
+/**
+ * Four days in which every machine is replaced, seeds included, while a second cluster without a label takes over
+ * each address that has expired or was removed. Every day has the same operations in a random order.
+ */
+import { type LocalSerf, startSerf } from "@x/serf/node";
+import fc from "fast-check";
+import { expect, it } from "vitest";
+import { Fleet, type Machine, SLOW_PROBES } from "./fleet.ts";
+
+const MINUTE_MS = 60_000;
+const DAY_MS = 86_400_000;
+const DAY_COUNT = 4;
+const ROUNDS_PER_DAY = 8;
+const SEED = Number(process.env["HISTORY_SEED"] ?? 1);
+/** Enough for failure detection and reaping with slow probes. */
+const SETTLE_MS = 10 * MINUTE_MS;
+
+class Churn {
+  readonly fleet = new Fleet(SEED);
+  readonly strangers: LocalSerf[] = [];
+  readonly takenCounts = { expired: 0, removed: 0 };
+  /** Oldest first. */
+  readonly #workers: Machine[] = [];
+  readonly #seeds: Machine[] = [];
+  /** When the fleet must have stopped contacting each host. */
+  readonly #released = new Map<string, { atMs: number; why: "expired" | "removed" }>();
+  #nameCount = 1_000;
+
+  readonly operations: readonly (() => Promise<void>)[] = [
+    () => this.replace(this.#workers, "leave"),
+    () => this.replace(this.#workers, "crash"),
+    () => this.replace(this.#workers, "force-leave"),
+    () => this.replace(this.#workers, "prune"),
+    () => this.replace(this.#seeds, "crash"),
+    () => this.#rebuildSeeds(),
+    () => this.#restartWorker(),
+    () => this.#partition(),
+  ];
+
+  async begin(): Promise<void> {
+    for (let count = 0; count < 6; count += 1)
+      await this.add(count < 2 ? this.#seeds : this.#workers);
+  }
+
+  async add(group: Machine[], reusedHost?: string): Promise<void> {
+    const name = `ip-${(this.#nameCount += 1)}.eu-west-1.compute.internal`;
+    group.push(await this.fleet.start(name, reusedHost ?? name));
+    if (reusedHost === undefined) this.fleet.seeds = this.#seeds.map(({ host }) => host);
+  }
+
+  async replace(group: Machine[], how: "leave" | "crash" | "force-leave" | "prune"): Promise<void> {
+    const { fleet } = this;
+    const old = group.shift()!;
+    await fleet.stop(old, how === "leave" ? "leave" : "crash");
+    await this.add(group);
+    await fleet.converge(SETTLE_MS);
+    if (how === "force-leave" || how === "prune") {
+      await fleet.network.until(
+        this.#seeds[0]!.serf.forceLeave(old.name, { prune: how === "prune" }),
+      );
+    }
+    // SWIM gossips to the dead for 30 s, and Serf reaps every 15 s.
+    const atMs = fleet.network.clock.nowMs() + MINUTE_MS + (how === "crash" ? DAY_MS : 0);
+    this.#released.set(old.host, { atMs, why: how === "crash" ? "expired" : "removed" });
+  }
+
+  /** The second cluster keeps its three newest members. */
+  async takeReleasedHosts(): Promise<void> {
+    const { network } = this.fleet;
+    for (const [host, { atMs, why }] of this.#released) {
+      if (atMs > network.clock.nowMs()) continue;
+      this.#released.delete(host);
+      this.takenCounts[why] += 1;
+      const join = this.strangers.map(({ localMember }) => localMember.endpoint.address);
+      const transport = network.transport(host);
+      this.strangers.push(
+        await network.until(
+          startSerf({ name: `other-${host}`, transport, join, swim: SLOW_PROBES }),
+        ),
+      );
+      for (const old of this.strangers.splice(0, this.strangers.length - 3)) {
+        await network.until(old.leave());
+        await old.close();
+      }
+    }
+  }
+
+  /** All seeds leave, and new machines without snapshots get their addresses. */
+  async #rebuildSeeds(): Promise<void> {
+    const old = this.#seeds.splice(0);
+    for (const seed of old) await this.fleet.stop(seed, "leave");
+    await this.fleet.network.advance(2 * MINUTE_MS);
+    for (const { host } of old) await this.add(this.#seeds, host);
+  }
+
+  async #restartWorker(): Promise<void> {
+    this.#workers[0] = await this.restart(this.#workers[0]!);
+  }
+
+  async restart(machine: Machine): Promise<Machine> {
+    await this.fleet.stop(machine, "crash");
+    return this.fleet.start(machine.name, machine.host);
+  }
+
+  async #partition(): Promise<void> {
+    const { network } = this.fleet;
+    network.partition(this.#workers.slice(0, 2).map(({ host }) => host));
+    await network.advance(SETTLE_MS);
+    network.heal();
+  }
+}
+
+it("a fleet in constant churn heals, never merges with another cluster, and has a steady cost", async () => {
+  const churn = new Churn();
+  await using fleet = churn.fleet;
+  const { network } = fleet;
+  const { operations } = churn;
+  // Two machines are replaced only at the end. One accumulates all history in memory, and one in its snapshot.
+  const elders: Machine[] = [];
+  await churn.begin();
+  for (let count = 0; count < 2; count += 1) await churn.add(elders);
+  const orders = fc.sample(fc.shuffledSubarray([...operations], { minLength: operations.length }), {
+    seed: SEED,
+    numRuns: DAY_COUNT * ROUNDS_PER_DAY,
+  });
+  const stepMs = DAY_MS / ROUNDS_PER_DAY / operations.length;
+  const days: Record<string, number>[] = [];
+  await fleet.converge(SETTLE_MS);
+
+  for (let day = 0; day < DAY_COUNT; day += 1) {
+    const tables = { members: 0, missingMembers: 0 };
+    Object.assign(fleet.cost, { sentBytes: 0, snapshotBytes: 0, catalogueBytes: 0 });
+    for (const order of orders.splice(0, ROUNDS_PER_DAY)) {
+      for (const operation of order) {
+        const endMs = network.clock.nowMs() + stepMs;
+        await operation();
+        await fleet.converge(5 * MINUTE_MS);
+        await network.advance(2 * MINUTE_MS);
+        await churn.takeReleasedHosts();
+        await network.advance(endMs - network.clock.nowMs());
+        const foreign = churn.strangers.flatMap(({ members }) => members.map(({ name }) => name));
+        expect(foreign.filter((name) => !name.startsWith("other-"))).toEqual([]);
+        for (const { serf } of fleet.machines) {
+          tables.members += serf.members.length;
+          tables.missingMembers += serf.missingMembers?.length ?? 0;
+        }
+        fleet.countSnapshotWrites();
+      }
+      elders[1] = await churn.restart(elders[1]!);
+      await fleet.converge(MINUTE_MS);
+    }
+    days.push({ ...tables, ...fleet.cost });
+  }
+  await churn.replace(elders, "crash");
+  await churn.replace(elders, "leave");
+  await Promise.all(churn.strangers.map((each) => each.close()));
+
+  console.table(days);
+  expect(Math.min(...Object.values(churn.takenCounts))).toBeGreaterThan(40);
+  for (const [name, value] of Object.entries(days.at(-1)!)) {
+    expect(Math.abs(value / days.at(-2)![name]! - 1), name).toBeLessThanOrEqual(0.1);
+  }
+}, 3_600_000);

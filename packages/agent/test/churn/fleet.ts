@@ -1,0 +1,121 @@
+/** A fleet on a virtual network whose machines use snapshots and catalogues as agents do, with counters for their cost. */
+import { mkdtempSync, rmSync, statSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type LocalSerf, startSerf } from "@x/serf/node";
+import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
+import { membersJson } from "../../src/formats/json.ts";
+import { OwnCatalogue } from "../../src/services/reader/own-catalogue.ts";
+
+/** Slow probes make days affordable. All timeouts keep their defaults. */
+export const SLOW_PROBES = { probeIntervalMs: 10_000, gossipIntervalMs: 5_000, compress: false };
+
+export interface Machine {
+  readonly name: string;
+  readonly host: string;
+  readonly serf: LocalSerf;
+  readonly catalogue: OwnCatalogue;
+}
+
+export class Fleet {
+  readonly network: SerfTestNetwork;
+  readonly machines = new Set<Machine>();
+  readonly cost = { sentBytes: 0, snapshotBytes: 0, catalogueBytes: 0 };
+  /** The hosts in everybody's `retryJoin`. */
+  seeds: readonly string[] = [];
+  readonly #folder = mkdtempSync(join(tmpdir(), "fleet-"));
+  readonly #snapshots = new Map<string, { ino: number; size: number }>();
+
+  constructor(seed: number) {
+    this.network = createTestNetwork({ seed });
+  }
+
+  async start(name: string, host: string): Promise<Machine> {
+    const { cost, network } = this;
+    const transport = network.transport(host);
+    const [send, write] = [
+      transport.sendDatagram.bind(transport),
+      transport.writeStream.bind(transport),
+    ];
+    transport.sendDatagram = (target, bytes) => {
+      cost.sentBytes += bytes.length;
+      send(target, bytes);
+    };
+    transport.writeStream = (stream, bytes) => {
+      cost.sentBytes += bytes.length;
+      write(stream, bytes);
+    };
+    const serf = await startSerf({
+      name,
+      transport,
+      swim: SLOW_PROBES,
+      tags: { "service.web": "8080:passing" },
+      snapshotPath: join(this.#folder, name),
+      retryJoin: () => this.seeds,
+      retryJoinIntervalMs: 30_000,
+      onRetryJoin() {},
+      onEvent() {},
+    });
+    const machine = { name, host, serf, catalogue: this.#keepCatalogue(serf) };
+    this.machines.add(machine);
+    return machine;
+  }
+
+  async stop(machine: Machine, how: "leave" | "crash"): Promise<void> {
+    if (how === "leave") await this.network.until(machine.serf.leave());
+    else this.network.crash(machine.host);
+    machine.catalogue.close();
+    await machine.serf.close();
+    this.countSnapshotWrites();
+    this.machines.delete(machine);
+  }
+
+  /** Waits until every machine lists exactly the running ones as alive. */
+  async converge(withinMs: number): Promise<void> {
+    const machines = [...this.machines];
+    const wanted = machines
+      .map(({ name }) => name)
+      .sort()
+      .join();
+    const viewOf = ({ serf }: Machine): string =>
+      serf.members
+        .flatMap(({ name, status }) => (status === "alive" ? [name] : []))
+        .sort()
+        .join();
+    for (let waitedMs = 0; machines.some((each) => viewOf(each) !== wanted); waitedMs += 5_000) {
+      if (waitedMs >= withinMs)
+        throw new Error(`no convergence:\n${machines.map(viewOf).join("\n")}`);
+      await this.network.advance(5_000);
+    }
+  }
+
+  /** A compaction replaces the file, so all of a new file counts. */
+  countSnapshotWrites(): void {
+    for (const { name } of this.machines) {
+      const [before, now] = [this.#snapshots.get(name), statSync(join(this.#folder, name))];
+      this.cost.snapshotBytes += now.size - (before?.ino === now.ino ? before.size : 0);
+      this.#snapshots.set(name, now);
+    }
+  }
+
+  async [Symbol.asyncDispose](): Promise<void> {
+    for (const machine of this.machines) await this.stop(machine, "crash");
+    rmSync(this.#folder, { recursive: true, force: true });
+  }
+
+  /** Counts what `CatalogueFile` would write, since that class runs in real time. */
+  #keepCatalogue(serf: LocalSerf): OwnCatalogue {
+    const { clock } = this.network;
+    const catalogue = new OwnCatalogue({ serf, clock, knowledge: () => undefined, warn() {} });
+    let isDue = false;
+    const write = (): void => {
+      isDue = false;
+      for (const part of catalogue.parts()) this.cost.catalogueBytes += membersJson(part).length;
+    };
+    catalogue.keep(undefined, () => {
+      if (!isDue) clock.startTimer(write, 3_000);
+      isDue = true;
+    });
+    return catalogue;
+  }
+}
