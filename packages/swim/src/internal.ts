@@ -18,4 +18,5 @@ export { type Timer, TimerTable } from "./core/timer-table.ts";
 export { TokenBucket } from "./core/token-bucket.ts";
 export { MemberRecordPool } from "./members/member-record.ts";
 export { NetworkList } from "./network-list.ts";
+export { type DetectionTiming, profileTiming } from "./option-defaults.ts";
 export { FEW_MEMBERS, sharedWaitMs } from "./core/shared-wait.ts";

@@ -110,15 +110,12 @@ const KINDS = Object.fromEntries(swimOptionNames.map((name) => [name, argumentKi
 export function resolveSwimOptions(input: SwimOptionsInput): ResolvedSwimOptions {
   checkOptions("the membership layer", input, KINDS);
   const { profile = "lan", ...given } = input;
-  const column = PROFILES.indexOf(profile);
-  if (column === -1) {
-    throw new TypeError(`profile is ${JSON.stringify(profile)}: choose "lan", "wan" or "local"`);
-  }
-  const numbers = Object.entries(NUMBERS).map(([name, [value]]) => [
+  const numbers = Object.keys(NUMBERS).map((name) => [
     name,
-    typeof value === "number" ? value : value[column],
+    defaultOf(name as NumericOption, profile),
   ]);
   const options = {
+    profile,
     ...OTHERS,
     ...Object.fromEntries(numbers),
     bindPort: input.advertiseEndpoint.port,
@@ -130,6 +127,28 @@ export function resolveSwimOptions(input: SwimOptionsInput): ResolvedSwimOptions
   checkIdentity(options);
   checkTexts(options);
   return Object.freeze(options);
+}
+
+/** The options that determine how quickly a failure is detected. @internal */
+export type DetectionTiming = Pick<
+  SwimOptions,
+  "probeIntervalMs" | "probeTimeoutMs" | "suspicionMultiplier"
+>;
+
+/** The default failure detection timing of a profile. @internal */
+export function profileTiming(profile: SwimProfile = "lan"): DetectionTiming {
+  return {
+    probeIntervalMs: defaultOf("probeIntervalMs", profile),
+    probeTimeoutMs: defaultOf("probeTimeoutMs", profile),
+    suspicionMultiplier: defaultOf("suspicionMultiplier", profile),
+  };
+}
+
+function defaultOf(name: NumericOption, profile: SwimProfile): number {
+  const [defaults] = NUMBERS[name];
+  const value = typeof defaults === "number" ? defaults : defaults[PROFILES.indexOf(profile)];
+  if (value !== undefined) return value;
+  throw new TypeError(`profile is ${JSON.stringify(profile)}: choose "lan", "wan" or "local"`);
 }
 
 function checkNumbers(options: ResolvedSwimOptions): void {

@@ -42,6 +42,8 @@ export interface SwimOptions {
   readonly delegateProtocolMax: number;
   readonly delegateProtocolVersion: number;
 
+  /** The timing profile that supplies the defaults of the other options. Default `lan`. */
+  readonly profile?: SwimProfile;
   /** Time between two probes; 0 = never probe. Shorter finds failures sooner and costs more packets. */
   readonly probeIntervalMs: number;
   /** Wait for a direct ack before relays are asked. A good value: the 99th percentile of round trips. */
@@ -88,7 +90,10 @@ export interface SwimOptions {
    * reference are left out.
    */
   readonly eagerGossipPerSecond: number;
-  /** Has no effect. */
+  /**
+   * Let a few members direct their next regular probe at a newly suspected member. The suspicion is then
+   * confirmed or refuted faster, without extra probes.
+   */
   readonly checkSuspects: boolean;
   /**
    * A refused TCP connection halves the time of a confirmed suspicion. Switch it off if a firewall rejects

@@ -63,6 +63,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#membership = new Membership(context, this.#dissemination, order, {
       sendAccusation: (row, isFirst, nowMs) => this.#prober.sendAccusation(row, isFirst, nowMs),
       refuted: (nowMs) => this.#pushPull.repairSoon(nowMs),
+      suspicionReceived: (suspect) => this.#prober.prioritise(suspect),
       memberDeparted: () => this.#own.handleDeparture(),
       call: (member, heardIn, nowMs) => returnCalls.plan(member, heardIn, nowMs),
     });

@@ -50,6 +50,8 @@ export interface MembershipHooks {
   readonly sendAccusation: SendAccusation;
   /** This member has refuted an accusation. */
   refuted(nowMs: number): void;
+  /** Another member has started a suspicion. */
+  suspicionReceived(suspect: NameKey): void;
   memberDeparted(): void;
   readonly call: CallMember;
 }
@@ -95,6 +97,10 @@ export class Membership {
   /** Between `leave` and the next `join`. */
   get isLeaving(): boolean {
     return this.#isLeaving;
+  }
+
+  get suspectCount(): number {
+    return this.#suspicions.size;
   }
 
   /** Whether the allowed networks contain this address. */
@@ -172,6 +178,7 @@ export class Membership {
       table.setIncarnation(row, claim.incarnation);
       table.setState(row, "suspect", nowMs);
       this.#suspicions.start(key, claim.from, nowMs);
+      if (claim.from !== options.name) this.#hooks.suspicionReceived(key);
       const member = table.member(row);
       this.#publish({ kind: "member-suspected", member, accuser: claim.from }, nowMs);
     }

@@ -11,6 +11,9 @@
  * more probe interval. Often our own first accusation was only slow to spread; then the confirmations come
  * back to us before the refutation can.
  *
+ * Deviation: only live members are expected to confirm a suspicion. memberlist also counts members that have
+ * recently left or failed, so a small cluster waits for confirmations that cannot arrive.
+ *
  * Read next: `suspicion.ts` for how long one lasts.
  */
 import type { CoreContext } from "../core-context.ts";
@@ -59,6 +62,10 @@ export class SuspicionTable {
     this.#timedOut = timedOut;
   }
 
+  get size(): number {
+    return this.#running.size;
+  }
+
   has(key: NameKey): boolean {
     return this.#running.has(key.number);
   }
@@ -66,7 +73,9 @@ export class SuspicionTable {
   start(key: NameKey, accuser: string, nowMs: number): void {
     const { options, table, timers } = this.#context;
     const bounds = suspicionBounds(table.size, { ...options, probeIntervalMs: this.#intervalMs });
-    const suspicion = new Suspicion(bounds, accuser, nowMs);
+    // Neither the suspect nor its first accuser can confirm.
+    const confirmationLimit = Math.min(bounds.confirmationLimit, Math.max(0, table.liveCount - 2));
+    const suspicion = new Suspicion({ ...bounds, confirmationLimit }, accuser, nowMs);
     const dueMs = suspicion.isUnconfirmed ? suspicion.firstReminderMs : suspicion.deadlineMs;
     const timer = timers.set(dueMs, (firedMs) => this.#fire(key, running, firedMs));
     const running: RunningSuspicion = {

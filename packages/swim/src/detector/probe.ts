@@ -9,6 +9,9 @@
  * Deviation: if nothing answers and the TCP connection was refused, the suspicion is shorter (`claims/suspicion.ts`).
  * The reference ignores a refusal.
  *
+ * Deviation: a few members direct their next probe at a newly suspected member. In memberlist, the confirmations
+ * wait until the round robin reaches the suspect, which dominates the detection time at 4 to 8 members.
+ *
  * Source: SWIM §3.1, §4.3; Lifeguard §IV (health, buddy system, nacks); behaviour specification §5.
  */
 import type { AckTable, AckWaiter } from "./ack-table.ts";
@@ -31,6 +34,8 @@ import { encodeMessage, type AckMessage } from "../wire/index.ts";
 const STREAM_PING_PROTOCOL = 3;
 /** Relays from this protocol on send nacks. */
 const NACK_PROTOCOL = 4;
+/** How many members, on average, probe a new suspect out of turn: twice the confirmations needed by default. */
+const SUSPECT_PROBER_COUNT = 4;
 
 /** The parts of the core that a probe uses. */
 export interface ProbeParts {
@@ -48,6 +53,8 @@ export class Prober {
   readonly #parts: ProbeParts;
   #round: Probe | undefined;
   #hasMissedTick = false;
+  /** The suspect that the next probe targets, unless its suspicion has ended by then. */
+  #prioritySuspect: NameKey | undefined;
 
   constructor(context: CoreContext, parts: ProbeParts) {
     this.#context = context;
@@ -66,6 +73,14 @@ export class Prober {
     });
   }
 
+  /** Makes a new suspect the next probe target, with a probability that keeps its load independent of cluster size. */
+  prioritise(suspect: NameKey): void {
+    const { options, random, table } = this.#context;
+    if (options.checkSuspects && random() * (table.liveCount - 2) < SUSPECT_PROBER_COUNT) {
+      this.#prioritySuspect = suspect;
+    }
+  }
+
   /**
    * Tells the suspect that it is suspected, so that it can refute. The first time we exchange state as
    * well, because a TCP stream gets through where packets are lost.
@@ -81,11 +96,20 @@ export class Prober {
     this.#round?.handleDatagramFailure(failure, nowMs);
   }
 
-  #startRound(nowMs: number): void {
+  #takeTarget(): number | undefined {
     const { options, table } = this.#context;
-    const row = this.#parts.order.next(
+    const row = this.#prioritySuspect && table.row(this.#prioritySuspect);
+    this.#prioritySuspect = undefined;
+    // Several suspects indicate a mass failure, where the round robin is needed to find the other victims.
+    const hasOneSuspect = this.#parts.membership.suspectCount === 1;
+    if (hasOneSuspect && row !== undefined && table.state(row) === "suspect") return row;
+    return this.#parts.order.next(
       (candidate) => table.isLive(candidate) && table.record(candidate).name !== options.name,
     );
+  }
+
+  #startRound(nowMs: number): void {
+    const row = this.#takeTarget();
     if (row === undefined) return;
     this.#round = new Probe(this.#context, this.#parts, row, nowMs, (endedMs) => {
       this.#round = undefined;
