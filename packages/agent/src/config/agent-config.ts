@@ -1,3 +1,4 @@
+import type { DetectionConfig } from "./settings/detection.ts";
 import type { GatewayConfig } from "./settings/gateway.ts";
 import type { JoiningConfig } from "./settings/joining.ts";
 import type { MemberConfig } from "./settings/member.ts";
@@ -13,7 +14,13 @@ import type { NetworkConfig } from "./settings/network.ts";
  * Source: agent specification §1.
  */
 export interface AgentConfig
-  extends MemberConfig, NetworkConfig, JoiningConfig, MonitoringConfig, GatewayConfig {}
+  extends
+    MemberConfig,
+    NetworkConfig,
+    DetectionConfig,
+    JoiningConfig,
+    MonitoringConfig,
+    GatewayConfig {}
 
 /** A configuration with every field, as an agent runs with it. */
 export type CompleteAgentConfig = Required<AgentConfig>;

@@ -6,6 +6,7 @@
 import { Base64Error, decodeBase64 } from "@x/serf/internal";
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { settings } from "./config-keys.ts";
+import { detectionErrors } from "./detection-timing.ts";
 import { PACKET_BYTES } from "./settings/network.ts";
 import type { ValueOrigins } from "./value-origin.ts";
 import { AddressError, parsePort, splitHostOptionalPort } from "../formats/host-port.ts";
@@ -74,6 +75,9 @@ export function findFaults(config: CompleteAgentConfig, origins: ValueOrigins): 
     add("encryptKey", `Invalid encryption key: ${keyFault}. 'serf keygen' makes a valid one`);
   }
   checkChoice("profile", "Unknown", "profile");
+  if (settings.profile.choices?.includes(config.profile) === true) {
+    for (const [field, error] of detectionErrors(config)) add(field, error);
+  }
   for (const field of DURATIONS) {
     if (config[field] < 0) add(field, "Invalid duration: it must not be negative");
   }

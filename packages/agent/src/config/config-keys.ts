@@ -1,5 +1,6 @@
 /** All settings of an agent as one table. `settings/` has the entries. */
 import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
+import { detectionSettings } from "./settings/detection.ts";
 import { gatewaySettings } from "./settings/gateway.ts";
 import { joiningSettings } from "./settings/joining.ts";
 import { memberSettings } from "./settings/member.ts";
@@ -13,6 +14,7 @@ export { defaultRpcAddress } from "./settings/member.ts";
 export const settings: Settings<AgentConfig> = {
   ...memberSettings,
   ...networkSettings,
+  ...detectionSettings,
   ...joiningSettings,
   ...monitoringSettings,
   ...gatewaySettings,
@@ -29,7 +31,7 @@ export const fieldKeys: readonly (Setting & { readonly field: keyof AgentConfig 
 export const configKeys: readonly ConfigKey[] = [
   ...fieldKeys,
   oldSetting("MsgpackUseNewTimeFormat", "boolean", false, {
-    help: "Accepted for old files; has no effect.",
+    help: "Accepted for compatibility with existing configuration files. It has no effect.",
   }),
 ];
 

@@ -8,6 +8,7 @@ import type { SwimReport } from "@x/swim";
 import { joinHostPort } from "@x/swim/address/internal";
 import type { CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentSetup } from "./agent-setup.ts";
+import { detectionTiming } from "../config/detection-timing.ts";
 import type { LogLevel } from "../log/log-level.ts";
 import { ReportLog } from "../log/report-log.ts";
 import { CoreMetrics } from "../telemetry/core-metrics.ts";
@@ -54,6 +55,7 @@ export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): Sta
     ...(config.disableFlapDamping && { flapFailureLimit: 0 }),
     validateNames: config.validateNodeNames,
     swim: {
+      ...detectionTiming(config),
       compress: config.enableCompression,
       eagerGossip: !config.disableEagerGossip,
       believeRefusals: !config.ignoreRefusals,

@@ -1,0 +1,28 @@
+/** Settings: the timing of failure detection. The names are those of Consul's `gossip_lan` block. */
+import { setting, type Settings } from "./setting.ts";
+
+/** A part of `AgentConfig`. */
+export interface DetectionConfig {
+  /** Time between probes; 0 uses the profile's value. */
+  readonly probeIntervalMs?: number;
+  /** Timeout of a direct ping; 0 uses half of `probeIntervalMs` if that is set, or else the profile's value. */
+  readonly probeTimeoutMs?: number;
+  /** Minimum suspicion timeout, in probe intervals; 0 uses the profile's value. */
+  readonly suspicionMultiplier?: number;
+}
+
+/** The entry of each field. */
+export const detectionSettings: Settings<DetectionConfig> = {
+  probeIntervalMs: setting("probe_interval", "duration", 0, {
+    help: "Time between failure detection probes, at least 200ms. A shorter interval detects failures faster but tolerates only shorter pauses. See [tuning](tuning.md).",
+    shownDefault: "set by profile",
+  }),
+  probeTimeoutMs: setting("probe_timeout", "duration", 0, {
+    help: "How long a probe waits for a direct ack before it tries indirect pings and TCP. The maximum is half the probe interval, which is also the default when `probe_interval` is set.",
+    shownDefault: "set by profile",
+  }),
+  suspicionMultiplier: setting("suspicion_mult", "count", 0, {
+    help: "How many probe intervals a suspected member has to prove that it is alive, at least 3. The timeout grows in clusters of more than 10 members.",
+    shownDefault: "set by profile",
+  }),
+};
