@@ -1,8 +1,8 @@
 #!/bin/sh
-# packaging/container/test.sh FILE: makes the image of the program as one file, and looks at how its agents
-# run and join, what becomes of the processes that an event handler leaves behind, and how an agent stops.
+# packaging/container/test.sh FILE: builds the image from the standalone binary FILE, then tests that
+# agents start and join, that orphaned handler processes are reaped, and that shutdown is graceful.
 #
-# Needs podman. BASE names another image to start from than the one in the Containerfile.
+# Needs podman. Set BASE to override the Containerfile's base image.
 set -eu
 here=$(dirname -- "$0")
 image=localhost/serf-test:$$
@@ -44,18 +44,18 @@ cp "$1" "$folder/serf"
 podman build ${BASE:+--build-arg "BASE=$BASE"} --file "$here/Containerfile" --tag "$image" "$folder"
 one=$(podman run --detach --network none "$image" agent -node=one -bind=127.0.0.1 \
   '-event-handler=user:orphan=(sleep 0.1; touch gone) &')
-until_true "the agent answers" podman exec "$one" serf members
+until_true "the agent responds" podman exec "$one" serf members
 [ "$(podman exec "$one" id -u)" != 0 ] || fail "it does not run as root"
 echo "ok: it does not run as root"
 
 two=$(podman run --detach --network "container:$one" "$image" agent -node=two -bind=127.0.0.1:7947 \
   -rpc-addr=127.0.0.1:7374 -join=127.0.0.1:7946)
-until_true "a second one joins it" sees alive
+until_true "a second agent joins" sees alive
 
 podman exec "$one" serf event -coalesce=false orphan
 until_true "an event handler leaves a process behind" podman exec "$one" test -e gone
-until_true "nothing remains of it" has_no_zombies
+until_true "the orphaned process is reaped" has_no_zombies
 
 podman stop --time 20 "$one" >/dev/null
-[ "$(podman inspect --format '{{.State.ExitCode}}' "$one")" = 0 ] || fail "it ends with 0"
+[ "$(podman inspect --format '{{.State.ExitCode}}' "$one")" = 0 ] || fail "the agent exits with status 0"
 until_true "a stop leaves the cluster" sees left

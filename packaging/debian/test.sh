@@ -1,5 +1,5 @@
 #!/bin/sh
-# packaging/debian/test.sh FILE: installs the package on a machine that systemd has started, uses its
+# packaging/debian/test.sh FILE: installs the package on a machine booted with systemd, uses its
 # service like an operator, and removes the package again. Needs root, and a private address.
 set -eu
 limit=30
@@ -36,8 +36,8 @@ has_new_process() {
 }
 
 apt-get install --yes "$(realpath "$1")" >/dev/null
-! systemctl is-active --quiet serf || fail "an agent that nobody has configured does not start"
-echo "ok: an agent that nobody has configured does not start"
+! systemctl is-active --quiet serf || fail "an unconfigured agent does not start"
+echo "ok: an unconfigured agent does not start"
 
 serf licenses | grep -q "LIBRARY GENERAL PUBLIC LICENSE" || fail "it has the licence of JavaScriptCore"
 echo "ok: it has the licence of JavaScriptCore"
@@ -45,8 +45,8 @@ echo "ok: it has the licence of JavaScriptCore"
 config=/etc/serf/test.json
 echo '{"node_name": "one", "event_handlers": ["user:hello=touch /var/lib/serf/hello"]}' >"$config"
 systemctl enable --now serf 2>/dev/null
-serf members >/dev/null || fail "the agent answers as soon as it has been started"
-echo "ok: the agent answers as soon as it has been started"
+serf members >/dev/null || fail "the agent responds as soon as it has been started"
+echo "ok: the agent responds as soon as it has been started"
 [ "$(ps -o user= -p "$(main_process)")" = serf ] || fail "it runs as the user serf"
 echo "ok: it runs as the user serf"
 ! runuser -u nobody -- cat "$config" 2>/dev/null || fail "others cannot read its configuration"
@@ -79,12 +79,12 @@ systemctl stop serf
 serf members -rpc-addr=127.0.0.1:7374 -name=one | grep -q left || fail "a stop leaves the cluster"
 echo "ok: a stop leaves the cluster"
 
-# As a service that ran as root would have left it.
+# A root-owned keyring, as left behind by a service that ran as root.
 serf keygen | sed 's/.*/["&"]/' >/etc/serf/keyring
 socket=unix:/run/serf/serf.sock
 echo "{\"keyring_file\": \"/etc/serf/keyring\", \"rpc_addr\": \"$socket\"}" >"$config"
 systemctl start serf
-until_true "it listens on a socket file" serf members -rpc-addr="$socket"
+until_true "it listens on a Unix socket" serf members -rpc-addr="$socket"
 until_true "it warns of a keyring that it cannot write" logs "Move the file to /var/lib/serf"
 
 apt-get purge --yes serf-ts >/dev/null

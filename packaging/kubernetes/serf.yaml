@@ -1,4 +1,4 @@
-# A Serf cluster of three pods. docs/kubernetes.md says how to make the image and the secret "serf".
+# A Serf cluster of three pods. docs/kubernetes.md explains how to create the image and the secret "serf".
 apiVersion: v1
 kind: ConfigMap
 metadata:
@@ -19,9 +19,9 @@ metadata:
   labels:
     app.kubernetes.io/name: serf
 spec:
-  # The name gives the addresses of all pods.
+  # A headless service: its DNS name resolves to the addresses of all pods.
   clusterIP: None
-  # A pod is ready only after it has looked for the others, so they must find each other before that.
+  # A pod becomes ready only after trying to join, so DNS must also list pods that are not ready.
   publishNotReadyAddresses: true
   selector:
     app.kubernetes.io/name: serf
@@ -38,7 +38,7 @@ metadata:
 spec:
   serviceName: serf
   replicas: 3
-  # Otherwise a pod that waits for the others would keep them from starting.
+  # With OrderedReady, a pod that is waiting for its peers would block them from starting.
   podManagementPolicy: Parallel
   selector:
     matchLabels:
@@ -49,9 +49,9 @@ spec:
         app.kubernetes.io/name: serf
     spec:
       automountServiceAccountToken: false
-      # A service called serf would add variables that begin with SERF_.
+      # A service called serf would inject environment variables that begin with SERF_.
       enableServiceLinks: false
-      # A leave takes about a second. The agent gives up on it after 13.
+      # A graceful leave takes about a second, and times out after 13 seconds.
       terminationGracePeriodSeconds: 15
       securityContext:
         runAsNonRoot: true
@@ -70,7 +70,7 @@ spec:
             - -advertise=[$(POD_IP)]:7946
             - -http-addr=[$(POD_IP)]:8373
             - -retry-join=serf.$(POD_NAMESPACE).svc
-            # A pod of another Serf cluster may get an address that one of ours had.
+            # The label prevents a merge if a pod of another Serf cluster reuses one of these IPs.
             - -label=serf.$(POD_NAMESPACE)
             - -config-file=/etc/serf/config/agent.json
             - -keyring-file=/etc/serf/secret/keyring
@@ -108,5 +108,5 @@ spec:
         - name: config
           configMap: { name: serf }
         - name: secret
-          # 288 is 0440 in octal: the group, which the agent has, may read.
+          # 288 is 0440 in octal: readable by the agent's group (fsGroup).
           secret: { secretName: serf, defaultMode: 288 }

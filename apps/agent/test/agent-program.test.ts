@@ -184,7 +184,7 @@ describe("runAgentProgram", () => {
     const missing = join(folder, "missing");
 
     expect((await refused(`-config-file=${withEmpty}`)).stdout).toBe(
-      `==> Error reading '${empty}': it holds no token (key 'rpc_auth_file' in '${withEmpty}')\n`,
+      `==> Error reading '${empty}': the file contains no token (key 'rpc_auth_file' in '${withEmpty}')\n`,
     );
     expect((await refused(`-rpc-auth-file=${missing}`)).stdout).toBe(
       `==> Error reading '${missing}': open ${missing}: no such file or directory (flag -rpc-auth-file)\n`,

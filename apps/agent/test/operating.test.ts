@@ -103,7 +103,7 @@ describe("a reload", () => {
     [{ http_addr: "127.0.0.1:8600", dns_addr: "127.0.0.1:8600" }, "both use port 8600"],
     [{ encrypt_key: "c2hvcnQ=" }, "key size"],
     [{ start_join: ["127.0.0.1:0"] }, "Invalid join address"],
-    [{ protocol: 2, services: ["web:80"] }, "Services need tags"],
+    [{ protocol: 2, services: ["web:80"] }, "Services require tags"],
   ])("applies nothing beside %j, which the next start would refuse", async (keys, text) => {
     const { client } = await start({ tags: { v: "1" } });
 
@@ -428,7 +428,7 @@ describe("validateConfig", () => {
     for (const flags of [ofSnapshot, [`-tags-file=${file("tags", { ...drain, long })}`]]) {
       expect(await validateConfig([...flags, "-service=web:80"])).toEqual({
         faults: [],
-        notices: [expect.stringMatching(/At a start: .* saved drains, .* cut to 31 bytes/)],
+        notices: [expect.stringMatching(/At a start: .* saved drains, .* truncated to 31 bytes/)],
       });
     }
   });
@@ -460,10 +460,10 @@ describe("validateConfig", () => {
       expect.stringMatching(/old\.crt has expired on \d{4}-/),
     ]);
     expect(await faultsOf(good.httpCertFile, old.httpKeyFile, "read")).toEqual([
-      expect.stringContaining("does not belong"),
+      expect.stringContaining("does not match"),
     ]);
     expect(await faultsOf(good.httpCertFile, good.httpKeyFile, "")).toEqual([
-      expect.stringContaining("holds no token"),
+      expect.stringContaining("contains no token"),
     ]);
   });
 

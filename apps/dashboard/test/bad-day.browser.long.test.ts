@@ -206,7 +206,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     const name = await page.getByRole("heading", { level: 1 }).getByRole("button").boundingBox();
     expect(name?.height, "the name in the headline takes one line").toBeLessThan(50);
     await page.getByRole("heading", { level: 1 }).getByRole("button").click();
-    await page.getByRole("button", { name: /mark as left/ }).click();
+    await page.getByRole("button", { name: /Mark as left/ }).click();
     await page.getByRole("button", { name: "Mark it as left" }).click();
     await page.getByText("is missing").first().waitFor({ state: "detached" });
     await closePanel(page);
@@ -219,9 +219,9 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await headline(page, "2 of 6 members have failed");
     const name = "cache has no usable instance, so requests go to failed members.";
     await page.getByRole("heading", { level: 1, name, exact: true }).waitFor();
-    expect(await page.getByText("may be cut off").count()).toBe(0);
+    expect(await page.getByText("may be partitioned").count()).toBe(0);
     const cards = page.getByRole("region", { name: "Services" });
-    await cards.getByText("Perhaps only their agents are out of reach.").waitFor();
+    await cards.getByText("The service may still be running there without its agent.").waitFor();
     await cards.getByText("still gets traffic").first().waitFor();
     expect(await seriousFindings(page)).toEqual([]);
   });

@@ -49,17 +49,17 @@ describe.skipIf(chromiumPath === undefined)("the dashboard with a crowd", () => 
     );
 
     await headline(page, /100 of 2,000 members have failed/);
-    await headline(page, "db and web have lost instances.");
+    await headline(page, "db and web are degraded.");
     await page.getByRole("heading", { name: "web 1,421/1,496 usable" }).waitFor();
     expect(busyShare).toBeLessThan(0.9);
-    await page.getByText("Last change before: deploy event (v42)").waitFor();
+    await page.getByText("Preceding change: deploy event (v42)").waitFor();
     await takePicture(page, "dashboard-map.png");
   });
 
   it("tells that the network may be split", async () => {
     server.tellPartition(members.filter(({ status }) => status === "failed"));
     const timeline = page.getByRole("region", { name: "Timeline" });
-    await timeline.getByText("100 members failed together: the network may be split").waitFor();
+    await timeline.getByText("100 members failed together: possible network partition").waitFor();
   });
 
   it("fits on a phone, in the dark", async () => {

@@ -83,8 +83,8 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await page.keyboard.press("k");
     const panel = page.getByRole("dialog", { name: "Encryption keys" });
     await panel.getByText("all 3 members").waitFor();
-    await panel.getByRole("button", { name: "Replace the key on all members" }).click();
-    await panel.getByText("The key is replaced.").waitFor();
+    await panel.getByRole("button", { name: "Rotate the key on all members" }).click();
+    await panel.getByText("The key was rotated.").waitFor();
     const newKey = await panel.getByLabel("New key").inputValue();
     await closePanel(page);
 
@@ -118,13 +118,13 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await members[1]?.kill();
     await headline(page, /1 of 3 members has failed: beta/);
 
-    await page.getByText(/Last change before: deploy event/).waitFor();
+    await page.getByText(/Preceding change: deploy event/).waitFor();
     await page.getByRole("row", { name: /beta failed/ }).waitFor();
   });
 
   it("marks it as left, after it has said what that means", async () => {
     await page.locator(".headline").getByRole("button", { name: "beta" }).click();
-    await page.getByRole("button", { name: /mark as left/ }).click();
+    await page.getByRole("button", { name: /Mark as left/ }).click();
     await page.getByText("2 members will list beta as left").waitFor();
     await page.getByRole("button", { name: "Mark it as left" }).click();
     await headline(page, "Both members are alive.");
@@ -135,7 +135,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     const [first, , third] = members;
     await first?.kill();
     await headline(page, /Disconnected since/);
-    await page.getByText("The agent does not answer.").waitFor();
+    await page.getByText("The agent is not responding.").waitFor();
     const rest = {
       flags: [
         "-profile=local",

@@ -127,7 +127,7 @@ export class LabCluster {
 
   /** Calls the core of this member, as its own program would. */
   call<Result>(action: (core: Serf, nowMs: number) => Result): Result {
-    if (!this.isWatching) throw new Error(`${this.watched} is not running: start it again first.`);
+    if (!this.isWatching) throw new Error(`${this.watched} is not running: restart it first.`);
     return this.#cluster.simulation.call(this.watched, (core, nowMs) => {
       if (!(core instanceof Serf)) throw new TypeError("the lab runs Serf");
       return action(core, nowMs);

@@ -104,7 +104,7 @@ export class SimulatedSource implements ClusterSource {
 
   async #keyCall(call: Call): Promise<KeyResult> {
     const keys = await this.#call(call);
-    if (keys === undefined) throw new Error("The simulation has not answered with keys.");
+    if (keys === undefined) throw new Error("The simulation did not return any keys.");
     return keys;
   }
 
@@ -152,7 +152,7 @@ export class SimulatedSource implements ClusterSource {
     } else {
       if (wasWatching) this.#lostMs = state.nowMs;
       const reason =
-        "The member whose view this is does not run. Start it again in the bar at the top.";
+        "The member that this dashboard observes is not running. Restart it from the simulation bar.";
       this.#observer?.connectionChanged({ kind: "lost", sinceMs: this.#lostMs, reason });
     }
     for (const listener of this.#listeners) listener();

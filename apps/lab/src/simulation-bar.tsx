@@ -54,7 +54,7 @@ function SimulationBar({ source, setup, restart }: SimulationBarProps): Componen
           aria-pressed={isStopped}
           onClick={() => setSpeed(isStopped ? runSpeed : 0)}
         >
-          {isStopped ? "Let time run" : "Stop time"}
+          {isStopped ? "Start clock" : "Stop clock"}
         </button>
         <label>
           Speed{" "}
@@ -87,7 +87,7 @@ function SimulationBar({ source, setup, restart }: SimulationBarProps): Componen
           </select>
         </label>
         <button type="button" onClick={() => restart({ memberCount, seed: setup.seed + 1 })}>
-          {memberCount === setup.memberCount ? "Start over" : `Start over with ${memberCount}`}
+          {memberCount === setup.memberCount ? "Reset" : `Reset with ${memberCount}`}
         </button>
       </span>
       <span class="group" role="status">
@@ -116,12 +116,13 @@ function Repairs({ source, state }: RepairsProps): ComponentChild {
     <span ref={group} class="group actions" tabIndex={-1}>
       {killed.length + paused.length + cutOff.length === 0 && (
         <span class="soft">
-          Open a member to kill it, or search for many, such as <code>dc:virginia</code>.
+          Open a member to kill it, or select several with a search such as <code>dc:virginia</code>
+          .
         </span>
       )}
       {cutOff.length > 0 && (
         <button type="button" onClick={repair({ kind: "cut-off", names: [] })}>
-          Connect {cutOff.length} again
+          Reconnect {cutOff.length} partitioned
         </button>
       )}
       {paused.length > 0 && (
@@ -131,7 +132,7 @@ function Repairs({ source, state }: RepairsProps): ComponentChild {
       )}
       {killed.length > 0 && (
         <button type="button" onClick={repair({ kind: "revive", names: killed })}>
-          Start {killed.length} killed again
+          Restart {killed.length} killed
         </button>
       )}
     </span>
@@ -146,7 +147,7 @@ interface ActionsOnFoundProps {
 function ActionsOnFound({ source, names }: ActionsOnFoundProps): ComponentChild {
   return (
     <div class="simulation-actions" role="group" aria-label="Simulation">
-      <span>The {names.length} found:</span>
+      <span>All {names.length} matching:</span>
       <button type="button" onClick={() => source.command({ kind: "kill", names })}>
         Kill
       </button>
@@ -154,7 +155,7 @@ function ActionsOnFound({ source, names }: ActionsOnFoundProps): ComponentChild 
         Pause
       </button>
       <button type="button" onClick={() => source.command({ kind: "cut-off", names })}>
-        Cut off
+        Partition
       </button>
     </div>
   );
@@ -177,7 +178,7 @@ function ActionsOnOne({ source, name }: ActionsOnOneProps): ComponentChild {
         type="button"
         onClick={() => source.command({ kind: isKilled ? "revive" : "kill", names })}
       >
-        {isKilled ? "Start again" : "Kill"}
+        {isKilled ? "Restart" : "Kill"}
       </button>
       <button
         type="button"
@@ -197,7 +198,7 @@ function ActionsOnOne({ source, name }: ActionsOnOneProps): ComponentChild {
           })
         }
       >
-        {isCutOff ? "Connect again" : "Cut off"}
+        {isCutOff ? "Reconnect" : "Partition"}
       </button>
     </div>
   );

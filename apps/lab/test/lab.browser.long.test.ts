@@ -52,7 +52,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await tabTo("Speed");
     await press("ArrowDown", "ArrowDown");
     expect(await page.getByLabel("Speed").inputValue()).toBe("20");
-    await tabTo("Start over");
+    await tabTo("Reset");
   });
 
   it("opens a member, kills it, starts it again, and returns to the list", async () => {
@@ -73,14 +73,14 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
   it("cuts all members off that a search finds, and connects them again", async () => {
     await press("/");
     await page.keyboard.type("dc:virginia");
-    await tabTo("Cut off");
+    await tabTo("Partition");
     await press("Enter");
     await headline(page, /3 of 10 members have failed/);
     await page.getByText("All of them have the tag dc=virginia").waitFor();
 
     await press("Escape");
     await page.getByText("The 3 found:").waitFor({ state: "hidden" });
-    await tabTo("Connect 3 again");
+    await tabTo("Reconnect 3 partitioned");
     await press("Enter");
     await headline(page, "All 10 members are alive.");
   });
@@ -103,15 +103,15 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await held.waitFor();
     await press("p");
     await held.waitFor({ state: "detached" });
-    await tabTo("Stop time");
+    await tabTo("Stop clock");
     await press("Enter");
-    await page.getByRole("button", { name: "Let time run" }).waitFor();
+    await page.getByRole("button", { name: "Start clock" }).waitFor();
   });
 
   it("starts a larger cluster", async () => {
     await tabTo("Members");
     await press("ArrowDown");
-    await tabTo("Start over with 30");
+    await tabTo("Reset with 30");
     await press("Enter");
     await headline(page, "All 30 members are alive.");
   });

@@ -31,6 +31,6 @@ export function parseDatacenter(text: string): string {
   const name = text.trim().toLowerCase() || "dc1";
   if (/^[\w-]{1,63}$/.test(name)) return name;
   throw new RangeError(
-    `${JSON.stringify(text)} is no name of a datacenter: use up to 63 letters, digits, - and _`,
+    `${JSON.stringify(text)} is not a valid datacenter name: use up to 63 letters, digits, - and _`,
   );
 }

@@ -26,7 +26,7 @@ export function parseListenAddress(text: string, usualPort: number): ListenAddre
     host === "" ? given.startsWith(":") : isIP(host) !== 0 || /^[a-zA-Z0-9.-]+$/.test(host);
   if (!isHost || port === undefined) {
     throw new RangeError(
-      `${JSON.stringify(text)} is no address to listen on: write HOST:PORT, such as 127.0.0.1:${usualPort}`,
+      `${JSON.stringify(text)} is not a valid listen address: expected HOST:PORT, such as 127.0.0.1:${usualPort}`,
     );
   }
   const isLoopback = /^(127\.[\d.]+|::1|localhost)$/i.test(host);

@@ -180,7 +180,7 @@ describe("in our agent", () => {
     }
 
     const refusal = await Promise.race(answers);
-    expect(refusal).toContain("4096 requests wait for a change");
+    expect(refusal).toContain("Too many blocking queries (4096)");
     expect((await reader.get("catalog/nodes")).status).toBe(200);
     await operator.put("agent/service/register", { Name: "web" });
 

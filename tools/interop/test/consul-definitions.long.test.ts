@@ -229,9 +229,7 @@ it("changes checks beside the agent too, wakes their readers, and logs an unknow
   expect(await checksOf(api)).toEqual({});
   await api.put("agent/service/deregister/job");
 
-  await ui.sees(
-    'the id "job", which no instance has. The service of that name has the ids "job-1"',
-  );
+  await ui.sees('the unknown service id "job". The service of that name has the ids "job-1"');
 });
 
 it(

@@ -72,7 +72,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
       ]);
 
       expect(statuses).toEqual([200, 200, 403, 403, 403, 200, 401]);
-      await program.sees(/Refused a wrong token from (?:127\.0\.0\.1|::1)/);
+      await program.sees(/Rejected an invalid token from (?:127\.0\.0\.1|::1)/);
       expect(readFileSync(`/proc/${program.pid}/cmdline`, "utf8")).not.toContain("only-reads");
     }
   });
@@ -114,8 +114,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
     install(first, second, "three");
     for (const { program } of places) program.signal("SIGHUP");
 
-    for (const { program } of places)
-      await program.sees("does not belong to the first certificate");
+    for (const { program } of places) await program.sees("does not match the first certificate");
     expect(await statuses(second, "two")).toEqual([200, 200]);
     const start = await runCommand(ours, [
       "ui",
@@ -123,7 +122,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
       "-rpc-auth=all",
       ...flags,
     ]);
-    expect([start.exitCode, start.stdout]).toEqual([1, expect.stringContaining("does not belong")]);
+    expect([start.exitCode, start.stdout]).toEqual([1, expect.stringContaining("does not match")]);
   });
 
   it("does not give every account the keys that a private RPC server keeps from them", async () => {
@@ -136,7 +135,7 @@ describe.skipIf(reference === undefined || programOnPath("curl") === undefined)(
 
       expect([status, body]).toEqual([403, expect.stringContaining("Set rpc_auth_file")]);
       expect((await curl(`${base}v1/members`)).status).toBe(200);
-      await program.sees("Requests for keys are refused. Set rpc_auth_file");
+      await program.sees("Keyring requests are rejected. Set rpc_auth_file");
     }
   });
 });

@@ -111,7 +111,10 @@ describe.each([ours, reference].filter((program) => program !== undefined))(
       await lists.show("[1]");
 
       await one.kill();
-      await Promise.all([lists.render.sees("may be cut off"), lists.dns.sees("may be cut off")]);
+      await Promise.all([
+        lists.render.sees("may be partitioned"),
+        lists.dns.sees("may be partitioned"),
+      ]);
       expect(await lists.answer()).toBe("[1]");
       expect(lists.loaded()).not.toContain("[]");
     });
@@ -146,7 +149,7 @@ describe("our agent", () => {
     ]);
 
     expect([exitCode, text(old)]).toEqual([1, "[7]"]);
-    expect(stderr).toContain("stays as it was");
+    expect(stderr).toContain("was not updated");
   });
 
   it("leaves a member out of DNS as soon as it suspects it", async () => {

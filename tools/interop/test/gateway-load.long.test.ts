@@ -97,7 +97,7 @@ it("loses no event without a gap, and stays within its memory", async () => {
   await until("all streams are open", () => streams.every(({ isOpen }) => isOpen));
   await expect(
     askAll(port, ["GET /v1/events HTTP/1.1\r\nHost: 127.0.0.1\r\n\r\n"]),
-  ).rejects.toThrow(/200 streams are open/);
+  ).rejects.toThrow(/200 open streams has been reached/);
   const beforeMib = memoryMib(own.pid);
   const unread = streams.slice(streamCount / 2);
   for (const { socket } of unread) socket.pause();

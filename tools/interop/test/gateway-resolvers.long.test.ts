@@ -208,7 +208,7 @@ frontend web
       (bytes: number) => bytes > 1_100 && bytes <= 1_232,
     );
     expect(await client.run(process.execPath, "-e", manyQuestions)).toBe("truncated\n");
-    await dns.sees("too many questions over UDP from other networks, such as from 198.51.100.2");
+    await dns.sees("rate limiting UDP queries from other networks, for example from 198.51.100.2");
     expect(dns.output).toContain("Warning: DNS listens at [::]:53 and has no authentication");
   });
 

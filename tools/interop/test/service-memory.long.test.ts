@@ -169,7 +169,7 @@ it("an agent without a memory says nowhere that a service is empty, until it has
     ];
     return (await Promise.all(asked)).map(({ status }) => status);
   };
-  await agent.sees("The list of services is not complete");
+  await agent.sees("The service list is incomplete");
 
   await expect.poll(() => ports("own"), soon).toEqual([8000]);
   expect([await ports("web"), await statuses()]).toEqual(["ESERVFAIL", [503, 503, 503]]);

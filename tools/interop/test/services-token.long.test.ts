@@ -242,9 +242,12 @@ describe("the token for services", () => {
   });
 
   it.each([
-    [{}, "needs an RPC token beside it"],
-    [{ rpc_auth: SERVICES }, "is the RPC token"],
-    [{ rpc_auth: FULL, http_read_token: SERVICES, http_addr: "127.0.0.1:0" }, "same as another"],
+    [{}, "requires an RPC token"],
+    [{ rpc_auth: SERVICES }, "must differ from the RPC token"],
+    [
+      { rpc_auth: FULL, http_read_token: SERVICES, http_addr: "127.0.0.1:0" },
+      "must differ from the RPC token and the read token",
+    ],
   ])("is refused at the start beside %j", async (settings, fault) => {
     const path = file("faulty.json", { ...settings, services_token: SERVICES });
     const flags = [`-config-file=${path}`, "-bind=127.0.0.1:0", "-rpc-addr=127.0.0.1:0"];

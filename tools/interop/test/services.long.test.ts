@@ -223,7 +223,7 @@ describe("the start of an agent with services", () => {
   afterAll(() => group.close());
 
   it.each([
-    [["-service=web"], 'Invalid service "web": write NAME:PORT or NAME:PORT:/PATH'],
+    [["-service=web"], 'Invalid service "web": expected NAME:PORT or NAME:PORT:/PATH'],
     [["-service=web:80", `-tag=a=${"x".repeat(470)}`], "do not fit into the limit of 512 bytes"],
   ])("stops at %j, and says why", async (flags, text) => {
     const words = [

@@ -85,7 +85,7 @@ export function drawScale({ context, colours, view, size }: Picture): void {
   context.font = FONT;
   context.textAlign = "left";
   context.fillStyle = colours.soft;
-  context.fillText(`${rttText(barMs)} round trip`, 16, y - 10);
+  context.fillText(`${rttText(barMs)} RTT`, 16, y - 10);
 }
 
 /**
@@ -123,7 +123,7 @@ export function drawGroups(
 }
 
 function groupText({ count, isWaiting, tag }: DotGroup): string {
-  if (isWaiting === true) return `${count} at unknown distance`;
+  if (isWaiting === true) return `${count} with unknown RTT`;
   return tag === undefined ? countText(count, "member") : `${short(tag)}, ${count}`;
 }
 

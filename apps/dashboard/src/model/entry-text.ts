@@ -9,16 +9,16 @@ const VERBS: Readonly<Record<MemberHappeningKind, string>> = {
   "member-failed": "failed",
   "member-update": "changed tags or address",
   "member-reap": "removed from the list",
-  "member-suspected": "not answering",
-  "suspicion-refuted": "answering again after a silence",
-  "member-partition": "failed together: the network may be split",
-  "member-partition-healed": "back together",
+  "member-suspected": "not responding",
+  "suspicion-refuted": "responding again",
+  "member-partition": "failed together: possible network partition",
+  "member-partition-healed": "recovered together",
   "instances-changed": "changed instances",
 };
 
 const KEY_STEPS: Readonly<Record<KeyHappening["step"], string>> = {
   install: "installed",
-  use: "put to use",
+  use: "made primary",
   remove: "removed",
   refused: "not changed, see the log",
 };

@@ -101,9 +101,9 @@ function stopFor({
   const silent = memberCount - responseCount;
   const fault =
     errorCount > 0
-      ? `${countText(errorCount, "member")} refused`
+      ? `${countText(errorCount, "member")} returned an error`
       : silent > 0
-        ? `${countText(silent, "member")} did not answer`
+        ? `${countText(silent, "member")} did not respond`
         : error;
   return { fault: `${fault}.`, messages };
 }

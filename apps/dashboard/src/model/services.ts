@@ -34,9 +34,15 @@ export interface ServiceView {
 export const requestTargets: Readonly<
   Record<LastResort, { readonly who: string; readonly why: string }>
 > = {
-  held: { who: "unsteady ones", why: "They keep failing and recovering, and pass at the moment." },
-  "failed-member": { who: "failed members", why: "Perhaps only their agents are out of reach." },
-  "fail-open": { who: "failing ones", why: "They have fail_open: an error beats no answer." },
+  held: {
+    who: "flapping instances",
+    why: "They keep failing and recovering, but are passing now.",
+  },
+  "failed-member": {
+    who: "failed members",
+    why: "The service may still be running there without its agent.",
+  },
+  "fail-open": { who: "critical instances", why: "They are configured with fail_open." },
 };
 
 const HEALTH_ORDER: readonly ServiceHealth[] = ["down", "last-resort", "degraded", "healthy"];

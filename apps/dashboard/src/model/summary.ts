@@ -58,7 +58,7 @@ const POSSIBLE_CAUSES: readonly TimelineEntry["kind"][] = [
 const TROUBLES = [
   { condition: "failed", tone: "failure", one: "has failed", many: "have failed" },
   { condition: "missing", tone: "failure", one: "is missing", many: "are missing" },
-  { condition: "suspect", tone: "warning", one: "does not answer", many: "do not answer" },
+  { condition: "suspect", tone: "warning", one: "is not responding", many: "are not responding" },
 ] as const;
 
 const TONE_ORDER: readonly Summary["tone"][] = ["failure", "warning", "unknown", "calm"];
@@ -76,7 +76,7 @@ const NOBODY = {
 /** The state of the members. */
 export function summaryOf(model: ClusterModel): Summary {
   const { counts, isLoaded, memberList } = model;
-  if (!isLoaded) return { tone: "unknown", sentence: "Waiting for the first answer …", ...NOBODY };
+  if (!isLoaded) return { tone: "unknown", sentence: "Connecting …", ...NOBODY };
   const total = memberList.length - counts.left;
   const trouble = TROUBLES.find(({ condition }) => counts[condition] > 0);
   if (trouble !== undefined) {
@@ -95,11 +95,11 @@ export function summaryOf(model: ClusterModel): Summary {
   }
   if (total === 0) return { tone: "unknown", sentence: "There are no members.", ...NOBODY };
   if (model.status.doubt !== "") {
-    return { tone: "warning", sentence: "This agent has not found its cluster.", ...NOBODY };
+    return { tone: "warning", sentence: "This agent has not joined its cluster.", ...NOBODY };
   }
   const sentence =
     total === 1
-      ? "One member, and it is alive."
+      ? "The only member is alive."
       : total === 2
         ? "Both members are alive."
         : `All ${numberText(total)} members are alive.`;
@@ -112,8 +112,8 @@ export function caveatsOf({ counts, status }: ClusterModel): readonly string[] {
   const caveats: string[] = [];
   if (mayBeCutOff(counts)) {
     caveats.push(
-      "This agent may be cut off, since it reaches so few members. " +
-        "The page of another agent shows whether only this one has lost them.",
+      "This agent can reach so few members that it may be partitioned. " +
+        "Compare with another agent's dashboard to confirm.",
     );
   }
   if (doubt !== "") {
@@ -122,8 +122,8 @@ export function caveatsOf({ counts, status }: ClusterModel): readonly string[] {
   if (missing > 0) {
     const [they, them] = missing === 1 ? ["It counts", "it"] : ["They count", "them"];
     caveats.push(
-      `This agent has not heard of ${countText(missing, "member")} since its own restart. ` +
-        `${they} as failed, with the services that the agent remembers of ${them}.`,
+      `This agent has not seen ${countText(missing, "member")} since it restarted. ` +
+        `${they} as failed, with the services last known for ${them}.`,
     );
   }
   return caveats;
@@ -170,7 +170,7 @@ export function titleOf(model: ClusterModel): string {
   if (worst?.health === "down") return `${worst.name} is down – Serf`;
   if (worst?.health === "last-resort") return `${worst.name} has no usable instance – Serf`;
   if (status.doubt !== "") return "No cluster found – Serf";
-  if (mayBeCutOff(counts)) return "Perhaps cut off – Serf";
+  if (mayBeCutOff(counts)) return "Possible partition – Serf";
   if (counts.failed > 0) return `${counts.failed} failed – Serf`;
   if (counts.missing > 0) return `${counts.missing} missing – Serf`;
   if (worst !== undefined && worst.health !== "healthy") {
@@ -191,7 +191,7 @@ function outagesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
       (each) => each.usableCount === 0 && each.lastResort === lastResort,
     );
     if (affected.length === 0) return [];
-    const fact = `${subjectOf(affected)} no usable instance`;
+    const fact = `${subjectOf(affected, { one: "has", many: "have" })} no usable instance`;
     return lastResort === undefined
       ? { tone: "failure", isOutage: true, sentence: `${fact}.` }
       : {
@@ -209,8 +209,8 @@ function lossesOf(services: readonly ServiceView[]): readonly ServiceFact[] {
   const share = `${numberText(only.usableCount)} of ${countText(only.instances.length, "instance")}`;
   const sentence =
     affected.length > 1
-      ? `${subjectOf(affected)} lost instances.`
-      : `${only.name} runs on ${share}.`;
+      ? `${subjectOf(affected, { one: "is", many: "are" })} degraded.`
+      : `${only.name} is degraded: ${share} usable.`;
   return [{ tone: "warning", isOutage: false, sentence }];
 }
 
@@ -220,13 +220,13 @@ function mayBeCutOff({ alive, failed, suspect }: ClusterModel["counts"]): boolea
 }
 
 /** Such as "web has", "db and web have" or "5 services have". */
-function subjectOf(services: readonly ServiceView[]): string {
-  if (services.length > 2) return `${countText(services.length, "service")} have`;
+function subjectOf(services: readonly ServiceView[], verb: Record<"one" | "many", string>): string {
+  if (services.length > 2) return `${countText(services.length, "service")} ${verb.many}`;
   const names = services
     .map(({ name }) => name)
     .toSorted(byName)
     .join(" and ");
-  return `${names} ${services.length === 1 ? "has" : "have"}`;
+  return `${names} ${services.length === 1 ? verb.one : verb.many}`;
 }
 
 function quietOf({ timeline }: ClusterModel): Quiet | undefined {

@@ -37,8 +37,8 @@ const CHARTS: readonly Chart[] = [
     lines: [{ figure: "messagesPerMinute", label: "in the last minute", colour: "accent" }],
   },
   {
-    title: "Waiting to be sent",
-    hint: "by this agent",
+    title: "Broadcast queues",
+    hint: "on this agent",
     lines: [
       { figure: "intentQueue", label: "joins and leaves", colour: "accent" },
       { figure: "eventQueue", label: "events", colour: "suspect", isDashed: true },
@@ -46,9 +46,9 @@ const CHARTS: readonly Chart[] = [
     ],
   },
   {
-    title: "Strain on this agent",
-    hint: "from lost pings",
-    lines: [{ figure: "health", label: "strain", colour: "accent", text: strainText }],
+    title: "Local health score",
+    hint: "lower is better",
+    lines: [{ figure: "health", label: "score", colour: "accent", text: healthScoreText }],
   },
 ];
 
@@ -62,8 +62,8 @@ export function ChartsPanel({ model }: { readonly model: ClusterModel }): Compon
   return (
     <section class="charts-panel" aria-labelledby="charts-title">
       <div class="panel-head">
-        <h2 id="charts-title">Over time</h2>
-        <p class="soft">while this tab was open</p>
+        <h2 id="charts-title">Metrics</h2>
+        <p class="soft">since this tab was opened</p>
       </div>
       <div class="charts">
         {CHARTS.map((chart) => (
@@ -136,8 +136,8 @@ function Value(props: { readonly line: Line; readonly value: number | undefined 
 }
 
 /** The agent's health score. Source: Lifeguard §IV-A. */
-function strainText(score: number): string {
-  return score === 0 ? "none" : `${score}, where 7 is the most`;
+function healthScoreText(score: number): string {
+  return score === 0 ? "0 (healthy)" : `${score} of 7`;
 }
 
 function dataOf({ lines }: Chart, { figureHistory }: ClusterModel): uPlot.AlignedData {

@@ -23,15 +23,15 @@ export function DoctorDrawer({ source, close }: DoctorDrawerProps): ComponentChi
       const found = (await source.examine?.()) ?? NOTHING;
       setDiagnosis(found);
       if (found.findings.length > 0) return `${countText(found.findings.length, "problem")}:`;
-      return found.unchecked.length === 0 ? "No problems found." : "Some checks could not be made.";
+      return found.unchecked.length === 0 ? "No problems found." : "Some checks could not be run.";
     });
   };
   useEffect(examine, []);
   return (
     <Drawer title="Doctor" close={close}>
       <p class="soft">
-        The agent asks every member, directly and by way of others. That takes some seconds. “Here”
-        means the machine of this agent.
+        The agent probes members directly and indirectly, which can take several seconds. “Here”
+        means this agent's machine.
       </p>
       <ActionNote state={state} />
       {findings.map(({ problem, evidence, fix }, index) => (

@@ -31,8 +31,7 @@ export function EventDrawer({ model, source, close }: EventDrawerProps): Compone
     <Drawer title="Send an event" close={close}>
       <form onSubmit={send}>
         <p class="soft">
-          All {countText(receivers, "member")} receive it within a moment and run their handlers for
-          it.
+          All {countText(receivers, "member")} will receive the event and run their handlers for it.
         </p>
         <label>
           Name
@@ -59,7 +58,7 @@ export function EventDrawer({ model, source, close }: EventDrawerProps): Compone
             checked={coalesce}
             onChange={(event) => setCoalesce(event.currentTarget.checked)}
           />
-          Handlers may skip all but the last event of this name
+          Coalesce: handlers may skip all but the latest event with this name
         </label>
         <button type="submit" class="main" disabled={state.kind === "running"}>
           Send event

@@ -196,7 +196,7 @@ function Context({ summary }: { readonly summary: Summary }): ComponentChild {
       )}
       {before !== undefined && first !== undefined && (
         <>
-          Last change before: <Subject entry={before} /> {entryText(before).verb}
+          Preceding change: <Subject entry={before} /> {entryText(before).verb}
           {"payload" in before && before.payload !== "" && (
             <>
               {" "}

@@ -6,31 +6,34 @@ import { ConditionText } from "./member-sign.tsx";
 
 const KEYS: readonly (readonly [string, string])[] = [
   ["/", "Search members"],
-  ["M", "Show the map, or go to it; arrow keys, Enter, + and −, 0 shows all"],
-  ["L", "Go to the list; arrow keys, Enter"],
-  ["P", "Pause the timeline, or resume it"],
+  ["M", "Show or focus the map; arrow keys move, Enter opens, + and − zoom, 0 resets"],
+  ["L", "Focus the member list; arrow keys move, Enter opens"],
+  ["P", "Pause or resume the timeline"],
   ["E", "Send an event"],
   ["Q", "Send a query"],
   ["K", "Encryption keys"],
   ["D", "Doctor"],
   ["G", "Log"],
-  ["Esc", "Close, or empty the search"],
-  ["?", "This list"],
+  ["Esc", "Close the panel, or clear the search"],
+  ["?", "Show this help"],
 ];
 
 const MEANINGS: readonly (readonly [Condition, string])[] = [
-  ["alive", "It answers."],
-  ["suspect", "It was silent. It has a few seconds to answer before it counts as failed."],
-  ["failed", "Nobody reaches it. The others go on trying for a day."],
-  ["missing", "The agent knew it before its own restart, and has not heard of it since."],
-  ["leaving", "It has said that it is leaving."],
-  ["left", "It left on purpose."],
+  ["alive", "The member responds to probes."],
+  [
+    "suspect",
+    "The member is suspect: it missed a probe, and is marked as failed unless it responds within a few seconds.",
+  ],
+  ["failed", "The member is unreachable. Other members try to reconnect for a day."],
+  ["missing", "The agent knew this member before restarting, and has not seen it since."],
+  ["leaving", "The member has announced that it is leaving."],
+  ["left", "The member left gracefully."],
 ];
 
 export function HelpDrawer({ close }: { readonly close: () => void }): ComponentChild {
   return (
     <Drawer title="Help" close={close}>
-      <h3>Keyboard</h3>
+      <h3>Keyboard shortcuts</h3>
       <dl class="facts key-list">
         {KEYS.map(([key, text]) => (
           <>
@@ -41,7 +44,7 @@ export function HelpDrawer({ close }: { readonly close: () => void }): Component
           </>
         ))}
       </dl>
-      <h3>Signs</h3>
+      <h3>Status symbols</h3>
       <dl class="facts">
         {MEANINGS.map(([condition, text]) => (
           <>

@@ -16,14 +16,14 @@ import { messageOf } from "./action-state.ts";
 import { Drawer } from "./drawer.tsx";
 
 const STEP_WORDS: Readonly<Record<KeyChange, string>> = {
-  install: "Give every member the new key",
-  use: "Encrypt with the new key",
+  install: "Install the new key on every member",
+  use: "Make the new key primary",
   remove: "Remove the old key",
 };
 
 const STATE_WORDS: Readonly<Record<StepState, string>> = {
   waiting: "",
-  running: "under way …",
+  running: "in progress …",
   done: "done",
   stopped: "stopped",
 };
@@ -53,10 +53,11 @@ export function KeyDrawer({ model, source, close }: KeyDrawerProps): ComponentCh
   if (!isEncrypted) {
     return (
       <Drawer title="Encryption keys" close={close}>
-        <p>This cluster is not encrypted: its members talk in the open.</p>
+        <p>This cluster is not encrypted: gossip is sent in plain text.</p>
         <p class="soft">
-          To encrypt it, make a key with <code>serf keygen</code> and start every agent with{" "}
-          <code>-encrypt=KEY</code>. Agents with and without a key do not understand each other.
+          To enable encryption, generate a key with <code>serf keygen</code> and start every agent
+          with <code>-encrypt=KEY</code>. Agents with a key cannot communicate with agents that have
+          none.
         </p>
       </Drawer>
     );
@@ -72,7 +73,7 @@ export function KeyDrawer({ model, source, close }: KeyDrawerProps): ComponentCh
         </p>
       )}
       {listed === undefined ? (
-        fault === "" && <p class="soft">Asking all members for their keys …</p>
+        fault === "" && <p class="soft">Listing the keys of all members …</p>
       ) : (
         <KeyList listed={listed} />
       )}
@@ -95,7 +96,7 @@ function KeyList({ listed }: { readonly listed: KeyResult }): ComponentChild {
               {count === memberCount
                 ? `all ${countText(memberCount, "member")}`
                 : `${count} of ${countText(memberCount, "member")}`}
-              {primaryKeys?.[key] !== undefined && ", in use"}
+              {primaryKeys?.[key] !== undefined && ", primary"}
             </span>
           </li>
         ))}
@@ -131,7 +132,7 @@ function RotationForm({ model, source, listed, changed }: RotationFormProps): Co
   };
   return (
     <section aria-labelledby="rotation-title">
-      <h3 id="rotation-title">Replace the key</h3>
+      <h3 id="rotation-title">Key rotation</h3>
       <Absent model={model} />
       <label>
         New key
@@ -147,11 +148,11 @@ function RotationForm({ model, source, listed, changed }: RotationFormProps): Co
       </label>
       {isKey(newKey) ? (
         <p class="soft">
-          Put it into the configuration of agents that you start from now on. Running agents learn
-          it here.
+          Add this key to the configuration of agents that you start from now on. Running agents
+          receive it during the rotation.
         </p>
       ) : (
-        <p class="note note-failed">A key is base64 of 16, 24 or 32 bytes.</p>
+        <p class="note note-failed">A key must be 16, 24 or 32 bytes, encoded as base64.</p>
       )}
       <div role="status">
         <ol class="steps">
@@ -165,8 +166,8 @@ function RotationForm({ model, source, listed, changed }: RotationFormProps): Co
       {rotation.fault !== undefined && (
         <div class="note note-failed" role="alert">
           <p>
-            {rotation.fault} Nothing is cut off: members still read what is sent with the old key.
-            Find out what is wrong there, then go on.
+            {rotation.fault} No member is locked out: messages encrypted with the old key are still
+            accepted. Fix the error, then continue.
           </p>
           <ul>
             {Object.entries(rotation.messages ?? {})
@@ -181,14 +182,14 @@ function RotationForm({ model, source, listed, changed }: RotationFormProps): Co
       )}
       {isDone ? (
         <p class="note note-done">
-          The key is replaced.{" "}
+          The key was rotated.{" "}
           <button type="button" onClick={again}>
-            Replace it again
+            Rotate again
           </button>
         </p>
       ) : (
         <button type="button" class="main" disabled={isRunning || !isKey(newKey)} onClick={run}>
-          {isStopped ? "Go on" : isRunning ? "Replacing …" : "Replace the key on all members"}
+          {isStopped ? "Continue" : isRunning ? "Rotating …" : "Rotate the key on all members"}
         </button>
       )}
     </section>
@@ -214,7 +215,8 @@ function Absent({ model }: { readonly model: ClusterModel }): ComponentChild {
         </span>
       ))}
       {absent.length > 3 && ", …"}). Without the new key {absent.length === 1 ? "it" : "they"}{" "}
-      cannot come back. Better wait, or give {absent.length === 1 ? "it" : "them"} the key by hand.
+      cannot rejoin. Wait before rotating, or give {absent.length === 1 ? "it" : "them"} the key
+      manually.
     </p>
   );
 }

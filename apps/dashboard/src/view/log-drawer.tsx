@@ -51,7 +51,7 @@ export function LogDrawer({ model, close }: LogDrawerProps): ComponentChild {
         </button>
       </div>
       {lines.length === 0 ? (
-        <p class="empty">No such lines.</p>
+        <p class="empty">No matching lines.</p>
       ) : (
         <ol class="log" tabIndex={0} aria-label="Lines, newest first">
           {lines.map((line) => (

@@ -58,9 +58,9 @@ export function MapPanel({ model, source, chosen, open, hide }: MapPanelProps): 
         <p class="soft map-hint" aria-live="polite">
           {member === undefined ? (
             isCircle ? (
-              "No distances measured yet, so members stand in a circle."
+              "No round-trip times have been measured yet, so members are shown in a circle."
             ) : areSpreadOut(model.memberList) ? (
-              "Near means a short round trip."
+              "Distance shows estimated round-trip time."
             ) : (
               "All members are close. Distances this small are mostly noise."
             )

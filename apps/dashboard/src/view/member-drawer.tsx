@@ -43,7 +43,7 @@ export function MemberDrawer(props: MemberDrawerProps): ComponentChild {
       {member !== undefined && <MemberServices {...{ member, model, source, nowMs }} />}
       <h3>History</h3>
       {history.length === 0 ? (
-        <p class="soft">Nothing has happened to it since this page was opened.</p>
+        <p class="soft">No events for this member since the dashboard was opened.</p>
       ) : (
         <ol class="history">
           {history.map((entry) => (
@@ -89,7 +89,7 @@ function Facts({
       <dd>{address}</dd>
       {!isGone(member) && (
         <>
-          <dt>Round trip</dt>
+          <dt>RTT</dt>
           <dd>
             {rttMs === undefined ? "not measured" : rttMs === 0 ? "this agent" : rttText(rttMs)}
           </dd>
@@ -99,7 +99,7 @@ function Facts({
         <>
           <dt>Protocol</dt>
           <dd>
-            version {protocol.version} (can speak {protocol.min} to {protocol.max})
+            version {protocol.version} (supports {protocol.min} to {protocol.max})
           </dd>
         </>
       )}
@@ -176,17 +176,17 @@ function ForceLeave({
     setAsked(false);
     void run(async () => {
       await source.forceLeave(member.name, { prune: false });
-      return "It counts as left now.";
+      return "The member is now marked as left.";
     });
   };
   return (
     <>
-      <h3>Will it come back?</h3>
+      <h3>Force leave</h3>
       {isAsked ? (
         <div class="question" role="group" aria-label="Confirm">
           <p>
             {countText(others, "member")} will list <bdi>{member.name}</bdi> as left and stop trying
-            to reach it. If it is started again, it can join as before.
+            to reconnect. If it is restarted, it can rejoin as usual.
           </p>
           <button type="button" class="danger" onClick={leave}>
             Mark it as left
@@ -198,9 +198,9 @@ function ForceLeave({
       ) : (
         isLost && (
           <p>
-            The others try to reach it for a day.{" "}
+            Other members try to reconnect to it for a day.{" "}
             <button type="button" onClick={() => setAsked(true)}>
-              It will not: mark as left …
+              Mark as left …
             </button>
           </p>
         )

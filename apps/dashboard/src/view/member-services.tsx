@@ -33,7 +33,7 @@ export function MemberServices({
   return (
     <>
       <h3>Services</h3>
-      {instances.length === 0 && <p class="soft">It announces none.</p>}
+      {instances.length === 0 && <p class="soft">This member has no services.</p>}
       <ul class="instances">
         {instances.map((instance) => (
           <li key={`${instance.service} ${instance.id}`}>
@@ -55,7 +55,8 @@ export function MemberServices({
       {canDrain && isOwn && <DrainForm {...{ member, model, source, instances }} />}
       {canDrain && !isOwn && (
         <p class="soft">
-          To drain it, run <code>serf drain</code> on that machine, or open the page of its agent.
+          To drain this member, run <code>serf drain</code> on its machine, or open its agent's
+          dashboard.
         </p>
       )}
     </>
@@ -75,7 +76,7 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
     setAsked(false);
     void run(async () => {
       await source.drain?.({ isDrained: true, reason: reason.trim() });
-      return "Drained. It gets no new traffic.";
+      return "The member is drained and gets no new traffic.";
     });
   };
   const end = (which: { service?: string; id?: string } = {}): void => {
@@ -107,8 +108,8 @@ function DrainForm({ member, model, source, instances }: DrainFormProps): Compon
       {isAsked ? (
         <form class="question" aria-label="Drain" onSubmit={start}>
           <p>
-            DNS and load balancers will send no new traffic to <bdi>{member.name}</bdi>. It stays a
-            member, and its services go on running.
+            DNS and load balancers will send no new traffic to <bdi>{member.name}</bdi>. It remains
+            a member, and its services keep running.
           </p>
           {lastOf.length > 0 && (
             <p class="note note-warning">

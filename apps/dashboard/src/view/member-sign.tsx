@@ -4,7 +4,7 @@ import type { Condition } from "../model/member-view.ts";
 
 export const conditionWords: Readonly<Record<Condition, string>> = {
   alive: "alive",
-  suspect: "not answering",
+  suspect: "not responding",
   failed: "failed",
   missing: "missing",
   leaving: "leaving",

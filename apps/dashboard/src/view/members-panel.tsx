@@ -82,7 +82,7 @@ export function MembersPanel(props: MembersPanelProps): ComponentChild {
             "No members yet. They appear here as soon as the agent knows them."
           ) : (
             <>
-              Nobody matches <bdi>{search}</bdi>.{" "}
+              No members match <bdi>{search}</bdi>.{" "}
               <button type="button" class="link" onClick={() => setSearch("")}>
                 Show all members
               </button>
@@ -117,7 +117,7 @@ function CopyButton({ label, isDisabled, text }: CopyButtonProps): ComponentChil
       setOutcome("Copied");
     } catch {
       // Browsers allow copying only on secure pages: with https, or on this machine.
-      setOutcome("The browser refuses copies here");
+      setOutcome("Clipboard unavailable");
     }
     setTimeout(() => setOutcome(undefined), 2_000);
   };

@@ -32,7 +32,7 @@ export function QueryDrawer({ model, source, close }: QueryDrawerProps): Compone
   const ask = (event: Event): void => {
     event.preventDefault();
     if (tag.trim() !== "" && !tag.includes("=")) {
-      setFault("Write the tag as key=expression, such as role=web.");
+      setFault("The tag filter must be key=regex, such as role=web.");
       return;
     }
     const question = questionOf({ name, payload, nodes, tag });
@@ -63,7 +63,7 @@ export function QueryDrawer({ model, source, close }: QueryDrawerProps): Compone
   return (
     <Drawer title="Query" close={close}>
       <form onSubmit={ask}>
-        <p class="soft">Members with a handler for the query answer it.</p>
+        <p class="soft">Members respond if they have a handler for the query.</p>
         <label>
           Name
           <input
@@ -80,9 +80,9 @@ export function QueryDrawer({ model, source, close }: QueryDrawerProps): Compone
           <input value={payload} onInput={(event) => setPayload(event.currentTarget.value)} />
         </label>
         <details>
-          <summary>Ask only some members</summary>
+          <summary>Filter members</summary>
           <label>
-            Names, with commas between them
+            Names, comma-separated
             <input
               value={nodes}
               placeholder="web-1, web-2"
@@ -90,7 +90,7 @@ export function QueryDrawer({ model, source, close }: QueryDrawerProps): Compone
             />
           </label>
           <label>
-            Tag, as key=expression
+            Tag, as key=regex
             <input
               value={tag}
               placeholder="role=web"
@@ -99,7 +99,7 @@ export function QueryDrawer({ model, source, close }: QueryDrawerProps): Compone
           </label>
         </details>
         <button type="submit" class="main">
-          {isRunning ? "Ask again" : "Ask"}
+          {isRunning ? "Send again" : "Send query"}
         </button>
       </form>
       {fault !== "" && (
@@ -116,26 +116,26 @@ function Result({ tally }: { readonly tally: QueryTally }): ComponentChild {
   const { acknowledgedCount, answeredCount, expectedCount, groups, isDone, missing } = tally;
   const heard = Math.max(acknowledgedCount, answeredCount);
   return (
-    <section class="result" aria-label="Answers">
+    <section class="result" aria-label="Responses">
       <progress
         max={Math.max(1, expectedCount)}
         value={Math.min(heard, expectedCount)}
-        aria-label="Members heard of"
+        aria-label="Members that replied"
       />
       <p role="status">
-        <strong>{numberText(answeredCount)}</strong> answered,{" "}
+        <strong>{numberText(answeredCount)}</strong> responded,{" "}
         <strong>{numberText(acknowledgedCount)}</strong> of {countText(expectedCount, "member")}{" "}
         acknowledged{isDone ? "." : " so far."}
       </p>
       {missing.length > 0 && (
         <p class={isDone ? "missing missing-late" : "missing"}>
-          {isDone ? "Not heard of: " : "Still missing: "}
+          {isDone ? "No reply from: " : "Waiting for: "}
           <Names names={missing} />
         </p>
       )}
       {isDone && answeredCount === 0 && (
         <p class="soft">
-          Nobody answered. Members answer only if a handler for this query is configured, such as{" "}
+          No responses. A member responds only if it has a handler for this query, such as{" "}
           <code>-event-handler=query:uptime=uptime</code>.
         </p>
       )}
@@ -145,7 +145,7 @@ function Result({ tally }: { readonly tally: QueryTally }): ComponentChild {
         ))}
       </ol>
       {groups.length > GROUPS_SHOWN && (
-        <p class="soft">and {countText(groups.length - GROUPS_SHOWN, "other answer")}</p>
+        <p class="soft">and {countText(groups.length - GROUPS_SHOWN, "other response")}</p>
       )}
     </section>
   );
@@ -155,7 +155,7 @@ function AnswerLine({ group }: { readonly group: AnswerGroup }): ComponentChild 
   return (
     <li>
       <pre>
-        <bdi>{group.payload === "" ? "(empty answer)" : group.payload.trimEnd()}</bdi>
+        <bdi>{group.payload === "" ? "(empty response)" : group.payload.trimEnd()}</bdi>
       </pre>
       <p class="soft">
         <Names names={group.names} />

@@ -70,7 +70,12 @@ function Card({ service, nowMs, open, filter }: CardProps): ComponentChild {
   return (
     <li class={`panel service service-${health}`}>
       <h2>
-        <button type="button" class="link" title="List its members" onClick={listMembers}>
+        <button
+          type="button"
+          class="link"
+          title="Show the members that run this service"
+          onClick={listMembers}
+        >
           <bdi>{name}</bdi>
         </button>{" "}
         <span class="usable">

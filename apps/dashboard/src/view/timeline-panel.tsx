@@ -45,7 +45,8 @@ export function TimelinePanel({ model, nowMs, open }: TimelinePanelProps): Compo
       </div>
       {shown.length === 0 ? (
         <p class="empty">
-          Nothing since this page was opened. Joins, failures, events and queries appear here.
+          No events since the dashboard was opened. Joins, failures, user events and queries appear
+          here.
         </p>
       ) : (
         <div class="timeline" tabIndex={0} role="region" aria-label="Timeline, newest first">

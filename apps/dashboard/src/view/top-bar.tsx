@@ -46,10 +46,10 @@ export function TopBar({ model, panels, show }: TopBarProps): ComponentChild {
         {model.ownName !== undefined && (
           <span class="soft">
             {" "}
-            as <MemberName name={model.ownName} /> sees it
+            as seen by <MemberName name={model.ownName} />
             {encrypted === "false" && ", not encrypted"}
             {encrypted === "true" && ", encrypted"}
-            {!model.status.may.change && ", read only"}
+            {!model.status.may.change && ", read-only"}
           </span>
         )}
       </p>

@@ -17,10 +17,10 @@ export function UnlockForm({ wasRefused, unlock }: UnlockFormProps): ComponentCh
         unlock(key);
       }}
     >
-      <h1>This agent asks for a token</h1>
+      <h1>This agent requires a token</h1>
       <p class="soft">
-        It is in the agent's configuration: <code>rpc_auth</code>, or <code>http_read_token</code>{" "}
-        to look without changing anything.
+        Enter a token from the agent's configuration: <code>rpc_auth</code>, or{" "}
+        <code>http_read_token</code> for read-only access.
       </p>
       <label>
         Token

@@ -157,7 +157,7 @@ describe("ClusterModel", () => {
     const model = loaded(1);
     model.statusRead({ ...model.status, doubt: "no seed answers" }, 2_000);
 
-    expect(summaryOf(model).sentence).toBe("This agent has not found its cluster.");
+    expect(summaryOf(model).sentence).toBe("This agent has not joined its cluster.");
   });
 
   it("does not say that nobody has failed in a time of which it knows nothing", () => {

@@ -31,7 +31,7 @@ describe("the services of the page", () => {
     ["web is up.", [passing, standby, standby]],
     ["web runs on 1 of 3 instances.", [passing, standby, held]],
     ["web has no usable instance.", [standby, standby]],
-    ["web has no usable instance, so requests go to unsteady ones.", [held, critical]],
+    ["web has no usable instance, so requests go to flapping instances.", [held, critical]],
     ["web has no usable instance.", [critical, drained, database]],
     ["db and web have no usable instance.", [critical, { ...database, status: "failed" }]],
   ])("are summed up as %j", (sentence, members) => {
@@ -197,7 +197,7 @@ describe("the top of the page", () => {
         ...Array.from({ length: alive }, () => passing),
       );
 
-      expect(caveatsOf(model).join().includes("may be cut off")).toBe(isSaid);
+      expect(caveatsOf(model).join().includes("may be partitioned")).toBe(isSaid);
     },
   );
 });

@@ -78,8 +78,8 @@ describe("an incident in the timeline", () => {
     ];
 
     expect(texts(split)).toEqual([
-      "3 members failed together: the network may be split",
-      "3 members back together",
+      "3 members failed together: possible network partition",
+      "3 members recovered together",
     ]);
   });
 
@@ -100,11 +100,7 @@ describe("an incident in the timeline", () => {
       at(6, "member-failed", "b"),
     ];
 
-    expect(texts(silent)).toEqual([
-      "c not answering",
-      "a answering again after a silence",
-      "b failed",
-    ]);
+    expect(texts(silent)).toEqual(["c not responding", "a responding again", "b failed"]);
   });
 
   it.each([

@@ -17,7 +17,7 @@ describe("a request of the page", () => {
     const client = await clientOf(({ socket }, response) => {
       response.writeHead(status).write('{"members":', () => socket.end());
     });
-    const fault = { status: 0, message: "The agent does not answer. Is it still running?" };
+    const fault = { status: 0, message: "The agent is not responding. Is it still running?" };
 
     await expect(client.json("GET", "v1/members")).rejects.toMatchObject(fault);
     await expect(client.stream("GET", "v1/events", {}, () => {})).rejects.toMatchObject(fault);
@@ -26,6 +26,6 @@ describe("a request of the page", () => {
   it("has words for people if a proxy answers with its own page", async () => {
     const client = await clientOf((_, response) => response.end("<h1>Sign in</h1>"));
 
-    await expect(client.json("GET", "v1/members")).rejects.toThrow("perhaps a proxy");
+    await expect(client.json("GET", "v1/members")).rejects.toThrow("possibly from a proxy");
   });
 });

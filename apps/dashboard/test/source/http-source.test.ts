@@ -82,7 +82,9 @@ describe("HttpSource", () => {
 
       expect(lost).toMatchObject({
         sinceMs: expect.any(Number),
-        reason: expect.stringMatching(/^The agent does not answer: gone\. This page reconnects/),
+        reason: expect.stringMatching(
+          /^The agent is not responding: gone\. The dashboard reconnects/,
+        ),
       });
     },
   );

@@ -69,7 +69,7 @@ describe("a backend whose services cannot remove a check", () => {
 
     await expect(client.services.deregisterCheck?.("web:1")).rejects.toMatchObject({
       code: "unsupported",
-      message: "this agent cannot remove a single check",
+      message: "this agent does not support deregistering individual checks",
     });
   });
 });

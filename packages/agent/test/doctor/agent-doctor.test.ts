@@ -78,7 +78,9 @@ describe("the doctor in a running agent", () => {
     expect((await diagnose(client)).findings).toMatchObject([
       {
         member: "store",
-        evidence: expect.stringMatching(/^The check of redis-b at 127.0.0.1:80 .* since .*refused/),
+        evidence: expect.stringMatching(
+          /^The health check of redis-b at 127.0.0.1:80 .* since .*refused/,
+        ),
       },
       { member: "app", problem: expect.stringMatching(/^The services \w+, \w+, \w+ are critical/) },
     ]);

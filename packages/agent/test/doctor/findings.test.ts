@@ -43,7 +43,7 @@ describe("findings about paths", () => {
     ).toEqual([
       expect.objectContaining({
         problem: "former is gone, and another member has the address now.",
-        evidence: `The agent of b lives at ${b.address}:7946.`,
+        evidence: `${b.address}:7946 now belongs to b.`,
         fix: expect.stringMatching(/^serf force-leave former /) as string,
       }),
     ]);
@@ -132,11 +132,11 @@ describe("findings about paths", () => {
       );
 
     expect([...cut("inward-lost"), ...cut("outward-lost"), ...cut("lost")]).toEqual([
-      "Packets from b reach others, but not this agent.",
+      "Packets from b reach other members, but not this agent.",
       "nft insert rule inet filter input ip saddr 10.0.0.2 accept    # here",
-      "Packets from this agent do not reach b, though those of others do.",
+      "Packets from this agent do not reach b, though packets from other members do.",
       "nft insert rule inet filter input ip saddr 10.0.0.1 accept    # on b",
-      "Packets between this agent and b are lost both ways, though others reach both.",
+      "Packets between this agent and b are lost in both directions, though other members reach both.",
       "nft insert rule inet filter input ip saddr 10.0.0.2 accept    # here",
     ]);
   });
@@ -263,7 +263,7 @@ describe("findings about addresses", () => {
 
     expect(about("unanswered")).toMatchObject([
       {
-        problem: "d is down or cut off: the machine is off, or port 7946 is blocked on the way.",
+        problem: "d is down or unreachable: the machine is off, or a firewall blocks port 7946.",
         fix: expect.stringContaining("open port 7946 for TCP and UDP") as string,
       },
     ]);
@@ -310,8 +310,8 @@ describe("findings about IPv4 and IPv6", () => {
     });
 
     expect(found.map(({ problem }) => problem)).toEqual([
-      "This machine has no IPv4, so it cannot reach the members that announce an IPv4 address: b, c.",
-      "d is down: the machine runs, but no agent.",
+      "This machine has no IPv4, so it cannot reach the members that advertise an IPv4 address: b, c.",
+      "d is down: the machine is up, but no agent is running.",
     ]);
     expect(found[0]?.fix).toMatch(
       /^serf leave && serf agent -advertise=ADDRESS .* on b, c, with the IPv6 /,

@@ -104,7 +104,7 @@ describe.skipIf(process.platform !== "linux")("the process of an agent", () => {
     child.kill("SIGKILL");
     await once(child, "exit");
     expect((await check(cluster)).unchecked).toContainEqual(
-      expect.stringMatching(/^The limit of open files: /),
+      expect.stringMatching(/^The open file limit: /),
     );
   });
 });
@@ -134,10 +134,10 @@ describe("the machine of an agent", () => {
   });
 
   it.each([
-    [-1, ["The certificate for HTTPS is not valid yet."]],
+    [-1, ["The HTTPS certificate is not valid yet."]],
     [60, []],
-    [84, ["The certificate for HTTPS expires soon."]],
-    [91, ["The certificate for HTTPS has expired."]],
+    [84, ["The HTTPS certificate expires soon."]],
+    [91, ["The HTTPS certificate has expired."]],
   ])("has its certificate judged on day %i of 90", async (day, problems) => {
     const httpCertFile = join(folder, "fullchain.pem");
     writeFileSync(httpCertFile, CERTIFICATE);

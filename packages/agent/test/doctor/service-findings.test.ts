@@ -70,7 +70,7 @@ describe("findings about services", () => {
         service: "redis",
         problem: "The service redis is critical on b, and no instance is usable.",
         evidence:
-          'The check of redis at 10.0.0.2:80 has not passed since 2026-12-18T09:59:00Z; it says "refused".',
+          'The health check of redis at 10.0.0.2:80 has not passed since 2026-12-18T09:59:00Z; its output is "refused".',
       },
       {
         member: "d, c",
@@ -85,7 +85,7 @@ describe("findings about services", () => {
     const first = (tags: Host["tags"]) => problems({ ...dead, tags }, ...users)[0];
 
     expect(first({ "service.redis": "6379:passing" })).toMatch(
-      /^b is down or cut off: .* No instance of redis is usable.$/,
+      /^b is down or unreachable: .* No instance of redis is usable.$/,
     );
     expect(first({})).toMatch(/^The services cart/);
   });
@@ -108,7 +108,7 @@ describe("findings about services", () => {
     expect(findings).toMatchObject([
       { fix: expect.stringMatching(/^serf agent \.\.\. +# on b: it still/) },
     ]);
-    expect(unchecked).toEqual([expect.stringMatching(/^Further services of b: /)]);
+    expect(unchecked).toEqual([expect.stringMatching(/^Other services on b: /)]);
   });
 
   it("offer force-leave for the dead around such a member", () => {
@@ -158,8 +158,8 @@ describe("findings about services", () => {
     const advice = (third: Host) =>
       find(cluster(standby, standby, third)).find(({ service }) => service)?.fix;
 
-    expect(advice(away)).toContain("promote no standby");
-    expect(advice(standby)).toContain("make one of its instances the active one");
+    expect(advice(away)).toContain("do not promote a standby");
+    expect(advice(standby)).toContain("promote one of the standby instances");
   });
 
   it("name two active instances only of a service that has standbys", () => {

@@ -67,7 +67,7 @@ describe("the catalogue of our agent", () => {
       isReady: true,
       incomplete: expect.stringContaining("retry_join"),
     });
-    expect([shown(), warnings]).toEqual([undefined, [expect.stringContaining("is not complete")]]);
+    expect([shown(), warnings]).toEqual([undefined, [expect.stringContaining("is incomplete")]]);
 
     expect(observe([own, other], ready)).toBe("other alive,own alive");
     expect(kept.link.incomplete).toBeUndefined();
@@ -120,7 +120,7 @@ describe("the catalogue of our agent", () => {
     for (const each of [web, failed, failed, web]) observe([own, each], ready);
 
     expect(warnings.filter((text) => !text.startsWith("The service"))).toEqual([
-      expect.stringContaining("may be cut off"),
+      expect.stringContaining("may be partitioned"),
       "Lists no longer keep members that have failed",
     ]);
   });

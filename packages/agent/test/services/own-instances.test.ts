@@ -95,14 +95,14 @@ describe("registered instances", () => {
 
     expect(decodeDocument(answer.subarray(answer.indexOf("\n") + 1))).toHaveLength(256);
     expect(answer.includes("secret")).toBe(false);
-    await expect(owner.services.register([job])).rejects.toThrow("a member may have 256");
+    await expect(owner.services.register([job])).rejects.toThrow("the limit is 256 per member");
   });
 
   it.each([
-    [[{ name: "a", check: { script: "true" } }], "scripts come only from"],
-    [[{ service: { name: "a", check: { args: ["true"] } } }], "scripts come only from"],
+    [[{ name: "a", check: { script: "true" } }], "script checks are only allowed in"],
+    [[{ service: { name: "a", check: { args: ["true"] } } }], "script checks are only allowed in"],
     [[blue, { name: "a", tags: ["x".repeat(70_000)] }], "(64 KiB)"],
-    [[{ name: "a", check: { id: "service:job", ttl: "1s" } }], "another instance has a check"],
+    [[{ name: "a", check: { id: "service:job", ttl: "1s" } }], "check ids must be unique"],
     [[], "no service to register"],
   ])("are refused as a whole (%#)", async (entries, text) => {
     const { services, tags } = await start({ services: [job] });
@@ -123,7 +123,7 @@ describe("registered instances", () => {
     await services.deregister("web");
 
     expect(warnings).toEqual([
-      expect.stringContaining("takes the place"),
+      expect.stringContaining("overrides the configured"),
       expect.stringContaining("restart"),
     ]);
     expect(tags()).toEqual({ "service.web": "80:passing" });
@@ -132,8 +132,11 @@ describe("registered instances", () => {
   });
 
   it.each([
-    [false, "the configured blue is back."],
-    [true, "the configured blue is back, and it is drained: 'serf drain -off -id=blue' ends that."],
+    [false, "the configured instance blue is restored."],
+    [
+      true,
+      "the configured instance blue is restored, and it is drained: run 'serf drain -off -id=blue' to end the drain.",
+    ],
   ])("say that the configured one is back (drained: %s)", async (isDrained, text) => {
     const { services, letters } = await start({ services: [blue] });
     await services.register([{ ...blue, port: 28_084 }, green]);
@@ -244,8 +247,8 @@ describe("a restart", () => {
   it.each([
     ["", "it is empty"],
     ["\0".repeat(200), "it is empty"],
-    ['{"version": 1, "regis', "it is not JSON"],
-    ['{"version": 2}', "no file of version 1"],
+    ['{"version": 1, "regis', "it is not valid JSON"],
+    ['{"version": 2}', "not a version 1 file"],
     ['{"version": 1, "registered": [], "drains": [null], "reports": []}', "'drains' is damaged"],
     [
       '{"version":1,"registered":[{"name":"a","check":{"script":"true"}}],"drains":[],"reports":[]}',
@@ -406,7 +409,7 @@ describe("a ttl check", () => {
     await services.register([entry]);
 
     expect(tags()["service.job"]).toBe("9:warning");
-    await expect(services.heartbeat({ id: "job" })).rejects.toThrow("several ttl checks");
+    await expect(services.heartbeat({ id: "job" })).rejects.toThrow("several TTL checks");
     await expect(services.heartbeat({ id: "ntp" })).rejects.toMatchObject({ code: "refused" });
     await expect(services.heartbeat({ check: "c" })).rejects.toMatchObject({ code: "not-found" });
   });
@@ -555,7 +558,9 @@ describe("a drain", () => {
 
     expect(await services.endDrain({ service: "Web" })).toEqual({
       hasEnded: true,
-      warnings: ["the instance blue is still drained: 'serf drain -off -id=blue' ends that."],
+      warnings: [
+        "the instance blue is still drained: run 'serf drain -off -id=blue' to end the drain.",
+      ],
     });
   });
 });

@@ -86,7 +86,7 @@ describe("services of an agent", () => {
 
   it("need a protocol with tags", async () => {
     await expect(agents.start("a", { protocol: 2, services: [web()] })).rejects.toThrow(
-      "Services need tags",
+      "Services require tags",
     );
   });
 
@@ -128,10 +128,10 @@ describe("a reload", () => {
   });
 
   it.each([
-    [{ services: Array.from({ length: 256 }, (_, n) => `s${n}:80`) }, "That counts 1 registered"],
+    [{ services: Array.from({ length: 256 }, (_, n) => `s${n}:80`) }, "This includes 1 registered"],
     [
       { services: [{ name: "a", port: 1, check: { id: "beat", ttl: "1h" } }] },
-      "a and job would share it",
+      "used by both a and job",
     ],
     [{ tags: { long: "x".repeat(500) } }, "limit of 512 bytes"],
   ])("that is refused applies nothing, also no handler (%#)", async (changed, fault) => {

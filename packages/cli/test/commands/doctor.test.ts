@@ -10,12 +10,12 @@ beforeEach(async () => {
 afterEach(() => agent.close());
 
 const HOST_NOTE =
-  "- The agent's files and system limits: run serf doctor on its machine (Linux), as root or as its user.\n";
+  "- The agent's files and system limits: run serf doctor on the agent's machine (Linux), as root or as the agent's user.\n";
 
 const unchecked = (): string =>
   "Not checked:\n" +
   "- The network and other members: this agent is alone. If it belongs to a cluster, run " +
-  `'serf join -rpc-addr=${agent.address} ADDRESS' with the address of a member, and give it -retry-join for its next start.\n` +
+  `'serf join -rpc-addr=${agent.address} ADDRESS' with the address of a member, and add -retry-join for future starts.\n` +
   HOST_NOTE;
 
 describe("serf doctor", () => {
@@ -39,9 +39,9 @@ describe("serf doctor", () => {
     expect(text.exitCode).toBe(1);
     expect(text.stdout).toBe(
       "1 problem found among 1 member:\n\n" +
-        "1. This agent is slow, or loses many packets: it finds failures late.\n" +
+        "1. This agent is overloaded or is losing many packets, which delays failure detection.\n" +
         "   Known from: Its health score is 6; 0 is healthy.\n" +
-        "   What helps: top    # here: look for a busy processor or a machine without memory\n\n" +
+        "   What helps: top    # here: check for high CPU load or memory pressure\n\n" +
         `Not checked:\n${HOST_NOTE}`,
     );
     expect(JSON.parse(json.stdout)).toMatchObject({

@@ -94,8 +94,8 @@ describe("serf ui and serf dns", () => {
   });
 
   it.each([
-    [["ui", "-http-addr=x:y"], "no address to listen on"],
-    [["dns", "-dns-addr=127.0.0.1:0", "-dns-domain=a..b"], "no domain"],
+    [["ui", "-http-addr=x:y"], "not a valid listen address"],
+    [["dns", "-dns-addr=127.0.0.1:0", "-dns-domain=a..b"], "not a valid domain"],
   ])("say what is wrong with %j", async (words, text) => {
     const { exitCode, stdout } = await agent.serf(words, authorized);
 
@@ -147,7 +147,7 @@ describe("serf render", () => {
 
   it.each([
     [[], "At least one -template"],
-    [["-template=onlyone"], "write IN:OUT"],
+    [["-template=onlyone"], "expected IN:OUT"],
     [["-template=/nowhere/in:out"], "/nowhere/in"],
     [["-template=in:out", "-wait=5s:1s"], "-wait=5s:1s: write MIN:MAX"],
   ])("says what is wrong with %j", async (words, text) => {

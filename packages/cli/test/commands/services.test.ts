@@ -88,7 +88,7 @@ describe("the commands for an agent's own instances", () => {
   it.each([
     [["register"], "A file or -service must be specified"],
     [["register", "-id=a"], "-id needs exactly one -service"],
-    [["register", "-service=web", "-id=a"], "write NAME:PORT"],
+    [["register", "-service=web", "-id=a"], "expected NAME:PORT"],
     [["register", "/no/such/file"], "no such file"],
     [["register", "-service=web:80"], "needs this program's agent"],
     [["deregister"], "One id must be specified"],
@@ -104,7 +104,7 @@ describe("the commands for an agent's own instances", () => {
 describe("serf check", () => {
   it.each([
     [[], "At least one service must be specified"],
-    [["-service=web"], "write NAME:PORT"],
+    [["-service=web"], "expected NAME:PORT"],
     [["-config-file=/no/such/file"], "no such file"],
   ])("does not start with %j", async (words, text) => {
     const { exitCode, stdout } = await agent.serf(["check", ...words]);

@@ -133,7 +133,7 @@ export interface ClusterAgent {
 
 /** The refusal of an event that the agent need not be asked about. */
 export function noRoomError(): RpcError {
-  return new RpcError("remote", `${NO_ROOM}: earlier ones are still waiting to be sent`);
+  return new RpcError("remote", `${NO_ROOM}: earlier events are still waiting to be sent`);
 }
 
 /** The refusal of HashiCorp's agent, or of an earlier release, for a call that it does not have. */

@@ -17,7 +17,7 @@ export function missingFindings(missing: readonly MissingMember[]): readonly Fin
       member: names.join(", "),
       problem: `${names.slice(0, NAMED_LIMIT).join(", ")}${more} ${names.length === 1 ? "is" : "are"} missing.`,
       evidence:
-        "The agent has restarted and has not heard of them since. Only this gateway knew them.",
+        "The agent has not seen these members since it restarted. Only this gateway remembers them.",
       fix: "serf agent ...    # on each of them; if they are gone for good, restart this gateway",
     },
   ];

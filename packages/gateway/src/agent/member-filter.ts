@@ -93,7 +93,7 @@ function matching(
     );
   } catch (error) {
     if (!(error instanceof Re2Error)) throw error;
-    throw new RpcError("remote", `The filter cannot be used (RE2): ${error.message}`, {
+    throw new RpcError("remote", `Invalid filter (RE2 syntax): ${error.message}`, {
       cause: error,
     });
   }

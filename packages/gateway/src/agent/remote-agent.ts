@@ -128,7 +128,10 @@ export class RemoteAgent implements ClusterAgent {
     const { wasRefused, fault } = agent.#follower.remote;
     if (!wasRefused) return agent;
     await agent.close();
-    throw new RpcError("remote", `The agent at ${options.address} refuses: ${fault}`);
+    throw new RpcError(
+      "remote",
+      `The agent at ${options.address} rejected the connection: ${fault}`,
+    );
   }
 
   get link(): ReaderLink {
@@ -302,7 +305,7 @@ export class RemoteAgent implements ClusterAgent {
   }
 
   async #dial(): Promise<RpcClient> {
-    if (this.#isClosed) throw this.#unreachable("the gateway stops");
+    if (this.#isClosed) throw this.#unreachable("the gateway is shutting down");
     try {
       const client = await dialAgent(this.#remote, this.#connection?.silence);
       this.#otherClients.add(client);

@@ -50,7 +50,7 @@ export async function readyList(agent: ClusterAgent, wish: ListWish = {}): Promi
 export function requireKnown({ state }: ServiceList, { link }: ClusterAgent): void {
   if (state !== "unknown") return;
   const reason = link.isAnswering ? (link.incomplete ?? link.fault) : link.fault;
-  throw new RpcError("dial-failed", `The list of services is unknown: ${reason}`);
+  throw new RpcError("dial-failed", `The service list is unknown: ${reason}`);
 }
 
 /**

@@ -82,9 +82,12 @@ export function completeServices(
 ): Required<ServiceCalls> {
   const byTags: ServiceCalls = {
     ...forwardedCalls(() =>
-      Promise.reject(new ServiceError("unsupported", "this agent cannot change its services")),
+      Promise.reject(
+        new ServiceError("unsupported", "this agent does not support changing services"),
+      ),
     ),
-    heartbeat: () => Promise.reject(new ServiceError("unsupported", "this agent has no checks")),
+    heartbeat: () =>
+      Promise.reject(new ServiceError("unsupported", "this agent does not support health checks")),
     ...tagDrains({
       stats: () => agent.stats(),
       updateTags: ({ set = {}, deleted = [] }) => agent.updateTags({ set, deleted }),

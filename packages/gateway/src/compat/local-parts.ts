@@ -41,7 +41,7 @@ export function completeParts(
     services: completeServices({ ...local, services: backend.services }),
     missingMembers: () => Promise.resolve(backend.readiness()?.missingMembers ?? []),
     diagnose() {
-      if (backend.operator === undefined) throw new Error("this agent has no doctor");
+      if (backend.operator === undefined) throw new Error("this agent does not support the doctor");
       return backend.operator.diagnose(agent.rpcAddress);
     },
     warn,

@@ -230,7 +230,7 @@ const storeRoutes = ["/v1/kv/", "/v1/kv/{name}"].map((path): ConsulRoute => ({
   async answer({ block, name, log }) {
     log.warnOnce(
       "keys",
-      `A client reads ${JSON.stringify(name.slice(0, 200))} from Consul's key/value store, which is always empty here. It may run on its defaults`,
+      `A client read ${JSON.stringify(name.slice(0, 200))} from the Consul key/value store, which is always empty in Serf. The client may be using its default settings`,
     );
     const { "content-type": _, ...headers } = (await block(constant("kv", ""))).headers ?? {};
     return { status: 404, headers };

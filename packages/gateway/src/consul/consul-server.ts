@@ -52,8 +52,8 @@ const CONSUL_NAME = /(?:^|\.)consul$/;
 
 /** The gate's own advice names a header, which users of Consul's tools do not set themselves. */
 const SEND_TOKEN =
-  "The token is missing or wrong. Give the tool the agent's http_read_token, or its services_token to " +
-  "register, as its Consul token (X-Consul-Token, CONSUL_HTTP_TOKEN)";
+  "The token is missing or wrong. Set the client's Consul token (X-Consul-Token, CONSUL_HTTP_TOKEN) to " +
+  "the agent's http_read_token, or to its services_token if the client registers services";
 
 /**
  * Starts to listen.
@@ -165,8 +165,8 @@ class ConsulApp implements ServedApp {
       if (!(error instanceof HttpProblem)) throw error;
       const request = `${method} ${JSON.stringify(shownPath(path))}`;
       this.gate.log.warnOnce(
-        "refusals",
-        `Refused ${request} on Consul's port: ${error.message.slice(0, 400)}`,
+        "rejected requests",
+        `Rejected ${request} on the Consul API: ${error.message.slice(0, 400)}`,
       );
       throw error;
     }
@@ -191,7 +191,7 @@ class ConsulApp implements ServedApp {
     const count = wait.index === 0 ? 0 : 1;
     const limit = this.gate.limits.streams * (isLimited(client.role) ? 1 : FULL_TOKEN_ROOM);
     if (count > 0 && this.#waitingCount + count > limit) {
-      const text = `${this.#waitingCount} requests wait for a change, as many as may: ask another agent, or without index`;
+      const text = `Too many blocking queries (${this.#waitingCount}): use another agent, or omit ?index`;
       throw new HttpProblem(503, text);
     }
     if (count > 0) client.watchForEnd();
@@ -228,5 +228,5 @@ function asObject(value: unknown): object {
 
 /** The error of an agent that is away may name its address. */
 function refuseWithoutDetails(error: unknown): never {
-  throw error instanceof RpcError ? new HttpProblem(503, "The agent does not answer") : error;
+  throw error instanceof RpcError ? new HttpProblem(503, "The agent is not responding") : error;
 }

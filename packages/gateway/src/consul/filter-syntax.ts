@@ -57,7 +57,9 @@ class FilterReader {
 
   whole(): Expression {
     const expression = this.#either(0);
-    return this.#take(/$/y) === undefined ? this.#expected("and, or, or the end") : expression;
+    return this.#take(/$/y) === undefined
+      ? this.#expected('"and", "or" or the end of the filter')
+      : expression;
   }
 
   #either(depth: number): Expression {
@@ -75,12 +77,13 @@ class FilterReader {
   }
 
   #single(depth: number): Expression {
-    if (depth > FILTER_DEPTH_LIMIT) refuseFilter(`it has more than ${FILTER_DEPTH_LIMIT} levels`);
+    if (depth > FILTER_DEPTH_LIMIT)
+      refuseFilter(`it is nested more than ${FILTER_DEPTH_LIMIT} levels deep`);
     if (this.#take(/not(?=[\s(])/y) !== undefined)
       return { kind: "not", part: this.#single(depth + 1) };
     if (this.#take(/\(/y) === undefined) return this.#test();
     const inner = this.#either(depth + 1);
-    return this.#take(/\)/y) === undefined ? this.#expected("and, or, or )") : inner;
+    return this.#take(/\)/y) === undefined ? this.#expected('"and", "or" or ")"') : inner;
   }
 
   #test(): FieldTest {
@@ -92,7 +95,7 @@ class FilterReader {
       return { kind: "test", path, operator: "contains", isNegated: within !== "in", value: first };
     }
     this.#at = start;
-    const path = this.#path() ?? this.#expected("a field, or in after the value");
+    const path = this.#path() ?? this.#expected('a field, or "in" after the value');
     for (const [pattern, operator] of AFTER_FIELD) {
       const words = this.#take(pattern);
       if (words === undefined) continue;
@@ -125,7 +128,7 @@ class FilterReader {
       return JSON.parse(quoted) as string;
     } catch {
       return refuseFilter(
-        "a text has an unknown escape: double each backslash, or use `backticks`",
+        "a string has an unknown escape sequence: double each backslash, or use `backticks`",
       );
     }
   }

@@ -41,7 +41,7 @@ function refusing<Result>(work: () => Result): Result {
     return work();
   } catch (error) {
     if (!(error instanceof Re2Error)) throw error;
-    return refuseFilter(`an expression cannot be used (RE2): ${error.message}`);
+    return refuseFilter(`invalid regular expression (RE2 syntax): ${error.message}`);
   }
 }
 
@@ -77,7 +77,7 @@ function fieldFilter(
   if (known === undefined) {
     const names = Object.keys(fields).join(", ") || "none";
     return refuseFilter(
-      `there is no field ${quoted(test)}. In the place of ${JSON.stringify(name)} there are: ${names}`,
+      `unknown field ${quoted(test)}. Valid fields in place of ${JSON.stringify(name)}: ${names}`,
     );
   }
   const inner = fieldFilter(test, { path: rest, shape: known }, patterns);
@@ -105,8 +105,8 @@ function valueFilter(test: FieldTest, shape: Shape, patterns: RequestFilters): I
   }
   const wanted = operator === "equals" ? plainValue(value, shape) : undefined;
   if (wanted !== undefined) return (found) => found === wanted;
-  const kind = typeof shape === "string" ? `a ${shape}` : isList(shape) ? "a list" : "an object";
-  return refuseFilter(`${quoted(test)} is ${kind}, and cannot be tested in this way`);
+  const kind = typeof shape === "string" ? `a ${shape}` : isList(shape) ? "an array" : "an object";
+  return refuseFilter(`${quoted(test)} is ${kind}, which does not support this operator or value`);
 }
 
 function plainValue(value: string, shape: Shape): unknown {

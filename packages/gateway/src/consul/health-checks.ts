@@ -147,7 +147,7 @@ export function summary(instance: Instance): Finding {
 }
 
 function doubted(instance: Instance): Finding {
-  const output = `${instanceAddress(instance)} is left out: ${doubtText(instance)}`;
+  const output = `${instanceAddress(instance)} is excluded: ${doubtText(instance)}`;
   return { ...summary(instance), state: "critical", output };
 }
 

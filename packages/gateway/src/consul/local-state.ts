@@ -103,7 +103,7 @@ export class LocalState {
       .map((each) => quoted(each.id));
     const advice =
       ids.length === 0 ? "" : `. The service of that name has the ids ${ids.join(", ")}`;
-    warn(`A client has deregistered the id ${quoted(id)}, which no instance has${advice}`);
+    warn(`A client deregistered the unknown service id ${quoted(id)}${advice}`);
   }
 
   /** As in Consul, removing the check of a drain ends that drain, and an unknown id is no error. */
@@ -112,7 +112,7 @@ export class LocalState {
     const drained = (await this.list()).find((each) => MAINTENANCE_IDS.service + each.id === id);
     if (drained !== undefined) return this.endDrain(drained.id);
     if (await isFound(this.calls.deregisterCheck(id))) return;
-    warn(`A client has deregistered the id ${quoted(id)}, which no check has`);
+    warn(`A client deregistered the unknown check id ${quoted(id)}`);
   }
 
   async drain(id: string, reason: string): Promise<void> {

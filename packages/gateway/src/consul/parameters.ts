@@ -70,7 +70,7 @@ export function readFilter(query: URLSearchParams): string {
   const [filter = "", other] = query.getAll("filter").filter((text) => text !== "");
   return other === undefined
     ? filter
-    : refuse("filter", other, "only one, and join its parts with and");
+    : refuse("filter", other, 'a single filter: combine conditions with "and"');
 }
 
 /** A parameter that needs no value to be on. @throws {HttpProblem} 400. */
@@ -88,17 +88,21 @@ export function readBoolean(query: URLSearchParams, name: string): boolean | und
 /** @returns the index 0 if the request does not want to wait. @throws {HttpProblem} 400. */
 export function readWait(query: URLSearchParams): { index: number; waitMs: number } {
   const index = query.get("index") || "0";
-  if (!/^\d{1,20}$/.test(index)) refuse("index", index, "the X-Consul-Index of an earlier answer");
+  if (!/^\d{1,20}$/.test(index))
+    refuse("index", index, "the X-Consul-Index of an earlier response");
   const wait = query.get("wait") || "0";
   try {
     const { ms } = parseDuration(wait);
     return { index: Number(index), waitMs: ms > 0 ? Math.min(ms, LONGEST_WAIT_MS) : USUAL_WAIT_MS };
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
-    return refuse("wait", wait, "a time with its unit, such as 30s");
+    return refuse("wait", wait, "a duration with a unit, such as 30s");
   }
 }
 
 function refuse(name: string, text: string, wanted: string): never {
-  throw new HttpProblem(400, `Invalid value for ?${name}: ${JSON.stringify(text)}. Give ${wanted}`);
+  throw new HttpProblem(
+    400,
+    `Invalid value for ?${name}: ${JSON.stringify(text)}. Expected ${wanted}`,
+  );
 }

@@ -80,5 +80,8 @@ function readUpdate(body: object): { state: CheckState; output: string } {
   const state = Object.values(REPORTS).find((each) => each === fields.get("status"));
   const output = fields.get("output") ?? "";
   if (state !== undefined && typeof output === "string") return { state, output };
-  throw new HttpProblem(400, "Give Status as passing, warning or critical, and Output as a text");
+  throw new HttpProblem(
+    400,
+    "Status must be passing, warning or critical, and Output must be a string",
+  );
 }

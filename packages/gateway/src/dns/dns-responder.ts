@@ -47,7 +47,7 @@ export class DnsResponder {
     const { ttlSeconds, lookUp = () => Promise.resolve([]) } = options;
     if (!(ttlSeconds >= 0 && ttlSeconds <= LONGEST_TTL_SECONDS)) {
       throw new RangeError(
-        `a TTL of ${ttlSeconds} s: it must be between 0 and ${LONGEST_TTL_SECONDS}`,
+        `the TTL must be between 0 and ${LONGEST_TTL_SECONDS} s, got ${ttlSeconds} s`,
       );
     }
     this.#ttlSeconds = Math.floor(ttlSeconds);

@@ -67,8 +67,8 @@ export async function startDnsServer(options: DnsServerOptions): Promise<DnsServ
   const address = joinHostPort(tcp.address, tcp.port);
   if (!isLoopback(tcp.address)) {
     options.onWarning?.(
-      `DNS listens at ${address} and has no authentication: whoever reaches it can read the names, ` +
-        "addresses and tags of all members. Do not let the internet reach it",
+      `DNS listens at ${address} and has no authentication: anyone who can reach it can read the names, ` +
+        "addresses and tags of all members. Do not expose it to the internet",
     );
   }
   return {
@@ -134,7 +134,7 @@ class Answers {
   readonly overUdp = async (packet: Buffer, client: string): Promise<Buffer | undefined> => {
     const way = this.networks.has(client) ? "near" : this.#rate.admit(client, performance.now());
     if (way === "referral" || way === undefined) {
-      this.#warn(`DNS: too many questions over UDP from other networks, such as from ${client}`);
+      this.#warn(`DNS: rate limiting UDP queries from other networks, for example from ${client}`);
     }
     const answer = way && (await this.#answer(packet, way, client));
     return answer !== undefined && "late" in answer ? answer.late : answer;

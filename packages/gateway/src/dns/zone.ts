@@ -204,5 +204,5 @@ function endsWith(labels: Labels, end: Labels): boolean {
 export function parseDnsDomain(domain: string): readonly string[] {
   const labels = domain.trim().toLowerCase().replace(/\.$/, "").split(".");
   if (fitsName([substituteLabel("x".repeat(255)), "node", ...labels])) return labels;
-  throw new RangeError(`${JSON.stringify(domain)} is no domain: write one such as serf.`);
+  throw new RangeError(`${JSON.stringify(domain)} is not a valid domain: use a name such as serf.`);
 }

@@ -78,13 +78,13 @@ export class HttpGate {
   async admit(client: HttpClient, authorization: string | undefined): Promise<Admission> {
     const role = this.#tokens.roleOf(authorization);
     if (role === "wrong-token") {
-      this.log.warn(`Refused a wrong token from ${client.address}`);
+      this.log.warn(`Rejected an invalid token from ${client.address}`);
       await delay(this.limits.wrongTokenMs, undefined, { ref: false });
     }
     if (role === "wrong-token" || role === "no-token") throw this.#tokens.refusal(role);
     if (!client.takeRole(role)) {
       const count = readersShare(this.limits.connections);
-      const text = `The read token has ${count} connections, as many as it and the token for services may have: close one, or ask another agent`;
+      const text = `The read and services tokens have reached their shared limit of ${count} connections: close a connection, or use another agent`;
       throw new HttpProblem(503, text, { headers: { connection: "close" } });
     }
     return this.admission(role);
@@ -120,6 +120,6 @@ export class HttpGate {
     const problem = agentProblem(error);
     if (problem !== undefined) return problem;
     this.log.fault(error);
-    return new HttpProblem(500, "This is a fault of the gateway: its log tells more");
+    return new HttpProblem(500, "Internal error in the gateway: see its log for details");
   }
 }

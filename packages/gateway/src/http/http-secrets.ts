@@ -92,7 +92,9 @@ async function readReadToken(sources: HttpSecretSources): Promise<string> {
       : await naming("http_read_token_file", readSecret(`@${resolve(path)}`, undefined, "token"));
   // Such a token would never match, since a header cannot carry it.
   if (token !== token.trim() || /\p{Cc}/u.test(token)) {
-    throw new Error("http_read_token: a token is one line, without blanks around it");
+    throw new Error(
+      "http_read_token: the token must be one line, without leading or trailing whitespace",
+    );
   }
   return token;
 }
@@ -119,18 +121,18 @@ function checkIdentity({ cert, key, files }: Required<TlsIdentity>): void {
   const { httpCertFile: certPath, httpKeyFile: keyPath } = files;
   const certificate = parsed(
     () => new X509Certificate(cert),
-    `http_cert_file: ${certPath} holds no certificate in PEM ("-----BEGIN CERTIFICATE-----")`,
+    `http_cert_file: ${certPath} contains no PEM certificate ("-----BEGIN CERTIFICATE-----")`,
   );
   const privateKey = parsed(
     // Without a passphrase OpenSSL would ask for one on the terminal.
     () => createPrivateKey({ key, passphrase: "" }),
     key.includes("ENCRYPTED")
       ? `http_key_file: the key in ${keyPath} has a passphrase: remove it with openssl pkey`
-      : `http_key_file: ${keyPath} holds no private key in PEM ("-----BEGIN PRIVATE KEY-----")`,
+      : `http_key_file: ${keyPath} contains no PEM private key ("-----BEGIN PRIVATE KEY-----")`,
   );
   if (!certificate.checkPrivateKey(privateKey)) {
     throw new Error(
-      `http_key_file: the key in ${keyPath} does not belong to the first certificate in ${certPath}`,
+      `http_key_file: the key in ${keyPath} does not match the first certificate in ${certPath}`,
     );
   }
   // This finds the rest, such as a damaged chain or a key that is too short.

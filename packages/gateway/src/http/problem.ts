@@ -49,5 +49,5 @@ export function agentProblem(error: unknown): HttpProblem | undefined {
   if (error instanceof HttpProblem) return error;
   if (!(error instanceof RpcError)) return undefined;
   if (error.code !== "remote") return new HttpProblem(503, error.message);
-  return new HttpProblem(400, `The agent refused: ${error.message}`);
+  return new HttpProblem(400, `The agent rejected the request: ${error.message}`);
 }

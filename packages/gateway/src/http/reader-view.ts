@@ -33,7 +33,7 @@ export function readerView(agent: ClusterAgent): ClusterAgent {
       const call = callOf(name);
       // Whatever right its route asks for.
       if (!rightsOf.service[call.needs])
-        throw new HttpProblem(403, "This token may not make this call");
+        throw new HttpProblem(403, "This token does not have permission for this call");
       const result = await agent.call(name, fields);
       return (call.hide?.(result) ?? result) as never;
     },
@@ -59,7 +59,7 @@ export function readerView(agent: ClusterAgent): ClusterAgent {
  * publicFault({ isReady: false, isAnswering: true, fault: "it is alone (10.0.0.1 is down)" }); // => "it is alone"
  */
 export function publicFault({ fault, isAnswering }: ReaderLink): string {
-  return isAnswering ? fault.replace(/ \(.*/s, "") : "the agent does not answer";
+  return isAnswering ? fault.replace(/ \(.*/s, "") : "the agent is not responding";
 }
 
 function withoutHandlerNames(snapshot: MetricsSnapshot): MetricsSnapshot {
@@ -75,7 +75,8 @@ function withoutPrivateText(finding: Finding): Finding {
   return {
     ...finding,
     problem: withoutJoinCommand(problem),
-    evidence: "It quotes the agent's log or a command, which this token may not read",
+    evidence:
+      "Hidden: the evidence quotes the agent's log or a command, which this token may not read",
     fix: withoutJoinCommand(fix),
   };
 }

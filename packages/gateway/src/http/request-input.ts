@@ -65,7 +65,7 @@ export function parseJson(text: string): unknown {
   try {
     return JSON.parse(text) as unknown;
   } catch (error) {
-    throw new HttpProblem(400, `The body is no JSON: ${(error as Error).message}`);
+    throw new HttpProblem(400, `The body is not valid JSON: ${(error as Error).message}`);
   }
 }
 
@@ -75,7 +75,7 @@ function faultsOf(part: string, outcome: z.ZodSafeParseResult<unknown>): readonl
     if (issue.code !== "unrecognized_keys") return [{ field: path, problem: issue.message }];
     return issue.keys.map((key) => ({
       field: `${path}.${key}`,
-      problem: "There is no such field",
+      problem: "Unknown field",
     }));
   });
 }
@@ -85,13 +85,13 @@ export function readLastEventId(text: string | undefined): number | undefined {
   if (text === undefined || text === "") return undefined;
   const id = Number(text);
   if (Number.isSafeInteger(id) && id >= 0) return id;
-  throw new HttpProblem(400, "Last-Event-ID: give the id of a record of this gateway");
+  throw new HttpProblem(400, "Last-Event-ID must be the id of a record from this gateway");
 }
 
 /** @throws {HttpProblem} 413 if the body is too long, 400 if it is cut off or not UTF-8. */
 export async function readBody(request: HttpRequest, limitBytes: number): Promise<string> {
   const tooLarge = (): HttpProblem =>
-    new HttpProblem(413, `The body may have at most ${limitBytes} bytes`);
+    new HttpProblem(413, `The body must be at most ${limitBytes} bytes`);
   if (Number(headerText(request.headers, "content-length") ?? 0) > limitBytes) throw tooLarge();
   const chunks: Uint8Array[] = [];
   let byteCount = 0;
@@ -102,12 +102,12 @@ export async function readBody(request: HttpRequest, limitBytes: number): Promis
       chunks.push(chunk);
     }
   } catch {
-    throw new HttpProblem(400, "The connection ended before the body was complete");
+    throw new HttpProblem(400, "The connection closed before the body was complete");
   }
   if (byteCount > limitBytes) throw tooLarge();
   try {
     return decoder.decode(Buffer.concat(chunks));
   } catch {
-    throw new HttpProblem(400, "The body is not UTF-8: send it in this encoding");
+    throw new HttpProblem(400, "The body must be encoded as UTF-8");
   }
 }

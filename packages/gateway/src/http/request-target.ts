@@ -93,10 +93,10 @@ function methodsOf({ method, needs }: RoutePlace): readonly string[] {
 }
 
 export function noSuchPath(path: string): HttpProblem {
-  return new HttpProblem(404, `There is no ${path}: /openapi.json lists all requests`);
+  return new HttpProblem(404, `Unknown path ${path}: /openapi.json lists all endpoints`);
 }
 
 export function wrongMethod(method: string, path: string, allowed: readonly string[]): HttpProblem {
-  const text = `${path} takes ${allowed.join(", ")}, not ${method}`;
+  const text = `${path} supports ${allowed.join(", ")}, not ${method}`;
   return new HttpProblem(405, text, { headers: { allow: allowed.join(", ") } });
 }

@@ -8,7 +8,7 @@ export const payloadShape: {
   readonly payloadBase64: z.ZodOptional<z.ZodBase64>;
 } = {
   payload: z.string().optional().describe("The payload as text"),
-  payloadBase64: z.base64().optional().describe("The payload, when it is no text"),
+  payloadBase64: z.base64().optional().describe("The payload in base64, for binary data"),
 };
 
 interface PayloadFields {
@@ -26,7 +26,7 @@ export function hasOnePayload({ payload, payloadBase64 }: PayloadFields): boolea
   return payload === undefined || payloadBase64 === undefined;
 }
 
-export const ONE_PAYLOAD = "Give payload or payloadBase64, not both";
+export const ONE_PAYLOAD = "Specify payload or payloadBase64, not both";
 
 /** A text that is converted. The error of the parser is reported with the advice. */
 function parsedText<Value>(
@@ -47,13 +47,13 @@ function parsedText<Value>(
 /** `KEY=VALUE`, as in flags. */
 export const tagText: z.ZodType<readonly [string, string], string> = parsedText(
   parseTag,
-  "write KEY=VALUE",
+  "expected KEY=VALUE",
 );
 
 /** A duration such as `5s` or `1m30s`, converted to milliseconds. */
 export const durationText: z.ZodType<number, string> = parsedText(
   (text) => parseDuration(text).ms,
-  "write 500ms, 5s or 1m30s",
+  "expected a duration such as 500ms, 5s or 1m30s",
 );
 
 export const texts: z.ZodType<Record<string, string>, Record<string, string>> = z.record(

@@ -25,7 +25,7 @@ export class ServerLog {
 
   fault(error: unknown): void {
     const text = error instanceof Error ? (error.stack ?? error.message) : String(error);
-    this.#tell("faults", text, this.#options.onFault);
+    this.#tell("errors", text, this.#options.onFault);
   }
 
   warn(text: string): void {

@@ -34,7 +34,7 @@ export class SiteRules {
   checkHost(host: string, further?: RegExp): void {
     const { name } = siteOf(host);
     if (host === "" || this.#isOurs(name) || further?.test(name) === true) return;
-    const text = `This gateway does not answer as ${JSON.stringify(name)}. Use its IP address, or add the name to http_names (-http-name).`;
+    const text = `The host name ${JSON.stringify(name)} is not allowed. Use the gateway's IP address, or add the name to http_names (-http-name).`;
     throw new HttpProblem(403, text);
   }
 
@@ -45,14 +45,14 @@ export class SiteRules {
     const referer = relation === undefined ? headerText(headers, "referer") : undefined;
     const page = headerText(headers, "origin") ?? referer;
     if (relation !== undefined && relation !== "same-origin" && relation !== "none") {
-      const text = "Requests that other sites cause are refused. Open the dashboard under /ui/.";
+      const text = "Cross-site requests are not allowed. Open the dashboard at /ui/.";
       throw new HttpProblem(403, text);
     }
     if (page === undefined) return;
     const site = siteOf(page);
     if (relation === "same-origin" && this.#isOurs(site.name)) return;
     if (this.#isOwnPage(site, siteOf(headerText(headers, "host") ?? ""))) return;
-    const text = `Requests of pages from ${JSON.stringify(page)} are refused. If that is a proxy in front of this gateway, add its name to http_names (-http-name).`;
+    const text = `Requests from the origin ${JSON.stringify(page)} are not allowed. If that is a proxy in front of this gateway, add its name to http_names (-http-name).`;
     throw new HttpProblem(403, text);
   }
 

@@ -29,11 +29,11 @@ export class StreamSlots {
     { gone, isReader }: { readonly gone: AbortSignal; readonly isReader: boolean },
   ): Promise<HeldSource<Source>> {
     if (this.#count >= this.#limit) {
-      const text = `${this.#limit} streams are open, as many as there may be: close one, or ask another agent`;
+      const text = `The limit of ${this.#limit} open streams has been reached: close a stream, or use another agent`;
       throw new HttpProblem(503, text);
     }
     if (isReader && this.#readerCount >= this.#readerLimit) {
-      const text = `The read token has ${this.#readerLimit} streams, as many as it and the token for services may have: close one, or ask another agent`;
+      const text = `The read and services tokens have reached their shared limit of ${this.#readerLimit} streams: close a stream, or use another agent`;
       throw new HttpProblem(503, text);
     }
     const count = (change: 1 | -1): void => {

@@ -34,10 +34,11 @@ export const rightsOf: Readonly<Record<Role, Rights>> = {
 
 const LIMIT_TEXTS: Readonly<Record<Role, string>> = {
   operator: "",
-  neighbour: "Keys need a token here, because the agent's RPC server is not open to every account",
+  neighbour:
+    "Keyring requests require a token, because access to the agent's RPC server is restricted",
   service:
-    "This token only reads, registers, reports and drains, and reads neither keys nor the log",
-  reader: "This token only reads, and neither keys nor the log",
+    "This token can only read, register, report and drain, and has no access to keys or the log",
+  reader: "This token is read-only, and has no access to keys or the log",
 };
 
 /** How to get a token that allows everything. */
@@ -79,7 +80,7 @@ export class TokenRules {
 
   /** The answer to a client without a valid token. */
   refusal(reason: "no-token" | "wrong-token"): HttpProblem {
-    const what = reason === "no-token" ? "No token was sent" : "The token is not the agent's";
+    const what = reason === "no-token" ? "No token was sent" : "The token is invalid";
     const advice = this.#hasFullToken
       ? SEND_TOKEN
       : "Send the read token (http_read_token) as 'Authorization: Bearer TOKEN'.";

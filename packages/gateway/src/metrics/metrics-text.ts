@@ -29,7 +29,11 @@ const STATUSES = ["alive", "leaving", "left", "failed"];
 
 /** Which value of the group `serf` has which metric. */
 const FIGURES: readonly (readonly [key: string, name: string, help: string])[] = [
-  ["health_score", "serf_health_score", "0 = healthy; higher = the agent itself has trouble"],
+  [
+    "health_score",
+    "serf_health_score",
+    "Lifeguard local health score: 0 is healthy, and higher values mean that this agent is degraded",
+  ],
   ["member_time", "serf_member_time", "Lamport time of member changes"],
   ["event_time", "serf_event_time", "Lamport time of user events"],
   ["query_time", "serf_query_time", "Lamport time of queries"],
@@ -57,22 +61,24 @@ const START_COUNTERS = [
 export function metricsText(parts: MetricsParts): string {
   const page = new MetricsPage();
   const { link, catalogue, stats, snapshot } = parts;
-  const upHelp = "Whether the agent answers; 0 = everything here is what was known last";
+  const upHelp =
+    "1 if the agent is responding; 0 means that the other metrics are last known values";
   page.add("serf_agent_up", "gauge", upHelp, [["", Number(link.isAnswering)]]);
-  const readyHelp = "Whether the wait for a complete list is over, as in /readyz";
+  const readyHelp =
+    "1 if the agent has finished waiting for a complete service list, as in /readyz";
   page.add("serf_agent_ready", "gauge", readyHelp, [["", Number(link.isReady)]]);
   const doubtHelp =
-    "1 = the agent has met nobody, and is ready only because it has waited long enough";
+    "1 if the agent has contacted no other member, and is ready only because ready_timeout expired";
   page.add("serf_agent_in_doubt", "gauge", doubtHelp, [["", Number(link.doubt !== "")]]);
   if (catalogue !== undefined) {
-    const completeHelp = "0 = the list of services is remembered or unknown";
+    const completeHelp = "1 if the service list is complete; 0 if it is remembered or unknown";
     page.add("serf_catalogue_complete", "gauge", completeHelp, [
       ["", Number(link.incomplete === "")],
     ]);
     const missing: Sample[] = [["", parts.missingCount]];
-    const missingHelp = "Members that the agent knew before its start, and has not heard of since";
+    const missingHelp = "Members that the agent knew before it restarted and has not seen since";
     page.add("serf_members_missing", "gauge", missingHelp, missing);
-    page.add("serf_members_absent", "gauge", "An earlier name of serf_members_missing", missing);
+    page.add("serf_members_absent", "gauge", "Former name of serf_members_missing", missing);
     addMembers(page, listedMembers(catalogue));
     addServices(page, catalogue);
   }
@@ -85,7 +91,7 @@ export function metricsText(parts: MetricsParts): string {
     return depth === undefined ? [] : [[`{queue="${queue}"}`, Number(depth)]];
   });
   if (depths.length > 0) {
-    page.add("serf_queue_depth", "gauge", "Messages that wait to be sent on", depths);
+    page.add("serf_queue_depth", "gauge", "Messages waiting in each broadcast queue", depths);
   }
   if (snapshot !== undefined) addSnapshot(page, snapshot);
   return page.text;
@@ -119,7 +125,7 @@ function addServices(page: MetricsPage, catalogue: ClusterCatalogue): void {
   page.add(
     "serf_service_instances",
     "gauge",
-    "Instances of a service by state; passing and warning ones are usable",
+    "Service instances by state; passing and warning instances are usable",
     samples("state", INSTANCE_STATES, ({ instances }, state) => {
       return instances.filter((instance) => instance.state === state).length;
     }),
@@ -135,7 +141,7 @@ function addServices(page: MetricsPage, catalogue: ClusterCatalogue): void {
   page.add(
     "serf_service_last_resort",
     "gauge",
-    "1 = the service has no usable instance, and this last resort gets its traffic",
+    "1 if the service has no usable instance and its traffic falls back to this last resort",
     samples("rule", LAST_RESORTS, ({ lastResort }, rule) => Number(lastResort === rule)),
   );
 }

@@ -15,7 +15,7 @@ export function readServicesToken(config: CompleteAgentConfig): string {
   const fault = token === "" ? undefined : servicesTokenFault(token, config);
   if (fault === undefined) return token;
   const field = config.servicesToken === "" ? "servicesTokenFile" : "servicesToken";
-  throw new SettingError(`The token for services ${fault}`, field);
+  throw new SettingError(`The services token ${fault}`, field);
 }
 
 /** The keys of those files that no longer have the token that the agent asks for. */
@@ -39,12 +39,12 @@ function servicesTokenFault(token: string, config: CompleteAgentConfig): string 
   // A fault of the RPC token's file is reported by itself.
   const authKey = config.rpcAuth || tokenOrFault(config, "rpcAuthFile");
   if (authKey === "") {
-    return "needs an RPC token beside it, or every client may do everything: set rpc_auth_file";
+    return "requires an RPC token, without which every client has full access: set rpc_auth_file";
   }
-  if (authKey === token) return "is the RPC token, which allows everything: choose another one";
+  if (authKey === token) return "must differ from the RPC token, which grants full access";
   // A header of HTTP cannot carry such a token.
   const isOneLine = token === token.trim() && !/\p{Cc}/u.test(token);
-  return isOneLine ? undefined : "must be one line, without blanks around it";
+  return isOneLine ? undefined : "must be one line, without leading or trailing whitespace";
 }
 
 function tokenOrFault(config: CompleteAgentConfig, field: TokenFile): string | SettingError {
@@ -71,6 +71,7 @@ function readTokenFile(config: CompleteAgentConfig, field: TokenFile): string {
   }
   const token = file.text.trim();
   // With an empty token, every client could connect.
-  if (token === "") throw new SettingError(`Error reading '${path}': it holds no token`, field);
+  if (token === "")
+    throw new SettingError(`Error reading '${path}': the file contains no token`, field);
   return token;
 }

@@ -27,11 +27,11 @@ export function limitedContext(engine: Liquid, scope: object, withinMs: number):
   const use = (length: number): void => {
     if (length > 0) total += length;
     if (length > templateLimits.valueLength || total > templateLimits.totalLength) {
-      throw new RangeError("the template needs too much memory");
+      throw new RangeError("the template exceeded its memory limit");
     }
   };
   const check = (): void => {
-    if (performance.now() > endMs) throw new RangeError("the template takes too long");
+    if (performance.now() > endMs) throw new RangeError("the template exceeded its render timeout");
   };
   // The engine's own limiter has only a total, and its class is not exported. It calls just these.
   const limiters = { memoryLimit: { use }, renderLimit: { check } } as unknown as Limiters;

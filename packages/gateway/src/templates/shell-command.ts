@@ -41,9 +41,9 @@ export async function runCommand(
     stopWaitMs: GRACE_MS,
     leftovers: "leave",
     lastOutputMs: LAST_OUTPUT_MS,
-    timeoutText: `it took longer than ${COMMAND_LIMIT_MS / 1_000} s`,
+    timeoutText: `timed out after ${COMMAND_LIMIT_MS / 1_000} s`,
     exitText: ({ exitCode, signalCode }) =>
-      exitCode === null ? `ended by ${signalCode}` : `exit code ${exitCode}`,
+      exitCode === null ? `killed by ${signalCode}` : `exit code ${exitCode}`,
   });
   let fault = failure;
   try {

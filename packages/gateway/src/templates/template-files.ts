@@ -23,11 +23,13 @@ export async function readSource({ source, target }: TemplateSpec): Promise<stri
   }
   const [from, to] = await Promise.all([source, target].map(statsOf));
   if (from?.isFile() === true && from.ino === to?.ino && from.dev === to.dev) {
-    throw new RangeError(`${source} would be replaced by its own result: give another OUT`);
+    throw new RangeError(
+      `${source} would be overwritten by its own output: use a different OUT path`,
+    );
   }
   const { text, invalidLine } = decodeText(bytes);
   if (invalidLine === undefined) return text;
-  throw new RangeError(`${source}, line ${invalidLine}: this is not UTF-8: save it so`);
+  throw new RangeError(`${source}, line ${invalidLine}: invalid UTF-8: save the file as UTF-8`);
 }
 
 /** @returns `undefined` if there is no such file, or it cannot be reached. */

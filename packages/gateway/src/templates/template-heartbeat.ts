@@ -51,14 +51,14 @@ export class TemplateHeartbeat {
   async #sendOnce(fault: string): Promise<boolean> {
     const { services, link } = this.#agent;
     const lack = link.isAnswering ? link.incomplete : undefined;
-    const notReady = link.isReady ? "" : `files stay as they are: ${link.fault}`;
-    const waiting = lack === undefined ? notReady : `the list is not complete: ${lack}`;
+    const notReady = link.isReady ? "" : `output files are not being updated: ${link.fault}`;
+    const waiting = lack === undefined ? notReady : `the service list is incomplete: ${lack}`;
     const state = fault === "" ? (waiting === "" ? "passing" : "warning") : "critical";
     let refusal = "";
     try {
       await services.heartbeat({ id: this.#id, state, output: fault || waiting });
     } catch (error) {
-      refusal = `No report to the check of ${JSON.stringify(this.#id)}: ${(error as Error).message}`;
+      refusal = `Failed to send a heartbeat to the TTL check of ${JSON.stringify(this.#id)}: ${(error as Error).message}`;
     }
     if (refusal !== "" && refusal !== this.#toldRefusal && !this.#isClosed) this.#report(refusal);
     this.#toldRefusal = refusal;

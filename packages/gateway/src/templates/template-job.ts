@@ -86,7 +86,7 @@ export class TemplateJob {
       this.#report(`${this.spec.target} keeps its old template: ${(error as Error).message}`);
       return;
     }
-    this.#report(`${this.spec.source} was read again`);
+    this.#report(`${this.spec.source} was reloaded`);
     this.#reportedDoubts.clear();
     this.#examinedDrains = new Set();
     this.#hasReportedDrain = false;
@@ -132,7 +132,7 @@ export class TemplateJob {
       await replaceFile(target, text, NEW_FILE_MODE);
       this.#written = stats?.isFile() === false ? bytes : undefined;
     } catch (error) {
-      this.#writeFault = `${target} stays as it was: ${(error as Error).message}`;
+      this.#writeFault = `${target} was not updated: ${(error as Error).message}`;
       this.#report(this.#writeFault);
       return "failed";
     }
@@ -210,8 +210,8 @@ export class TemplateJob {
     if (name === undefined) return;
     this.#hasReportedDrain = true;
     this.#report(
-      `${this.spec.target}: member ${goQuote(name)} is drained, but this file lists it as before. ` +
-        'If the file sends traffic, loop over "services.NAME" instead of "members"',
+      `${this.spec.target}: member ${goQuote(name)} is drained, but this file still lists it. ` +
+        'If the file routes traffic, loop over "services.NAME" instead of "members"',
     );
   }
 
@@ -230,14 +230,14 @@ async function readTemplate(spec: TemplateSpec): Promise<Template> {
 
 function refusalText({ place, text, ...owner }: TextOrigin): string {
   return (
-    `${ownerText(owner)} is left out: its ${goQuote(place).slice(1, -1)} is ${goQuote(text)}, ` +
-    "which could be more than one word here. Quote it in the template " +
+    `${ownerText(owner)} is omitted: its ${goQuote(place).slice(1, -1)} is ${goQuote(text)}, ` +
+    "which is unsafe without quoting. Quote it in the template " +
     "(| word for nginx and HAProxy, | shell for scripts, | json for JSON and YAML)"
   );
 }
 
 function failureText({ message, ...owner }: MemberFailure): string {
-  return `${ownerText(owner)} is left out: with its values, ${goQuote(message).slice(1, -1)}`;
+  return `${ownerText(owner)} is omitted because its values cause a render error: ${goQuote(message).slice(1, -1)}`;
 }
 
 function ownerText({ member, instance }: TextOwner): string {

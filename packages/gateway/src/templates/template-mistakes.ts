@@ -29,7 +29,7 @@ export function checkLanguage(source: string, name: string): void {
   const index = read.search(GO_ACTION);
   if (index < 0) return;
   throw new RangeError(
-    `${name}, line ${read.slice(0, index).split("\n").length}: this is a Go template, as for ` +
+    `${name}, line ${read.slice(0, index).split("\n").length}: this is Go template syntax, as used by ` +
       "consul-template. Write it in Liquid: {% for s in services.web %}{{ s.address }}{% endfor %}",
   );
 }
@@ -58,7 +58,7 @@ export function doubtsAbout(
   return [
     ...new Set([
       ...unknown,
-      ...misspelt.map(({ field, meant }) => `there is no field "${field}".${meant}`),
+      ...misspelt.map(({ field, meant }) => `unknown field "${field}".${meant}`),
       ...missing
         .filter(({ field }) => !misspelt.some((each) => each.field === field))
         .map(missingText),
@@ -68,10 +68,12 @@ export function doubtsAbout(
 
 function missingText({ owner, field, known }: MissingField): string {
   const advice =
-    known.length === 0 ? "Take one item, as with [0] or a loop" : `It has ${known.join(", ")}`;
-  return `${owner} has no ${goQuote(field)}. ${advice}`;
+    known.length === 0
+      ? "Select an item with [0] or a loop"
+      : `Available fields: ${known.join(", ")}`;
+  return `${owner} has no field ${goQuote(field)}. ${advice}`;
 }
 
 function unknownText(name: string): string {
-  return `there is no "${name}"; templates have "members" and "services", and the own member as "self"`;
+  return `unknown variable "${name}"; templates can use "members", "services" and "self" (the local member)`;
 }

@@ -134,7 +134,7 @@ export class TemplateRunner {
     let pauseMs = RECHECK_MS;
     if (this.#failureCount > 0 && !signal.aborted) {
       pauseMs = Math.min(FIRST_RETRY_MS * 2 ** (this.#failureCount - 1), RECHECK_MS);
-      this.#options.report?.(`Trying again in ${pauseMs / 1_000} s`);
+      this.#options.report?.(`Retrying in ${pauseMs / 1_000} s`);
     }
     while (await this.#pause(LOOK_MS)) {
       const look = await this.#look(AGE_PER_MEMBER_MS * (this.#last?.members.length ?? 0));
@@ -171,7 +171,7 @@ export class TemplateRunner {
   /** @returns whether no file has failed. */
   async #write(look: Look | undefined): Promise<boolean> {
     const { signal } = this.#closing;
-    const { incomplete, doubt = "the list is unknown" } = this.#agent.link;
+    const { incomplete, doubt = "the service list is unknown" } = this.#agent.link;
     const obstacle = look?.state === "unknown" ? (incomplete ?? doubt) : undefined;
     let isWell = true;
     for (const job of this.#options.jobs) {

@@ -26,7 +26,9 @@ export function parseSpecOn(platform: NodeJS.Platform, text: string): TemplateSp
   const [, source = "", target = "", command = ""] =
     new RegExp(`^(${path}):(${path})(?::(.*))?$`, "s").exec(text) ?? [];
   if (source === "") {
-    throw new RangeError(`${JSON.stringify(text)}: write IN:OUT or IN:OUT:COMMAND`);
+    throw new RangeError(
+      `invalid template ${JSON.stringify(text)}: expected IN:OUT or IN:OUT:COMMAND`,
+    );
   }
   return { source, target, command };
 }

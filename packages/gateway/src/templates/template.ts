@@ -34,7 +34,7 @@ const SEARCH_RENDERINGS = 3;
 /** The template writes a text that it has decoded, and whose member is therefore unknown. */
 class DecodedTextError extends RangeError {
   constructor() {
-    super("a decoded text could be more than one word: quote it (| word, | shell, | json)");
+    super("a decoded string is unsafe without quoting: quote it (| word, | shell, | json)");
   }
 }
 
@@ -209,7 +209,7 @@ export class Template {
     const context = limitedContext(this.#engine, scope, this.#renderMs);
     const text = String(this.#engine.renderSync(this.#parsed, context));
     if (text.length <= templateLimits.resultLength) return text;
-    throw new RangeError(`the result has more than ${templateLimits.resultLength} characters`);
+    throw new RangeError(`the output exceeds ${templateLimits.resultLength} characters`);
   }
 
   /** Lists are returned unchanged. The engine writes their items one after the other. */

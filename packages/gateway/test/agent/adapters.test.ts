@@ -184,7 +184,7 @@ it("has a list for a backend of an earlier release, which has no catalogue", asy
 
   expect((await local.trusted()).members).toMatchObject([{ name: "own" }]);
   expect(old.calls).toEqual([["updateTags", { set: { "serf.drain": "disk" }, deleted: [] }]]);
-  await expect(local.diagnose()).rejects.toThrow("this agent has no doctor");
+  await expect(local.diagnose()).rejects.toThrow("this agent does not support the doctor");
   await local.close();
   expect(old.subscriberCount).toBe(0);
 });

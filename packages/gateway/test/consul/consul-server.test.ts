@@ -218,7 +218,7 @@ describe("Consul's API", () => {
 
   it.each([
     ["GET", "health/service/web?filter=Port==80", 400, 'no field "Port"'],
-    ["GET", "catalog/nodes?filter=Node==a&filter=Node==b", 400, "only one"],
+    ["GET", "catalog/nodes?filter=Node==a&filter=Node==b", 400, "a single filter"],
     ["GET", "agent/members?filter=Port==80", 400, "does not support ?filter"],
     ["GET", "agent/members?wan=1", 200, "[]"],
     ["GET", "catalog/services?ns=team", 400, "no namespaces"],
@@ -267,7 +267,7 @@ describe("Consul's API", () => {
 
     for (const key of ["config/shop/?recurse", "config/shop/?recurse&stale"])
       await ask(`kv/${key}`);
-    expect(warnings).toEqual([expect.stringMatching(/"config\/shop\/".*its defaults/)]);
+    expect(warnings).toEqual([expect.stringMatching(/"config\/shop\/".*its default settings/)]);
     await Promise.all(Array.from({ length: 110 }, (_, number) => ask(`kv/${number}`)));
 
     expect(warnings).toHaveLength(100);
@@ -325,5 +325,5 @@ describe("Consul's API", () => {
 
 it("takes the name of a datacenter as people type it", () => {
   expect([" EU-west_1 ", ""].map(parseDatacenter)).toEqual(["eu-west_1", "dc1"]);
-  expect(() => parseDatacenter("eu.west")).toThrow('"eu.west" is no name of a datacenter');
+  expect(() => parseDatacenter("eu.west")).toThrow('"eu.west" is not a valid datacenter name');
 });

@@ -53,7 +53,7 @@ describe("a filter", () => {
     ["Service.Tags == v1", "is a list"],
     ["Service is empty", "is an object"],
     ["Service.Port > 80", "at character 14, expected =="],
-    ["Service.Port == 80 AND x", "expected and, or, or the end"],
+    ["Service.Port == 80 AND x", 'expected "and", "or" or the end of the filter'],
     ["(Service.Port == 80", "expected and, or, or )"],
     ['Service.ID matches "\\d"', "backticks"],
     ["Service.ID matches `(?=a)`", "RE2"],

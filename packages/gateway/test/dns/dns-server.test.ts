@@ -284,7 +284,7 @@ describe("the DNS server", () => {
     const options = { agent, listen: parseListenAddress("127.0.0.1:0", 1), onFault: () => {} };
 
     await expect(startDnsServer({ ...options, domain: "a..b", ttlSeconds: 0 })).rejects.toThrow(
-      /"a\.\.b" is no domain/,
+      /"a\.\.b" is not a valid domain/,
     );
     await expect(startDnsServer({ ...options, domain: "serf", ttlSeconds: -1 })).rejects.toThrow(
       /TTL/,

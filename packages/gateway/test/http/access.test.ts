@@ -164,7 +164,7 @@ describe("tokens", () => {
 
     expect(performance.now() - startMs).toBeGreaterThan(30);
     expect(new Set(answers.map(({ status }) => status))).toEqual(new Set([401]));
-    expect(warnings).toEqual(Array(10).fill("HTTP: Refused a wrong token from 192.0.2.7"));
+    expect(warnings).toEqual(Array(10).fill("HTTP: Rejected an invalid token from 192.0.2.7"));
   });
 
   it("that only read get neither keys nor the log, and change nothing", async () => {

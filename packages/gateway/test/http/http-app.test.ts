@@ -149,7 +149,7 @@ describe("reading", () => {
     expect((await api.ask("GET", "/v1/members")).status).toBe(200);
     expect((await api.ask("GET", "/metrics")).text).toContain("\nserf_agent_up 0\n");
     const { status, text } = await api.ask("GET", "/readyz");
-    expect([status, text]).toEqual([503, expect.stringContaining("the agent does not answer")]);
+    expect([status, text]).toEqual([503, expect.stringContaining("the agent is not responding")]);
     expect((await api.ask("GET", "/ui/")).text).toContain("incomplete: connection refused");
   });
 });
@@ -323,11 +323,11 @@ describe("faulty requests", () => {
 
   it.each([
     ["GET", "/v1/members?name=(", undefined, 400, "missing closing )"],
-    ["GET", "/v1/members?tag=x", undefined, 400, "write KEY=VALUE"],
+    ["GET", "/v1/members?tag=x", undefined, 400, "expected KEY=VALUE"],
     ["GET", "/v1/events?filter=member-joined", undefined, 400, "member-join"],
     ["GET", "/v1/logs?level=loud", undefined, 400, "TRACE"],
     ["GET", "/v1/prometheus-targets?port=0", undefined, 400, "1 to 65535"],
-    ["POST", "/v1/events", "{", 400, "no JSON"],
+    ["POST", "/v1/events", "{", 400, "not valid JSON"],
     ["POST", "/v1/events", { name: "x", payload: "", payloadBase64: "" }, 400, "not both"],
     ["POST", "/v1/queries", { name: "x", timeout: "5" }, 400, "5s"],
     ["POST", "/v1/queries", { name: "x", relay: 256 }, 400, "255"],

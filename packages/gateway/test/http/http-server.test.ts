@@ -17,7 +17,7 @@ describe("the HTTP server", () => {
       "",
       "Set rpc_auth_file (-rpc-auth-file) on the agent, or listen on 127.0.0.1",
     ],
-    ["127.0.0.1:0", "same", "same", "choose another one"],
+    ["127.0.0.1:0", "same", "same", "must differ from the RPC token"],
   ])("does not listen at %s with the tokens %j and %j", async (address, token, readToken, text) => {
     const options = { agent: new ScriptedAgent(), names: [], onFault: vi.fn<() => void>() };
     const listen = parseListenAddress(address, 1);
@@ -27,7 +27,7 @@ describe("the HTTP server", () => {
 
   it("warns at its start if it is open to accounts that the RPC server is not", async () => {
     expect((await serve({ isRpcPrivate: true })).warnings).toEqual([
-      expect.stringMatching(/keys are refused\. Set rpc_auth_file/),
+      expect.stringMatching(/Keyring requests are rejected\. Set rpc_auth_file/),
     ]);
     expect((await serve({ isRpcPrivate: true, token: "secret" })).warnings).toEqual([]);
   });

@@ -28,7 +28,7 @@ describe("the read token", () => {
 
     expect(statuses([operator, health])).toEqual(["200", "200"]);
     expect(statuses(texts)).toEqual([...Array(14).fill("200"), ...Array(6).fill("503")]);
-    expect(texts.at(-1)).toContain("The read token has 14 connections");
+    expect(texts.at(-1)).toContain("shared limit of 14 connections");
   });
 
   it("leaves streams for the full token, and gets back those that it closes", async () => {
@@ -85,7 +85,7 @@ describe("a route that makes a call of the agent for the read token", () => {
 describe("a client without a token", () => {
   it.each([
     [true, "it has met nobody (file:/etc/seeds leads to no address)", "it has met nobody"],
-    [false, "dial unix /run/serf/serf.sock: no such file", "the agent does not answer"],
+    [false, "dial unix /run/serf/serf.sock: no such file", "the agent is not responding"],
   ])("learns what is the matter, but no place", async (isAnswering, fault, detail) => {
     const { agent, talk } = await serve(TOKENS);
     agent.link = { isReady: false, isAnswering, fault };

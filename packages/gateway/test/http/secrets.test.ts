@@ -75,13 +75,16 @@ describe("the files of the HTTP server", () => {
 
   it.each<[string, Partial<HttpSecretSources>]>([
     ["needs both", { httpCertFile: old.httpCertFile }],
-    ["holds no certificate", { httpCertFile: old.httpKeyFile, httpKeyFile: old.httpCertFile }],
-    ["holds no private key", { ...old, httpKeyFile: old.httpCertFile }],
-    ["does not belong", { ...old, httpKeyFile: renewed.httpKeyFile }],
+    [
+      "contains no PEM certificate",
+      { httpCertFile: old.httpKeyFile, httpKeyFile: old.httpCertFile },
+    ],
+    ["contains no PEM private key", { ...old, httpKeyFile: old.httpCertFile }],
+    ["does not match", { ...old, httpKeyFile: renewed.httpKeyFile }],
     ["has a passphrase", { ...old, httpKeyFile: file("locked", locked) }],
     ["http_cert_file: ENOENT", { ...old, httpCertFile: join(folder, "none") }],
-    ["holds no token", { httpReadTokenFile: file("empty", " \n") }],
-    ["is one line", { httpReadTokenFile: file("two", "# for Prometheus\nsecret\n") }],
+    ["contains no token", { httpReadTokenFile: file("empty", " \n") }],
+    ["must be one line", { httpReadTokenFile: file("two", "# for Prometheus\nsecret\n") }],
   ])("are refused with a message that says %j", async (words, sources) => {
     await expect(read(sources)).rejects.toThrow(words);
   });
@@ -141,7 +144,7 @@ describe("a certificate", () => {
 
   it.each([
     ["has expired", expired],
-    ["does not belong", { ...renewed, httpKeyFile: old.httpKeyFile }],
+    ["does not match", { ...renewed, httpKeyFile: old.httpKeyFile }],
   ])("stays in use if that in its files %s", async (fault, next) => {
     const files = mount(old);
     const { port, warnings } = await serve({ ...(await read(files)), limits });

@@ -94,7 +94,9 @@ describe("the slot of a stream", () => {
     await expect.poll(first.text, soon).toContain("text/event-stream");
 
     const second = talk(get("/v1/events"));
-    await expect.poll(second.text, soon).toMatch(/^HTTP\/1\.1 503 [\s\S]*1 streams are open/);
+    await expect
+      .poll(second.text, soon)
+      .toMatch(/^HTTP\/1\.1 503 [\s\S]*1 open streams has been reached/);
 
     first.socket.destroy();
     await expect.poll(() => agent.events.readerCount, soon).toBe(0);

@@ -80,7 +80,7 @@ it("a client lists and drains a program's instance, and changes nothing else of 
   await announceService(node.serf, WEB);
   await using client = await connectRpc({ address: node.rpcAddress ?? "" });
   const { services } = node.agent;
-  const refusal = /web belongs to the program/i;
+  const refusal = /web belongs to the application/i;
 
   await expect(services.register([{ name: "WEB", port: 1 }])).rejects.toThrow(refusal);
   await expect(
@@ -141,7 +141,7 @@ it("a program's instance takes the place of the agent's with its id, and says so
   await announceService(node, { name: "db", id: "db-1", port: 5433 });
 
   await served(node).toBe("db-1 web:v1");
-  expect(said()).toEqual(Array(2).fill(expect.stringMatching(/takes the place of the agent's/)));
+  expect(said()).toEqual(Array(2).fill(expect.stringMatching(/overrides the agent's/)));
   expect(() => setServiceState(node, "cache", "critical")).toThrow(/has announced no instance/);
 });
 

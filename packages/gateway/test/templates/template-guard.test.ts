@@ -113,7 +113,7 @@ describe("the limits of a template", () => {
 
     expect(text).toBe("good good ");
     expect(failures).toEqual([
-      { member: "bad", message: expect.stringContaining("too much memory") },
+      { member: "bad", message: expect.stringContaining("exceeded its memory limit") },
     ]);
   });
 
@@ -121,7 +121,7 @@ describe("the limits of a template", () => {
     const nested = "{% for i in (1..m.tags.x) %}{% for j in (1..20) %}a{% endfor %}{% endfor %}";
 
     expect(() => each(nested, [member("a", { x: "1000000" })], { renderMs: 20 })).toThrow(
-      "takes too long",
+      "exceeded its render timeout",
     );
   });
 
@@ -129,14 +129,16 @@ describe("the limits of a template", () => {
     const body = `{% for i in (1..m.tags.x) %}${"a".repeat(100_000)}{% endfor %}`;
 
     expect(each(body, pair("1", "200")).failures).toEqual([
-      { member: "bad", message: "the result has more than 16777216 characters" },
+      { member: "bad", message: "the output exceeds 16777216 characters" },
     ]);
   });
 
   it("give no empty list if the template fails for every member that it lists", () => {
     const body = "{% if m.tags.x %}{% for i in (1..9000000) %}a{% endfor %}{% endif %}";
 
-    expect(() => each(body, [...pair("1", "1"), member("other")])).toThrow("too much memory");
+    expect(() => each(body, [...pair("1", "1"), member("other")])).toThrow(
+      "exceeded its memory limit",
+    );
   });
 });
 

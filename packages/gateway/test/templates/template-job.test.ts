@@ -54,7 +54,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     });
     expect(await update("none", { check: "echo line 1 is bad; exit 1" })).toEqual({
       outcome: "failed",
-      reports: ["none stays as it was: the check failed: exit code 1: line 1 is bad"],
+      reports: ["none was not updated: the check failed: exit code 1: line 1 is bad"],
     });
   });
 
@@ -101,7 +101,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
 
     expect(reports).toEqual([
       expect.stringContaining(
-        String.raw`"a\u009b" is left out: its tag k\x1b[2J\n is "\x1b]0;x\a\u202e"`,
+        String.raw`"a\u009b" is omitted: its tag k\x1b[2J\n is "\x1b]0;x\a\u202e"`,
       ),
       "escapes was written",
       String.raw`\x1bc`,
@@ -109,6 +109,6 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
   });
 
   it("never replace the template itself", async () => {
-    await expect(update("in", {})).rejects.toThrow("would be replaced by its own result");
+    await expect(update("in", {})).rejects.toThrow("would be overwritten by its own output");
   });
 });

@@ -96,7 +96,7 @@ describe("TemplateRunner", () => {
 
     expect(await runner.updateAll()).toBe(false);
     expect([file(), file("fresh")]).toEqual(["a b c ", "a "]);
-    expect(reports).toContain("out stays as it was: 10.0.0.9 does not answer");
+    expect(reports).toContain("out was not updated: 10.0.0.9 does not answer");
   });
 
   it("reads the template again when told to, and keeps the old one after an error", async () => {
@@ -133,7 +133,7 @@ describe.skipIf(process.platform === "win32")("the commands of a TemplateRunner"
     await expect.poll(() => file("loaded"), patience).toBe("a b c ");
     runner.close();
     await following;
-    expect(reports).toContain("Trying again in 1 s");
+    expect(reports).toContain("Retrying in 1 s");
   });
 
   it("end with the runner", async () => {

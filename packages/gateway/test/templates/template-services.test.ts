@@ -86,7 +86,7 @@ describe("services in a template", () => {
   });
 
   const instanceLacks = (field: string): string =>
-    `an instance of a service has no "${field}". It has name, id, ip, host_name, port, address, weight, service_tags, meta, state, last_resort, tags`;
+    `an instance of a service has no field "${field}". Available fields: name, id, ip, host_name, port, address, weight, service_tags, meta, state, last_resort, tags`;
 
   it.each([
     ["{% for s in services.web %}{{ s.addr }}{% endfor %}", instanceLacks("addr")],
@@ -99,9 +99,12 @@ describe("services in a template", () => {
     ["{{ services.web | map: 'addr' | join }}", instanceLacks("addr")],
     ["{{ services.web | sort: 'rank' | size }}", instanceLacks("rank")],
     ["{{ members[0].services.web.status }}", instanceLacks("status")],
-    ["{% for m in members %}{{ m.address }}{% endfor %}", 'a member has no "address". It has name'],
-    ["{{ members[0].protocol.current }}", `a member's protocol has no "current"`],
-    ["{{ services.web.address }}", 'a list of instances has no "address". Take one item'],
+    [
+      "{% for m in members %}{{ m.address }}{% endfor %}",
+      'a member has no field "address". Available fields: name',
+    ],
+    ["{{ members[0].protocol.current }}", `a member's protocol has no field "current"`],
+    ["{{ services.web.address }}", 'a list of instances has no field "address". Select an item'],
     ["{{ members.a.ip }}", 'the list of members has no "a"'],
     ["{% for s in services %}{{ s.name }}{% endfor %}", 'and its instances has no "name"'],
     ["{% for s in services.web %}{{ s.adress }}{% endfor %}", 'Did you mean "address"?'],

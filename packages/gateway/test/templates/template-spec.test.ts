@@ -18,6 +18,6 @@ describe("the value of -template", () => {
   });
 
   it("needs an OUT after a path with a drive", () => {
-    expect(() => parseSpecOn("win32", "C:\\in")).toThrow("write IN:OUT");
+    expect(() => parseSpecOn("win32", "C:\\in")).toThrow("expected IN:OUT");
   });
 });

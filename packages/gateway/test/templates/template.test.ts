@@ -58,17 +58,20 @@ describe("Template", () => {
       {{ m.nmae }} {{ m.tags.nam }} {{ m["addr"] }} {{ forloop.last }} {{ web.size }}{% endfor %}`;
 
     expect(new Template(source, "t").doubts()).toEqual([
-      'there is no "memebrs"; templates have "members" and "services", and the own member as "self"',
-      'there is no field "nmae". Did you mean "name"?',
+      'unknown variable "memebrs"; templates can use "members", "services" and "self" (the local member)',
+      'unknown field "nmae". Did you mean "name"?',
     ]);
   });
 
   it.each([
     ["", "the template t is empty"],
     ["\ufeff \r\n", "the template t is empty"],
-    ['a\n{{range service "web"}}server {{.Address}};{{end}}', "t, line 2: this is a Go template"],
-    ['port {{ key "web/port" }}', "this is a Go template"],
-    ["{{- range $i, $s := nodes -}}{{ $s.Node }}{{ end }}", "this is a Go template"],
+    [
+      'a\n{{range service "web"}}server {{.Address}};{{end}}',
+      "t, line 2: this is Go template syntax",
+    ],
+    ['port {{ key "web/port" }}', "this is Go template syntax"],
+    ["{{- range $i, $s := nodes -}}{{ $s.Node }}{{ end }}", "this is Go template syntax"],
     ["{% for m in memebrs %}{{ m.name }}{% endfor %}", 't: there is no "memebrs"'],
   ])("refuses %j, which would make a useless file", (source, message) => {
     expect(() => new Template(source, "t")).toThrow(message);

@@ -200,7 +200,7 @@ describe("several instances", () => {
 
     await announce();
 
-    await expect(announce({ id: "blue" })).rejects.toThrow("another program");
+    await expect(announce({ id: "blue" })).rejects.toThrow("another process");
     expect(serf.localMember.tags).toEqual({
       "serf.services": "AAAAAAAAAAA:p",
       "service.web": "80:passing",

@@ -136,7 +136,7 @@ describe("documents", () => {
   });
 
   it.each([
-    ["other bytes", new Uint8Array(20), "do not have its hash"],
+    ["other bytes", new Uint8Array(20), "does not match its hash"],
     ["too many bytes", new Uint8Array(300_000), "the limit is"],
   ])("for which a member sends %s are refused, until another sends them", async (_, bytes, why) => {
     const [wrong, right] = [answerer([{ ...blue.document, bytes }]), answerer([blue.document])];

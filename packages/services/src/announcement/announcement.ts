@@ -70,8 +70,8 @@ export function announcement(input: AnnouncementInput): Announcement {
   }
   const byteCount = Math.min(...forms.map((tags) => encodedLength({ ...otherTags, ...tags })));
   throw new RangeError(
-    `Tags and services do not fit into the limit of ${TAG_BYTES_LIMIT} bytes: with the states of ` +
-      `the services they need ${byteCount}. Use fewer or shorter tags or services`,
+    `Tags and services do not fit into the limit of ${TAG_BYTES_LIMIT} bytes: including the service ` +
+      `states, they need ${byteCount} bytes. Use fewer or shorter tags or services`,
   );
 }
 

@@ -71,7 +71,7 @@ export function decodeDocument(bytes: Uint8Array): ServiceDocument {
     !Array.isArray(more) ||
     instances.length + more.length > POSITION_LIMIT
   ) {
-    throw new RangeError(`it has no list of at most ${POSITION_LIMIT} instances`);
+    throw new RangeError(`it must contain an array of at most ${POSITION_LIMIT} instances`);
   }
   const document = [
     ...instances.map((entry) => (entry === null ? undefined : fromEntry(entry))),
@@ -90,7 +90,7 @@ export function suitsEveryReader({ service }: InstanceFields): boolean {
 export function checkDocumentSize(byteCount: number): void {
   if (byteCount <= DOCUMENT_BYTES_LIMIT) return;
   throw new RangeError(
-    `the instances have ${byteCount} bytes as JSON: the limit is ${DOCUMENT_BYTES_LIMIT}`,
+    `the instances take ${byteCount} bytes as JSON: the limit is ${DOCUMENT_BYTES_LIMIT}`,
   );
 }
 
@@ -135,7 +135,7 @@ function parseJson(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    throw new RangeError("it is not JSON", { cause: error });
+    throw new RangeError("it is not valid JSON", { cause: error });
   }
 }
 

@@ -224,7 +224,7 @@ export function atAddress(check: CheckDefinition, host: string, port = 0): Check
         : withHost(check.url, host);
       if (URL.canParse(url)) return url === check.url ? check : { ...check, url };
       throw new RangeError(
-        `The check ${wordOf(check.id)} needs a whole URL, since none can have the address ${JSON.stringify(host)}`,
+        `The check ${wordOf(check.id)} needs an absolute URL, because the address ${JSON.stringify(host)} is not valid in a URL`,
       );
     }
     case "script":
@@ -262,8 +262,8 @@ function readHttp(fields: EntryFields, defaults: CheckDefaults): HttpProbe | und
   if (url?.startsWith("/") === false && !isWhole(url)) {
     const advice = /\[[^\]]*%/.test(url)
       ? "an IPv6 address in a URL cannot have a zone; use a tcp or script check"
-      : "give one that starts with http:// or https://, or a path";
-    fields.fault(`'http' is no URL: ${advice}`);
+      : "it must start with http://, https:// or /";
+    fields.fault(`'http' is not a valid URL: ${advice}`);
   }
   const method = fields.text("method")?.trim().toUpperCase() ?? "GET";
   if (!HTTP_TOKEN.test(method)) fields.wrong("method", "a method such as GET or POST");
@@ -284,14 +284,14 @@ function readHttp(fields: EntryFields, defaults: CheckDefaults): HttpProbe | und
 function readHeaders(fields: EntryFields): HttpProbe["headers"] {
   const header = fields.value("header") ?? {};
   const refuse = (why: string): [] =>
-    fields.fault(`'header' ${why}: write {"Host": ["shop.example.com"]}`) ?? [];
-  if (!isObject(header)) return refuse("is no object");
+    fields.fault(`'header' ${why}, for example {"Host": ["shop.example.com"]}`) ?? [];
+  if (!isObject(header)) return refuse("must be an object");
   const lists = Object.entries(header).flatMap(([name, given]) => {
     const values = typeof given === "string" ? [given] : given;
-    if (!HTTP_TOKEN.test(name)) return refuse("has a name that no header can have");
-    if (!isTexts(values)) return refuse(`has no texts for ${name}`);
+    if (!HTTP_TOKEN.test(name)) return refuse("must have valid HTTP header names");
+    if (!isTexts(values)) return refuse(`must have a string or an array of strings for ${name}`);
     if (values.some((value) => /[\0\r\n]/.test(value)))
-      return refuse(`has a line break in ${name}`);
+      return refuse(`must have a single-line value for ${name}`);
     return fields.areWellFormed("header", values) ? [[name, [...values]] as const] : [];
   });
   if (lists.length > 0) fields.keep("header", Object.fromEntries(lists));
@@ -310,7 +310,7 @@ function readTcp(fields: EntryFields): Extract<CheckKind, { kind: "tcp" }> | und
   if (text === undefined) return undefined;
   const address = hostAndPort(text);
   if (address !== undefined) return { kind: "tcp", ...address };
-  return fields.fault("'tcp' is no address: give HOST:PORT, with an IPv6 address in brackets");
+  return fields.fault("'tcp' must be HOST:PORT, with an IPv6 address in brackets");
 }
 
 function readGrpc(fields: EntryFields): GrpcProbe | undefined {
@@ -321,7 +321,7 @@ function readGrpc(fields: EntryFields): GrpcProbe | undefined {
   const tls = { usesTls: fields.flag("grpc_use_tls") ?? false, ...readTls(fields) };
   if (address !== undefined)
     return { kind: "grpc", ...address, service: service.join("/"), ...tls };
-  return fields.fault("'grpc' is no address: give HOST:PORT or HOST:PORT/SERVICE");
+  return fields.fault("'grpc' must be HOST:PORT or HOST:PORT/SERVICE");
 }
 
 function hostAndPort(text: string): { readonly host: string; readonly port: number } | undefined {

@@ -57,11 +57,13 @@ export class EntryFields {
         // Without namespaces and partitions, Consul has one of each with this name.
         if (isUnset(value) || (value === "default" && ["namespace", "partition"].some(isMeant)))
           continue;
-        this.fault(`${what} has Consul's key ${quoted}, which this program does not support`);
+        this.fault(`${what} uses the Consul key ${quoted}, which Serf does not support`);
       } else {
         const advice = didYouMean(spelling.toLowerCase(), own);
         if (advice === "" && isUnset(value)) continue;
-        this.fault(`${what} has no key ${quoted}.${advice || ` Its keys are ${own.join(", ")}.`}`);
+        this.fault(
+          `${what} has an unknown key ${quoted}.${advice || ` Valid keys are ${own.join(", ")}.`}`,
+        );
       }
     }
   }
@@ -84,7 +86,7 @@ export class EntryFields {
   /** Refuses texts that other members and the next start would read as other ones. */
   areWellFormed(key: string, texts: readonly string[]): boolean {
     if (texts.every(isWellFormed)) return true;
-    return this.fault(`'${key}' has a text that is not valid Unicode: write it in UTF-8`) ?? false;
+    return this.fault(`'${key}' contains invalid Unicode: encode it as UTF-8`) ?? false;
   }
 
   fault(text: string): undefined {
@@ -96,20 +98,26 @@ export class EntryFields {
   wrong(key: string, expected: string): undefined {
     const shown = shownValue(this.value(key));
     const cut = shown.length > QUOTED_LENGTH ? `${shown.slice(0, QUOTED_LENGTH)}…` : shown;
-    return this.fault(`'${key}' is ${cut}: give ${expected}`);
+    return this.fault(`'${key}' must be ${expected}, got ${cut}`);
   }
 
   text(key: string): string | undefined {
     const value = this.value(key);
     if (value === undefined) return undefined;
-    if (typeof value !== "string") return this.fault(`'${key}' is no text: write it in quotes`);
+    if (typeof value !== "string")
+      return this.fault(`'${key}' must be a string, got ${typeName(value)}`);
     return this.areWellFormed(key, [value]) ? this.keep(key, value) : undefined;
   }
 
   texts(key: string): readonly string[] | undefined {
     const value = this.value(key);
     if (value === undefined) return undefined;
-    if (!isTexts(value)) return this.fault(`'${key}' is no list of texts: write ["a", "b"]`);
+    if (!isTexts(value)) {
+      const got = Array.isArray(value)
+        ? `an array that contains ${typeName(value.find((item) => typeof item !== "string"))}`
+        : typeName(value);
+      return this.fault(`'${key}' must be an array of strings, got ${got}`);
+    }
     return this.areWellFormed(key, value) ? this.keep(key, [...value]) : undefined;
   }
 
@@ -141,7 +149,7 @@ export class EntryFields {
     if (typeof value === "number" && Number.isInteger(value)) {
       if (value >= least && value <= largest) return this.keep(key, value);
     }
-    return this.wrong(key, `a number from ${Math.max(1, least)} to ${largest}`);
+    return this.wrong(key, `an integer from ${Math.max(1, least)} to ${largest}`);
   }
 
   /** In milliseconds. As in Consul, 0 means absent, and a number counts nanoseconds. */
@@ -191,11 +199,17 @@ export function isUnset(value: unknown, depth = 0): boolean {
   return Object.values(value).every((each) => isUnset(each, depth + 1));
 }
 
+/** Describes a value by its type alone, for errors about values that may contain a secret. */
+export function typeName(value: unknown): string {
+  if (value === null || value === undefined) return String(value);
+  if (Array.isArray(value)) return "an array";
+  return isObject(value) ? "an object" : `a ${typeof value}`;
+}
+
 /** A list or an object is not quoted, since it may be nested without end. */
 function shownValue(value: unknown): string {
   if (typeof value === "string") return JSON.stringify(value);
-  if (Array.isArray(value)) return "a list";
-  return isObject(value) ? "an object" : String(value ?? "missing");
+  return Array.isArray(value) || isObject(value) ? typeName(value) : String(value ?? "nothing");
 }
 
 function isAbsent(value: unknown): boolean {

@@ -11,7 +11,14 @@ import type { InstanceFields } from "../instance/instance.ts";
 import { readPort } from "../instance/service-tags.ts";
 import type { InstanceEntry } from "./service-entry.ts";
 import { CHECK_LIMIT, type CheckDefinition, readCheck } from "./check-definition.ts";
-import { EntryFields, givenValue, isObject, isUnset, type KnownKeys } from "./entry-fields.ts";
+import {
+  EntryFields,
+  givenValue,
+  isObject,
+  isUnset,
+  type KnownKeys,
+  typeName,
+} from "./entry-fields.ts";
 import { type EntryForm, formOf, valueUnder } from "./entry-form.ts";
 import { type LoneCheck, loneCheck, readLoneCheck } from "./lone-check.ts";
 
@@ -92,7 +99,8 @@ export function readDeclarations(entries: readonly unknown[]): Declarations {
     const { check } = lone;
     if (ids.has(check.id)) faults.push(`two checks have the id ${wordOf(check.id)}`);
     ids.add(check.id);
-    if (hasOnlyPath(check)) faults.push("a check that stands by itself needs a whole URL");
+    if (hasOnlyPath(check))
+      faults.push("a standalone check needs an absolute URL, not just a path");
     return lone;
   });
   refuseFor(errors);
@@ -118,7 +126,7 @@ function readInstances(
   errors: ServiceEntryError[],
 ): InstanceDefinition[] {
   if (entries.length > INSTANCE_LIMIT) {
-    const text = `${entries.length} instances: a member may have ${INSTANCE_LIMIT}`;
+    const text = `too many instances (${entries.length}): the limit is ${INSTANCE_LIMIT} per member`;
     errors.push(new ServiceEntryError(text, entries[INSTANCE_LIMIT]));
     return [];
   }
@@ -179,7 +187,7 @@ function readEntry(
   const object = typeof entry === "string" ? objectOfText(entry) : unwrapped(entry);
   if (!isObject(object)) {
     const isText = typeof entry === "string";
-    faults.push(isText ? "write NAME:PORT or NAME:PORT:/PATH" : "a service must be an object");
+    faults.push(isText ? "expected NAME:PORT or NAME:PORT:/PATH" : "a service must be an object");
     return undefined;
   }
   const values = new EntryFields("a service", object, KEYS, faults);
@@ -187,7 +195,7 @@ function readEntry(
   const { id, service, port } = fields ?? { id: "", service: "" };
   if (fields !== undefined) {
     if (findById(taken.instances, id) !== undefined) {
-      faults.push(`the id ${wordOf(id)} is declared twice: give each instance an 'id' of its own`);
+      faults.push(`the id ${wordOf(id)} is declared twice: give each instance a unique 'id'`);
     }
     taken.instances.push(fields);
   }
@@ -257,7 +265,10 @@ function readFields(values: EntryFields): InstanceFields | undefined {
   const service = values.text("name")?.trim();
   const address = values.text("address")?.trim();
   if (address !== undefined && /^(?:0\.0\.0\.0|\[?[0:]+\]?)$/.test(address)) {
-    values.wrong("address", "one that others can connect to, or none for the member's");
+    values.wrong(
+      "address",
+      "an address that clients can connect to (omit it to use the member's address)",
+    );
   }
   const input: Required<Omit<InstanceFieldsInput, "service">> = {
     id: values.text("id"),
@@ -285,10 +296,13 @@ function readFields(values: EntryFields): InstanceFields | undefined {
 
 function readMeta(values: EntryFields): InstanceFields["meta"] | undefined {
   const meta = values.value("meta") ?? {};
-  if (!isObject(meta)) return values.fault(`'meta' is no object: write {"version": "2"}`);
+  if (!isObject(meta))
+    return values.fault(`'meta' must be an object such as {"version": "2"}, got ${typeName(meta)}`);
   const [key] = Object.entries(meta).find(([, value]) => typeof value !== "string") ?? [];
   if (key !== undefined) {
-    return values.fault(`${JSON.stringify(key)} in 'meta' is no text: write it in quotes`);
+    return values.fault(
+      `${JSON.stringify(key)} in 'meta' must be a string, got ${typeName(meta[key])}`,
+    );
   }
   const texts = { ...meta } as InstanceFields["meta"];
   if (
@@ -301,7 +315,8 @@ function readMeta(values: EntryFields): InstanceFields["meta"] | undefined {
 
 function readTaggedAddresses(values: EntryFields): InstanceFields["taggedAddresses"] {
   const given = values.value("tagged_addresses") ?? {};
-  if (!isObject(given)) return values.wrong("tagged_addresses", "an object of addresses by name");
+  if (!isObject(given))
+    return values.wrong("tagged_addresses", "an object that maps names to addresses");
   const pairs = Object.entries(given).map(([name, value]) => {
     const inner = values.within("a tagged address", value, { own: ["address", "port"] });
     const port = inner?.wholeNumber("port", 0, LARGEST_NUMBER) ?? 0;

@@ -1,6 +1,6 @@
 /** A check that is declared by itself: for an instance, or for the member and so for all its instances. */
 import { type CheckDefinition, type DeclaredCheck, readCheck } from "./check-definition.ts";
-import { givenValue } from "./entry-fields.ts";
+import { givenValue, typeName } from "./entry-fields.ts";
 import type { EntryForm } from "./entry-form.ts";
 import type { LoneCheckEntry } from "./service-entry.ts";
 
@@ -23,12 +23,12 @@ export function readLoneCheck(
   if (declared === undefined) return undefined;
   const { id, name } = declared.check;
   const owner = givenValue(entry, "service_id");
-  if (id + name === "") faults.push("a check without a service around it needs a 'name'");
+  if (id + name === "") faults.push("a standalone check needs a 'name'");
   if (owner === undefined || typeof owner === "string") {
     const check = { ...declared.check, id: id || name, name: name || id };
     return loneCheck({ ...declared, check }, owner);
   }
-  faults.push("'service_id' is no text: write it in quotes");
+  faults.push(`'service_id' must be a string, got ${typeName(owner)}`);
   return undefined;
 }
 

@@ -36,15 +36,20 @@ export function instanceFields(input: InstanceFieldsInput): InstanceFields {
   const fields = withDefaults(input);
   const { service, id, ownAddress, port, weight } = fields;
   if (!isInstanceName(service))
-    refuse("name", service, "1 to 63 letters, digits, - and _, with single dots between them");
+    refuse(
+      "name",
+      service,
+      "1 to 63 letters, digits, - and _, optionally separated by single dots",
+    );
   if (id === "" || nameByteLength(id) > ID_BYTES_LIMIT) {
     refuse("id", id, `1 to ${ID_BYTES_LIMIT} bytes`);
   }
   if (ownAddress !== undefined && !isIpAddress(ownAddress) && !HOST_NAME.test(ownAddress)) {
     refuse("address", ownAddress, "an IP address or a host name, without a port or brackets");
   }
-  if (port !== undefined && !isInRange(port)) refuse("port", port, `1 to ${NUMBER_LIMIT}`);
-  if (!isInRange(weight)) refuse("weight", weight, `1 to ${NUMBER_LIMIT}`);
+  if (port !== undefined && !isInRange(port))
+    refuse("port", port, `an integer from 1 to ${NUMBER_LIMIT}`);
+  if (!isInRange(weight)) refuse("weight", weight, `an integer from 1 to ${NUMBER_LIMIT}`);
   return fields;
 }
 
@@ -71,13 +76,17 @@ export function withDefaults(input: InstanceFieldsInput): InstanceFields {
 /** @throws {RangeError} if one member cannot have all these instances. */
 export function checkInstances(instances: readonly InstanceFields[]): void {
   if (instances.length > INSTANCE_LIMIT) {
-    throw new RangeError(`${instances.length} instances: a member may have ${INSTANCE_LIMIT}`);
+    throw new RangeError(
+      `too many instances (${instances.length}): the limit is ${INSTANCE_LIMIT} per member`,
+    );
   }
   const ids = new Set<string>();
   let byteCount = 0;
   for (const { service, id, ownAddress = "", serviceTags, meta, taggedAddresses } of instances) {
     if (ids.has(id)) {
-      throw new RangeError(`two instances have the id ${JSON.stringify(id)}: give each its own`);
+      throw new RangeError(
+        `two instances have the id ${JSON.stringify(id)}: give each a unique id`,
+      );
     }
     ids.add(id);
     const tagged = Object.entries(taggedAddresses ?? {}).map(
@@ -95,8 +104,8 @@ export function checkInstances(instances: readonly InstanceFields[]): void {
   }
   if (byteCount <= FIELD_BYTES_LIMIT) return;
   throw new RangeError(
-    `the names, ids, addresses, tags and meta of all instances have ${byteCount} bytes: ` +
-      `a member may have ${FIELD_BYTES_LIMIT} (64 KiB)`,
+    `the names, ids, addresses, tags and meta of all instances take ${byteCount} bytes: ` +
+      `the limit is ${FIELD_BYTES_LIMIT} (64 KiB) per member`,
   );
 }
 
@@ -121,5 +130,5 @@ function isInRange(value: number): boolean {
 
 function refuse(field: string, value: string | number, bounds: string): never {
   const shown = JSON.stringify(typeof value === "string" ? value.slice(0, 200) : value);
-  throw new RangeError(`${shown} is no ${field} of an instance: give ${bounds}`);
+  throw new RangeError(`invalid instance ${field} ${shown}: expected ${bounds}`);
 }

@@ -72,8 +72,8 @@ export function serviceTags(services: readonly AnnouncedService[]): Tags {
       const tag = [serviceTagName(name), `${port}:${check}`] as const;
       if (readServiceTag(...tag) !== undefined) return tag;
       throw new RangeError(
-        `${tag.join("=")} announces no service: give a DNS label, a port from 1 to 65535, ` +
-          "and passing, warning or critical",
+        `${tag.join("=")} is not a valid service tag: expected a DNS label, a port from 1 to 65535, ` +
+          "and a state of passing, warning or critical",
       );
     }),
   );

@@ -150,7 +150,7 @@ function announced(
   }
   if (DOCUMENT_TAG in before.otherTags && !(DOCUMENT_TAG in state.otherTags)) {
     throw new RangeError(
-      `this member's services are announced by another program: give ${JSON.stringify(id)} only a name and a port, or register it there`,
+      `this member's services are announced by another process: give ${JSON.stringify(id)} only a name and a port, or register it with that process`,
     );
   }
   const shown = before.instances.map(({ definition }) => definition);
@@ -175,8 +175,8 @@ function reloaded(
     const { length } = before.registered;
     const undrained = { ...draft, otherTags: withoutDrainTags(otherTags) };
     const note = isAccepted(() => checked(undrained))
-      ? "That counts the member's drains: end them, or drain again with a shorter reason"
-      : length > 0 && `That counts ${length} registered instances: 'serf services' lists them`;
+      ? "This includes the member's drains: end them, or drain again with a shorter reason"
+      : length > 0 && `This includes ${length} registered instances: 'serf services' lists them`;
     if (note === false) throw error;
     throw new RangeError(`${error.message}. ${note}`, { cause: error });
   }
@@ -211,7 +211,7 @@ function aged(before: MemberState, given: Circumstances): Step {
     .map(({ definition }) => definition);
   if (removed.length === 0) return { state: settle(before, draft, given) };
   const notes = removed.map(({ fields }): MemberNote => {
-    const text = `Removing ${wordOf(fields.id)}: critical for its deregister_critical_service_after`;
+    const text = `Removing ${wordOf(fields.id)}: critical for longer than its deregister_critical_service_after`;
     return { topic: "services", level: "WARN", text };
   });
   const rest = removed.reduce(withoutRegistered, draft);

@@ -60,7 +60,7 @@ export function newCheck(
     definition,
     state,
     results: [],
-    output: "the first check has not ended yet",
+    output: "the first check has not finished yet",
     sinceMs: now.unixMs,
     resultSinceMs: now.unixMs,
     criticalSinceMs: state === "critical" ? now.monotonicMs : Infinity,
@@ -119,7 +119,7 @@ export function withReport(check: CheckStatus, given: TtlReport, now: Now): Chec
 export function checkAt(check: CheckStatus, now: Now): CheckStatus {
   if (now.monotonicMs < check.reportDueMs) return check;
   const said = check.report?.output ?? "";
-  const last = said === "" || said === NO_REPORT ? "" : `; the last one said: ${said}`;
+  const last = said === "" || said === NO_REPORT ? "" : `; last output: ${said}`;
   const output = cutOutput(`no report within ${exactDuration(ttlOf(check))}${last}`);
   // Neither a longer `ttl` nor a clock that was set back may make it count again.
   const report = check.report && { ...check.report, state: "critical" as const };

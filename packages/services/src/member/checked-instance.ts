@@ -188,7 +188,7 @@ export function outputOf(instance: CheckedInstance, now: Now): string {
   const until = timeText(heldUntilMs(instance, now))?.replace(/\.\d+/, "");
   if (until === undefined) return cutOutput(output);
   const last = output === "" ? "" : `; last result: ${output}`;
-  return cutOutput(`held until ${until}, since it changes too often${last}`);
+  return cutOutput(`held until ${until} because it is flapping${last}`);
 }
 
 function worstChecks(checks: readonly CheckStatus[]): readonly CheckStatus[] {

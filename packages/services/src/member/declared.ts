@@ -77,7 +77,7 @@ export function hidingWarnings(configured: Definitions, registered: Definitions)
     .map(({ fields }) => wordOf(fields.id))
     .map(
       (id) =>
-        `The registered ${id} takes the place of the configured one, until it is deregistered`,
+        `The registered instance ${id} overrides the configured instance until it is deregistered`,
     );
 }
 
@@ -117,7 +117,7 @@ export function readRegistered(entries: readonly unknown[]): Declarations {
 export function refuseScripts(id: string, checks: readonly CheckDefinition[]): void {
   if (checks.every(({ kind }) => kind !== "script")) return;
   throw new RangeError(
-    `${wordOf(id)} has a script check: scripts come only from the agent's own configuration`,
+    `${wordOf(id)} has a script check: script checks are only allowed in the agent's configuration`,
   );
 }
 
@@ -131,7 +131,7 @@ export function refuseAnnounced({ announced }: MemberState, id: string): void {
   )
     return;
   throw new RangeError(
-    `${wordOf(id)} belongs to the program in which this agent runs: from outside it can only be drained`,
+    `${wordOf(id)} belongs to the application that embeds this agent: external clients can only drain it`,
   );
 }
 

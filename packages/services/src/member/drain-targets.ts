@@ -60,7 +60,7 @@ export function targetFlag({ service, id }: DrainTarget): string {
 export function findTarget(target: DrainTarget, instances: readonly NamedInstance[]): DrainTarget {
   const { service, id } = target;
   if (id !== undefined && service !== undefined) {
-    throw new ServiceError("refused", "name a service or an id, not both");
+    throw new ServiceError("refused", "specify a service or an id, not both");
   }
   if (id !== undefined) {
     const found = findById(instances, id);
@@ -84,7 +84,7 @@ export function notFound(
   ];
   const listed = known.slice(0, LISTED_COUNT).map(wordOf).join(", ") || "none";
   const advice =
-    didYouMean(name, known) || ` It has: ${listed}${known.length > LISTED_COUNT ? ", …" : "."}`;
+    didYouMean(name, known) || ` Available: ${listed}${known.length > LISTED_COUNT ? ", …" : "."}`;
   const quoted = JSON.stringify(name.slice(0, 200));
   return new ServiceError("not-found", `this member has no ${what} ${quoted}.${advice}`);
 }
@@ -112,7 +112,7 @@ export function planEnd(
     .filter((drain) => !ended.includes(drain) && overlaps(drain))
     .map(
       (drain) =>
-        `${targetText(drain)} is still drained: 'serf drain -off${targetFlag(drain)}' ends that.`,
+        `${targetText(drain)} is still drained: run 'serf drain -off${targetFlag(drain)}' to end the drain.`,
     );
   return { ended, warnings };
 }

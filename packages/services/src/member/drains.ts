@@ -37,12 +37,12 @@ export function withDrain(
   const { forMs, account } = request;
   const reason = request.reason || DEFAULT_DRAIN_REASON;
   if (nameByteLength(reason) > REASON_BYTES_LIMIT) {
-    throw new RangeError(`a reason may have ${REASON_BYTES_LIMIT} bytes`);
+    throw new RangeError(`the drain reason must be at most ${REASON_BYTES_LIMIT} bytes`);
   }
   if (!isWellFormed(reason))
-    throw new RangeError("the reason is not valid Unicode: write it in UTF-8");
+    throw new RangeError("the drain reason contains invalid Unicode: encode it as UTF-8");
   if (forMs !== undefined && !(forMs > 0 && forMs <= LONGEST_DRAIN_MS)) {
-    throw new RangeError("a drain that ends by itself may last from 1ms to 8760h");
+    throw new RangeError("the drain duration must be between 1ms and 8760h");
   }
   const target = findTarget(ownTarget(state, request), drainable(state, request));
   const old = state.drains.find((each) => targetKey(each) === targetKey(target));

@@ -38,9 +38,9 @@ export function shorterForms({ tags, drains }: KeptDrains): readonly KeptDrains[
   const ofMember = {
     tags: { ...withoutDrainTags(tags), [drainTagName()]: "" },
     drains: drains.filter(({ id }) => id !== undefined),
-    warnings: [`${NO_ROOM}, so one drain of the whole member takes their place`],
+    warnings: [`${NO_ROOM}, so the whole member is drained instead`],
   };
-  return [cut(REASON_BYTES, `cut to ${REASON_BYTES} bytes`), cut(0, "left out"), ofMember];
+  return [cut(REASON_BYTES, `truncated to ${REASON_BYTES} bytes`), cut(0, "dropped"), ofMember];
 }
 
 /** The tags that are no drains. */

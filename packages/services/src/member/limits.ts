@@ -64,13 +64,13 @@ export function checkDeclared(
   { registered, registeredChecks, settings: { protocol = TAGS_PROTOCOL } }: MemberState,
 ): void {
   if (all.some(({ id }) => id !== undefined) && protocol < TAGS_PROTOCOL) {
-    throw new RangeError(`Services need tags: use protocol ${TAGS_PROTOCOL} or a later one`);
+    throw new RangeError(`Services require tags: use protocol ${TAGS_PROTOCOL} or later`);
   }
   const entries = [...registered, ...registeredChecks].map(({ entry }) => entry);
   const byteCount = nameByteLength(JSON.stringify(entries));
   if (byteCount > REGISTERED_BYTES_LIMIT) {
     throw new RangeError(
-      `the registered definitions would have ${byteCount} bytes: the limit is 1 MiB`,
+      `the registered definitions would take ${byteCount} bytes: the limit is 1 MiB`,
     );
   }
   // A heartbeat may name a check without its instance.
@@ -79,14 +79,14 @@ export function checkDeclared(
     const owner = ownerId === undefined ? "the member" : wordOf(ownerId);
     if (checks.length > CHECK_LIMIT) {
       throw new RangeError(
-        `${owner} would have ${checks.length} checks, with those that it has already: the limit is ${CHECK_LIMIT}`,
+        `${owner} would have ${checks.length} checks in total: the limit is ${CHECK_LIMIT}`,
       );
     }
     for (const { id } of checks) {
       const other = owners.get(id);
       if (other !== undefined) {
         throw new RangeError(
-          `another instance has a check with the id ${wordOf(id)}: ${other} and ${owner} would share it`,
+          `the check id ${wordOf(id)} is used by both ${other} and ${owner}: check ids must be unique on a member`,
         );
       }
       owners.set(id, owner);

@@ -63,7 +63,7 @@ export function drainNotes(before: MemberState, after: MemberState): MemberNote[
 /** The drains with which a member starts. Its operator may have forgotten them. */
 export function startingDrainNotes({ drains }: MemberState): MemberNote[] {
   return drains.map((drain) => {
-    const advice = `'serf drain -off${targetFlag(drain)}' ends it`;
+    const advice = `run 'serf drain -off${targetFlag(drain)}' to end the drain`;
     const text = `This member starts with a drain of ${drainText(drain)}: ${advice}`;
     return { topic: "drains", level: "WARN", text };
   });

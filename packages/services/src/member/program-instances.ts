@@ -55,7 +55,8 @@ export function withProgramResult(
 ): MemberState {
   const { id, source, state: said, isFirst } = result;
   const { key = "" } = announcedInstance(state, id).checks[PROGRAM_SOURCES.indexOf(source)] ?? {};
-  const output = source === "state" ? `the program says ${said}` : `its check finds ${said}`;
+  const output =
+    source === "state" ? `the application reported ${said}` : `its check returned ${said}`;
   return withRun(state, { key, state: said, output, isFirst }, now);
 }
 
@@ -68,7 +69,8 @@ export function displacedWarnings(
     .filter((each) => replacement(each, announced) !== undefined)
     .map(({ fields }) => wordOf(fields.id))
     .map(
-      (id) => `The program's ${id} takes the place of the agent's: to keep both, give each an id`,
+      (id) =>
+        `The application's instance ${id} overrides the agent's instance: to keep both, give each a unique id`,
     );
 }
 

@@ -77,8 +77,9 @@ export function returnWarnings(before: MemberState, after: MemberState): string[
     .filter(({ definition }) => !shown.has(definition))
     .map(({ definition: { fields } }) => {
       const drain = drainOf(fields, after.drains);
-      const rest = drain && `, and it is drained: 'serf drain -off${targetFlag(drain)}' ends that`;
-      return `the configured ${wordOf(fields.id)} is back${rest ?? ""}.`;
+      const rest =
+        drain && `, and it is drained: run 'serf drain -off${targetFlag(drain)}' to end the drain`;
+      return `the configured instance ${wordOf(fields.id)} is restored${rest ?? ""}.`;
     });
 }
 

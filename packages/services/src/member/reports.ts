@@ -36,7 +36,7 @@ export function withRun(state: MemberState, run: CheckRun, now: Now): MemberStat
 export function withHeartbeat(state: MemberState, heartbeat: Heartbeat, now: Now): MemberState {
   const { state: said = "passing", output = "" } = heartbeat;
   if (!isCheckState(said)) {
-    const text = `the state is ${JSON.stringify(said)}: give passing, warning or critical`;
+    const text = `the state must be passing, warning or critical, got ${JSON.stringify(said)}`;
     throw new ServiceError("refused", text);
   }
   const check = findTtlCheck(state, heartbeat);
@@ -67,10 +67,11 @@ function findTtlCheck(state: MemberState, { id, check: checkId }: Heartbeat): Ch
     throw new ServiceError("not-found", `this member has no check ${name}`);
   }
   const [found, ...others] = checks.filter(({ definition }) => definition.kind === "ttl");
-  if (found === undefined) throw new ServiceError("refused", `${name} has no ttl to report to`);
+  if (found === undefined)
+    throw new ServiceError("refused", `${name} has no TTL check to report to`);
   const owner = state.instances.find((each) => each.checks.includes(found));
   if (owner !== undefined) refuseAnnounced(state, owner.definition.fields.id);
   if (others.length === 0) return found;
   const ids = [found, ...others].map(({ definition }) => wordOf(definition.id)).join(", ");
-  throw new ServiceError("refused", `${name} has several ttl checks: name one of ${ids}`);
+  throw new ServiceError("refused", `${name} has several TTL checks: specify one of ${ids}`);
 }

@@ -109,9 +109,9 @@ export function savedText(saved: SavedServices): string | undefined {
 export function readSaved(text: string): SavedServices {
   const { version, registered, drains, reports, ...added } = parsed(text);
   const { more_registered: more = [], checks = [], heirs = [] } = added;
-  if (version !== VERSION) throw new RangeError(`it is no file of version ${VERSION}`);
-  if (!Array.isArray(registered)) throw new RangeError("its list 'registered' is damaged");
-  if (!isTexts(heirs)) throw new RangeError("its list 'heirs' is damaged");
+  if (version !== VERSION) throw new RangeError(`it is not a version ${VERSION} file`);
+  if (!Array.isArray(registered)) throw new RangeError("its 'registered' array is invalid");
+  if (!isTexts(heirs)) throw new RangeError("its 'heirs' array is invalid");
   for (const { position, entry } of items("more_registered", more, PLACED)) {
     registered.splice(position, 0, entry);
   }
@@ -145,14 +145,14 @@ function parsed(text: string): Readonly<Record<string, unknown>> {
     return isObject(value) ? value : {};
   } catch (error) {
     // The parser's message quotes the text, which may hold secrets.
-    throw new RangeError("it is not JSON", { cause: error });
+    throw new RangeError("it is not valid JSON", { cause: error });
   }
 }
 
 /** Copies with the known fields alone. */
 function items<Item>(name: string, list: unknown, tests: FieldTests<Item>): readonly Item[] {
   const damaged = (): never => {
-    throw new RangeError(`its list '${name}' is damaged`);
+    throw new RangeError(`its '${name}' array is invalid`);
   };
   const fields = Object.entries<(value: unknown) => boolean>(tests);
   return (Array.isArray(list) ? list : damaged()).map((item: unknown) => {

@@ -145,7 +145,10 @@ async function deregisterCheck(
   options?: Parameters<ServiceCalls["deregister"]>[1],
 ): Promise<void> {
   if (services.deregisterCheck !== undefined) return services.deregisterCheck(id, options);
-  throw new ServiceError("unsupported", "this agent cannot remove a single check");
+  throw new ServiceError(
+    "unsupported",
+    "this agent does not support deregistering individual checks",
+  );
 }
 
 /** Calls that each go through `run`, which may open a connection for them. */

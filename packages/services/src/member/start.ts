@@ -116,7 +116,7 @@ export function checkNextStart(state: MemberState, given: Circumstances): void {
       requireTagRoom(settle(state, { ...draft, registered: others }, given));
   } catch (error) {
     if (!(error instanceof RangeError)) throw error;
-    const text = `A restart brings back the tags and services of the configuration, and would fail: ${error.message}`;
+    const text = `The next restart would fail when it restores the configured tags and services: ${error.message}`;
     throw new RangeError(text, { cause: error });
   }
 }

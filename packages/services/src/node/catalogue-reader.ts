@@ -314,9 +314,9 @@ export class CatalogueReader<Member extends TaggedMember> {
     if (state === "complete") return;
     const result =
       state === "remembered"
-        ? "The remembered list answers"
-        : "It is unknown: empty answers are errors, and files stay as they are";
-    warn(`The list of services is not complete. ${result}, since ${explanation}`);
+        ? "Serving the remembered list"
+        : "Its state is unknown, so empty results are returned as errors and template output is not updated";
+    warn(`The service list is incomplete. ${result}. Cause: ${explanation}`);
   }
 
   #follow(services: Iterable<string>): void {

@@ -24,7 +24,7 @@ export function catalogueWarnings(
     hasToldCutOff = isCutOff;
     warn(
       isCutOff
-        ? "All other members have failed, so this agent may be cut off. Lists that would be empty " +
+        ? "All other members have failed, so this agent may be partitioned. Lists that would be empty " +
             "keep the members that were usable when they failed"
         : "Lists no longer keep members that have failed",
     );
@@ -37,8 +37,8 @@ export function catalogueWarnings(
     warnRarely(
       name === undefined
         ? "The catalogue has room for all instances again"
-        : `The catalogue has ${CATALOGUE_INSTANCE_LIMIT} instances, as many as it may. It leaves out those of ` +
-            `the member ${JSON.stringify(name)}, and of further ones`,
+        : `The catalogue has reached its limit of ${CATALOGUE_INSTANCE_LIMIT} instances. It omits the instances of ` +
+            `the member ${JSON.stringify(name)} and of any other member that does not fit`,
     );
   }
 

@@ -139,12 +139,12 @@ export class DocumentFetcher<Member extends TaggedMember> {
         `The services of the member ${JSON.stringify(named)} may be incomplete: ${why}`,
       );
     };
-    if (refusal !== undefined) warn(`its document is refused: ${refusal}`);
+    if (refusal !== undefined) warn(`its service document was rejected: ${refusal}`);
     else if (bytes === undefined && !isAnnouncer)
-      warn("it has failed before its document could be fetched");
+      warn("it failed before its service document could be fetched");
     else if (bytes === undefined && attempts.failureCount >= SILENCE_LIMIT) {
       warn(
-        "it does not send its document. It may be down or out of reach. If it runs HashiCorp's agent, `serf check` may have ended there",
+        "it has not sent its service document. It may be down or unreachable. If it runs HashiCorp Serf, check that `serf check` is still running there",
       );
     }
     this.look();

@@ -100,7 +100,7 @@ export async function fetchDocument({
       end = offset + page.bytes.length;
     }
   }
-  if (documentHash(bytes) !== hash) throw new RangeError("its bytes do not have its hash");
+  if (documentHash(bytes) !== hash) throw new RangeError("its content does not match its hash");
   return bytes;
 }
 

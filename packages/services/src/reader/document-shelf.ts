@@ -69,7 +69,9 @@ export class DocumentShelf implements Documents {
     const slot = this.#slots.get(hash);
     if (slot === undefined || slot.document !== undefined) return [];
     if (this.#byteCount + bytes.length > SHELF_BYTES_LIMIT) {
-      throw new RangeError(`all documents together may have ${SHELF_BYTES_LIMIT} bytes`);
+      throw new RangeError(
+        `the total size of all service documents is limited to ${SHELF_BYTES_LIMIT} bytes`,
+      );
     }
     this.#byteCount += bytes.length;
     this.#missing.delete(slot);

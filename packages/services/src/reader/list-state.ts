@@ -93,11 +93,11 @@ export function reasonText(reason: ListReason, agent: AgentFacts | undefined): s
     case "no-members":
       return "the agent has not listed its members yet";
     case "no-exchange":
-      return agent?.reason || "the agent has not exchanged its state with another member yet";
+      return agent?.reason || "the agent has not synced its state with another member yet";
     case "only-itself":
       return "the agent lists only itself, so it may have restarted and not joined yet";
     case "no-documents":
-      return "the services of some members are still being fetched or tried";
+      return "the services of some members are still being fetched or tested";
   }
 }
 
@@ -105,7 +105,7 @@ export function reasonText(reason: ListReason, agent: AgentFacts | undefined): s
 export function explanationOf(reason: ListReason, agent: AgentFacts | undefined): string {
   const text = reasonText(reason, agent);
   return reason === "no-exchange"
-    ? `${text}. Let it join a member. If it is meant to be alone, take the others out of its ` +
-        "retry_join, start_join or discover, and run 'serf force-leave' for any that are missing"
+    ? `${text}. Join the agent to a cluster. If it is meant to run alone, remove the other members from ` +
+        "retry_join, start_join or discover, and run 'serf force-leave' for each missing member"
     : text;
 }

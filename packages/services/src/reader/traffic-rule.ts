@@ -40,7 +40,7 @@ export function lastResortText(lastResort: LastResort): string {
     case "held":
       return "instances that are held for flapping get traffic, since their last check passed";
     case "failed-member":
-      return "instances on failed members get traffic, since only their agents may be out of reach";
+      return "instances on failed members get traffic, since they may still be running without their agents";
     case "fail-open":
       return "critical instances with fail_open get traffic";
   }
@@ -50,8 +50,8 @@ export function lastResortText(lastResort: LastResort): string {
 export function doubtText({ doubt }: Pick<Instance, "doubt">): string {
   if (doubt === undefined) return "";
   return doubt === "suspected"
-    ? "its member does not answer"
-    : "its member has announced a change, and does not send its document";
+    ? "its member is not responding"
+    : "its member has announced a change, but has not sent the new service document";
 }
 
 /** The instances of a failed member that were usable until then. */

@@ -254,10 +254,10 @@ describe("a document", () => {
   });
 
   it.each<readonly [unknown, string]>([
-    [null, "no list"],
-    [{ instances: Array.from({ length: 513 }, () => null) }, "no list"],
+    [null, "must contain an array"],
+    [{ instances: Array.from({ length: 513 }, () => null) }, "must contain an array"],
     [{ instances: [7] }, "no name"],
-    [{ instances: [{ name: "a b" }] }, "no name of an instance"],
+    [{ instances: [{ name: "a b" }] }, "invalid instance name"],
     [{ instances: [{ name: "a", id: "x".repeat(129) }] }, "128 bytes"],
     [{ instances: [{ name: "a", port: 65_536 }] }, "no port"],
     [{ instances: [{ name: "a", weight: 0 }] }, "no weight"],
@@ -265,7 +265,7 @@ describe("a document", () => {
     [{ instances: [{ name: "a", meta: ["x"] }] }, "wrong type"],
     [{ instances: [{ name: "a" }, { name: "a" }] }, "two instances"],
     ...["10.0.0.1:80", "[::1]", "10.0.0.256", "a;b", "fe80::1%eth0", "a\n"].map(
-      (address) => [{ instances: [{ name: "a", address }] }, "no address"] as const,
+      (address) => [{ instances: [{ name: "a", address }] }, "invalid instance address"] as const,
     ),
   ])("is refused if it is %j", (json, reason) => {
     expect(() => decodeDocument(bytesOf(json))).toThrow(reason);

@@ -74,8 +74,8 @@ describe("what Consul's clients send", () => {
 
   it.each([
     [{ TTL: "1m" }, "needs a 'name'"],
-    [{ Name: "a", HTTP: "/health" }, "needs a whole URL"],
-    [{ Name: "a", TTL: "1m", ServiceID: 7 }, "'service_id' is no text"],
+    [{ Name: "a", HTTP: "/health" }, "needs an absolute URL"],
+    [{ Name: "a", TTL: "1m", ServiceID: 7 }, "'service_id' must be a string, got a number"],
   ])("is refused as the check %j", (check, text) => {
     expect(() => readDeclarations([{ check }])).toThrow(text);
   });

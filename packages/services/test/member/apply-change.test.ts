@@ -135,7 +135,7 @@ describe("a saved drain", () => {
 
   it.each([
     [200, "é".repeat(100), []],
-    [330, "é".repeat(15), [expect.stringMatching(/^WARN .* cut to 31 bytes/)]],
+    [330, "é".repeat(15), [expect.stringMatching(/^WARN .* truncated to 31 bytes/)]],
   ])("beside a tag of %i bytes keeps its times, and every instance", (bytes, reason, logged) => {
     const member = new TestMember({ services: [] });
     member.apply(register({ name: "web", port: 80 }));
@@ -149,7 +149,7 @@ describe("a saved drain", () => {
   });
 
   it.each([
-    [350, ["serf.drain.a", "serf.drain.b", "serf.drain.c", "serf.drain.d"], "left out"],
+    [350, ["serf.drain.a", "serf.drain.b", "serf.drain.c", "serf.drain.d"], "dropped"],
     [415, ["serf.drain"], "the whole member"],
   ])("among several still stops its traffic beside a tag of %i bytes", (bytes, tags, text) => {
     const names = ["a", "b", "c", "d"];
@@ -188,7 +188,7 @@ describe("a start", () => {
 
     expect(member.states).toBe("new critical,web passing");
     expect(member.log.filter((line) => line.startsWith("ERR"))).toEqual([
-      expect.stringMatching(/"old" is skipped: .*new and old would share it/),
+      expect.stringMatching(/"old" is skipped: .*used by both new and old/),
       expect.stringContaining('is skipped: Invalid service "a b"'),
     ]);
   });
@@ -197,14 +197,14 @@ describe("a start", () => {
     const member = new TestMember({ services: [], tags: { long: "x".repeat(450) } });
     member.apply({ kind: "tags", tags: {} });
 
-    expect(member.attempt(register("web:80"))).toContain("A restart brings back the tags");
+    expect(member.attempt(register("web:80"))).toContain("The next restart would fail");
   });
 
   it("is not made impossible when a check removes the instance that overrules a long tag", () => {
     const member = new TestMember({ services: [], tags: { "service.web": "x".repeat(470) } });
     member.apply(register("web:80"));
 
-    expect(member.attempt(register("api:81"))).toContain("A restart brings back the tags");
+    expect(member.attempt(register("api:81"))).toContain("The next restart would fail");
   });
 
   it("keeps two instances whose ids differ only in capitals", () => {

@@ -71,8 +71,8 @@ describe("a check by itself", () => {
 
   it.each<[MemberChange, string]>([
     [register(check("a", { ServiceID: "wbe" })), 'no instance "wbe"'],
-    [register(check("a", { TTL: null, Args: ["true"] })), "scripts come only from"],
-    [register(check("service:web")), "web and the member would share it"],
+    [register(check("a", { TTL: null, Args: ["true"] })), "script checks are only allowed in"],
+    [register(check("service:web")), "used by both web and the member"],
     [register(...Array.from({ length: 32 }, (_, n) => check(`c${n}`, ofWeb))), "the limit is 32"],
     [{ kind: "deregister-check", id: "service:web" }, "is in the agent's configuration"],
     [{ kind: "deregister-check", id: "nope" }, "has no check nope"],
@@ -296,7 +296,9 @@ describe("a registration with a new check", () => {
     const member = new TestMember({ services: [service({ Check: { HTTP: "/up" } })] });
     const label = fc.constantFrom("db", "0x1", "0x", "1", "09", "xn--", "xn--a", "-", "_");
 
-    expect(member.attempt(register(service({ Address: "db.0x1" })))).toContain("needs a whole URL");
+    expect(member.attempt(register(service({ Address: "db.0x1" })))).toContain(
+      "needs an absolute URL",
+    );
     fc.assert(
       fc.property(fc.array(label, { minLength: 1, maxLength: 4 }), (labels) => {
         member.attempt(register(service({ Address: labels.join(".") })));

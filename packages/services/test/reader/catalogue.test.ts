@@ -489,7 +489,7 @@ describe("a member whose document has not arrived", () => {
       nowMs,
     );
 
-    expect(catalogue.addDocument(documentHash(bytes), bytes, nowMs)).toBe("it is not JSON");
+    expect(catalogue.addDocument(documentHash(bytes), bytes, nowMs)).toBe("it is not valid JSON");
     expect(catalogue.instancesOn("a")).toMatchObject([
       { id: "blue", doubt: "outdated" },
       { id: "web" },
@@ -505,7 +505,7 @@ describe("a member whose document has not arrived", () => {
     };
     for (let index = 0; index < 256; index += 1) add(index);
 
-    expect(add(256)).toContain("all documents together");
+    expect(add(256)).toContain("total size of all service documents");
     catalogue.update({ removed: ["0"] }, 0);
     expect(add(256)).toBeUndefined();
   });

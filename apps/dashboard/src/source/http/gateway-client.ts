@@ -100,7 +100,10 @@ export class GatewayClient {
     if (fault !== undefined) throw fault;
     const { status, statusText } = response;
     if (PROXY_STATUSES.has(status)) throw this.#noAnswer();
-    throw new GatewayFault(status, `The server answered: ${`${status} ${statusText}`.trim()}.`);
+    throw new GatewayFault(
+      status,
+      `The server responded with ${`${status} ${statusText}`.trim()}.`,
+    );
   }
 
   /** A connection may break at any part of an answer, and each browser has its own words for that. */
@@ -111,7 +114,7 @@ export class GatewayClient {
   }
 
   #noAnswer(cause?: unknown): GatewayFault {
-    const text = `${this.serverName} does not answer. Is it still running?`;
+    const text = `${this.serverName} is not responding. Is it still running?`;
     return new GatewayFault(0, text, undefined, cause);
   }
 
@@ -131,7 +134,7 @@ function parsed(text: string): unknown {
   try {
     return JSON.parse(text);
   } catch (error) {
-    const message = "Something else has answered, perhaps a proxy. Load this page again.";
+    const message = "Unexpected response, possibly from a proxy. Reload this page.";
     throw new GatewayFault(502, message, undefined, error);
   }
 }

@@ -40,7 +40,7 @@ const EVENTS_PATH =
   "v1/events?filter=*,member-partition,member-partition-healed,member-suspected,suspicion-refuted";
 /** Finding problems may take this long, because silent members are asked several times. */
 const EXAMINATION_MS = 120_000;
-const RECONNECTS = "This page reconnects by itself.";
+const RECONNECTS = "The dashboard reconnects automatically.";
 const KEY_ITEM = "serf-rpc-key";
 const CHARTS_ITEM = "serf-charts";
 const FIGURES_EVERY_MS = 3_000;
@@ -239,10 +239,10 @@ export class HttpSource implements ClusterSource {
   async #beat(observer: SourceObserver): Promise<AgentStatus> {
     const signal = AbortSignal.timeout(BEAT_MS);
     const status = readStatus(await this.#client.json("GET", "v1/status", { signal }));
-    this.#client.serverName = status.isInsideAgent ? "The agent" : "The program serf ui";
+    this.#client.serverName = status.isInsideAgent ? "The agent" : "The serf ui process";
     // The gateway would answer the next request with old statistics.
     if (status.fault !== undefined) {
-      throw new GatewayFault(503, `The agent does not answer: ${status.fault}.`);
+      throw new GatewayFault(503, `The agent is not responding: ${status.fault}.`);
     }
     const figures = readFigures(await this.#client.json("GET", "v1/agent", { signal }));
     observer.figuresRead(figures, this.nowMs());
@@ -368,7 +368,7 @@ export class HttpSource implements ClusterSource {
 
 function asFault(error: unknown): GatewayFault {
   if (error instanceof GatewayFault) return error;
-  return new GatewayFault(0, `The page could not use an answer (${String(error)}).`);
+  return new GatewayFault(0, `The dashboard could not process a response (${String(error)}).`);
 }
 
 /** The gateway's own texts may lack a full stop. */

@@ -41,7 +41,7 @@ export async function examine(patient: Patient): Promise<Examination> {
   const { examination, returned } =
     first.returned.length === 0 ? first : await examineOnce(patient);
   if (returned.length === 0) return examination;
-  const note = `The paths to ${someNames(returned)}: stopped or came back during the tests. Run serf doctor again.`;
+  const note = `Connectivity to ${someNames(returned)}, which stopped or restarted during the tests. Run serf doctor again.`;
   return { ...examination, unchecked: [...examination.unchecked, note] };
 }
 
@@ -52,7 +52,7 @@ async function examineOnce(
   const readHost = patient.process && (await watchHost(patient.process));
   const [before, figures] = await Promise.all([patient.members(), patient.stats()]);
   const self = before.find(({ name }) => name === figures["agent"]?.["name"]);
-  if (self === undefined) throw new Error("the agent is not among its own members");
+  if (self === undefined) throw new Error("the agent is missing from its own member list");
   // Read first, since the tests make members connect.
   const known = new Set(before.map(({ address }) => address));
   const callers = frequentCallers(readLog(patient.log())).filter((address) => !known.has(address));
@@ -139,7 +139,7 @@ async function testNetwork(
     targets = ranked.slice(0, TARGET_LIMIT).map(({ member }) => member);
     const restCount = others.length - TARGET_LIMIT;
     unchecked.push(
-      `The paths to ${restCount} members: ${TARGET_LIMIT} were tested, first those that failed or did not answer a query at once.`,
+      `Connectivity to ${restCount} members: only ${TARGET_LIMIT} were tested, starting with those that had failed or were slow to acknowledge a query.`,
     );
   }
   // At the address of a former member, a living one would answer.

@@ -39,15 +39,15 @@ export async function watchHost(
     const certificate = await read("The certificate", readCertificate(agent));
     const host = { isLinux, pid, userId, unwritable, certificate, unchecked };
     if (!isLinux) return host;
-    const drops = (await read("Packets that the system drops", readDrops(pid)))?.get(self.port);
+    const drops = (await read("Packets dropped by the kernel", readDrops(pid)))?.get(self.port);
     const name = `net.${self.address.includes(":") ? "ipv6" : "ipv4"}.neigh.default.gc_thresh3`;
     const limit = await readSetting(name);
     if (limit === undefined && members.length > USUAL_NEIGHBOUR_LIMIT) {
-      unchecked.push(`The size of the table of neighbours: ${name} cannot be read here.`);
+      unchecked.push(`The neighbour (ARP) table size: ${name} cannot be read here.`);
     }
     return {
       ...host,
-      openFiles: await read("The limit of open files", readOpenFiles(pid)),
+      openFiles: await read("The open file limit", readOpenFiles(pid)),
       droppedCount: drops === undefined ? 0 : drops - (before?.get(self.port) ?? drops),
       receiveBufferBytes: await readSetting("net.core.rmem_max"),
       neighbours: limit === undefined ? undefined : { name, limit },

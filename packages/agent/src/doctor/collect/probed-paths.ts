@@ -105,7 +105,7 @@ export async function probePaths(
     ...[...acked.keys()].filter((name) => answers(name) && !inward.has(name)),
   ];
   const why =
-    "the test did not get through. If long TCP messages are lost there, only a correct MTU helps";
+    "the test request did not get through. If large TCP messages are also lost on that path, correct its MTU";
   return {
     paths,
     acceptsTcp,

@@ -70,7 +70,7 @@ export async function queryPaths(
   );
   const sizes = withoutLarge === undefined ? "Large packets" : "Packets of more than 1,000 bytes";
   const unchecked = [
-    `${sizes}, and TCP connections to this agent: it cannot test them. Run serf doctor beside a current TypeScript agent.`,
+    `${sizes}, and inbound TCP connections: this agent does not support these tests. Run serf doctor against a current TypeScript agent.`,
   ];
   return { paths, unchecked: alive.length > 1 ? unchecked : [] };
 }

@@ -2,10 +2,10 @@
 
 const OWN_NETWORKS: readonly (readonly [name: string, addresses: RegExp])[] = [
   ["the loopback network", /^(?:127\.|::1$)/],
-  ["Docker's own network", /^172\.17\./],
+  ["Docker's default bridge network", /^172\.17\./],
   ["a link-local network", /^(?:169\.254\.|fe80:)/],
-  ["a virtual machine's own network", /^10\.0\.2\./],
-  ["libvirt's own network", /^192\.168\.122\./],
+  ["a virtual machine's NAT network", /^10\.0\.2\./],
+  ["libvirt's default network", /^192\.168\.122\./],
 ];
 
 /** @returns the name of such a network, if the address is in one. */

@@ -19,7 +19,7 @@ import { stateFileFindings } from "./state-file-findings.ts";
 import { symptomsOf } from "./symptom.ts";
 
 const HOST_UNCHECKED =
-  "The agent's files and system limits: run serf doctor on its machine (Linux), as root or as its user.";
+  "The agent's files and system limits: run serf doctor on the agent's machine (Linux), as root or as the agent's user.";
 
 /** @param rpcAddress - where the operator reaches the agent. */
 export function diagnosisOf(examination: Examination, rpcAddress?: string): Diagnosis {

@@ -49,19 +49,19 @@ export function familyFault(examination: Examination, serf: AgentCommand): Famil
   const texts =
     address === undefined
       ? {
-          problem: `This machine has no ${other}, so it cannot reach the members that announce an ${other} address: ${names}.`,
-          evidence: `No interface here has an ${other} address that leads to other machines, and connections fail to ${places}.`,
+          problem: `This machine has no ${other}, so it cannot reach the members that advertise an ${other} address: ${names}.`,
+          evidence: `No local interface has a routable ${other} address, and connections to ${places} fail.`,
           fix: remedy(
             [agentCommand()("leave", []), restartWith("-advertise=ADDRESS")],
-            `on ${names}, with the ${own} address of that machine, which 'serf doctor' there names; if it has none, give this machine an ${other} address`,
+            `on ${names}, with that machine's ${own} address ('serf doctor' prints it there); if it has none, give this machine an ${other} address`,
           ),
         }
       : {
-          problem: `This agent announces an ${own} address, ${at(self)}, but some members probably have only ${other}: ${names}.`,
-          evidence: `They announce ${other} addresses and accept connections at ${places}, but no datagram came back from them.`,
+          problem: `This agent advertises an ${own} address, ${at(self)}, but some members probably have only ${other}: ${names}.`,
+          evidence: `They advertise ${other} addresses and accept TCP connections at ${places}, but no UDP packet came back from them.`,
           fix: remedy(
             [serf("leave", []), restartWith(...addressFlags(examination, address))],
-            `here, and with its own ${other} address on every other member that announces ${own}; if all machines have ${own}, look for a firewall that drops UDP instead`,
+            `here; switch every other member that advertises ${own} to its own ${other} address too. If all machines have ${own}, look for a firewall that drops UDP instead`,
           ),
         };
   return { finding: { kind: "unreachable-address", member: self.name, ...texts }, paths: broken };

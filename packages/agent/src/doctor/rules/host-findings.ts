@@ -24,7 +24,7 @@ export function hostFindings(
     kind: "file-not-writable",
     member: self.name,
     problem: `The agent cannot write ${shown(fault.path)}.`,
-    evidence: `For user ${userId} and ${shown(fault.place)}, the system says: ${fault.text}.`,
+    evidence: `Write access to ${shown(fault.place)} failed for user ${userId}: ${fault.text}.`,
     fix: fileRemedy(host, fault),
   }));
   const add = (problem: string, evidence: string, fix: string): void =>
@@ -32,27 +32,27 @@ export function hostFindings(
   const { count = 0, limit = Infinity } = openFiles ?? {};
   if (limit < LEAST_OPEN_FILES || count > limit * OPEN_FILES_SHARE) {
     const wanted = Math.max(4_096, 4 * limit);
-    const unit = `and LimitNOFILE=${wanted} in its systemd unit`;
+    const unit = `also set LimitNOFILE=${wanted} in the systemd unit`;
     add(
-      "The agent may open too few files: each connection is one.",
-      `${count} are open, and ${limit} are allowed.`,
+      "The agent's open file limit is too low: each connection needs a file descriptor.",
+      `${count} file descriptors are open, and the limit is ${limit}.`,
       remedy(`prlimit --pid ${pid} --nofile=${wanted}`, `here; ${unit}`),
     );
   }
   if (droppedCount > 0) {
     const raise = `sysctl -w net.core.rmem_max=${RECEIVE_BUFFER_BYTES}`;
-    const late = "if rmem_max was raised after the agent's start, restart it";
+    const late = "if rmem_max was raised after the agent started, restart the agent";
     add(
-      "The system drops UDP packets, since the agent does not read them in time.",
-      `${droppedCount} were dropped at its socket during this examination.`,
+      "The kernel is dropping UDP packets because the agent does not read them fast enough.",
+      `${droppedCount} packets were dropped at the agent's socket while the doctor ran.`,
       receiveBufferBytes < RECEIVE_BUFFER_BYTES
         ? remedy(raise, "here, then restart the agent")
-        : remedy("top", `here: look for a busy processor; ${late}`),
+        : remedy("top", `here: check for high CPU load; ${late}`),
     );
   }
   if (neighbours !== undefined && neighbours.limit < members.length) {
     add(
-      "The system remembers fewer machines of its network than the cluster has members.",
+      "The kernel's neighbour (ARP) table is too small for this cluster.",
       `gc_thresh3 is ${neighbours.limit}, and the cluster has ${members.length} members.`,
       remedy(`sysctl -w ${neighbours.name}=${members.length * 4}`, "here"),
     );
@@ -68,9 +68,10 @@ function certificateFindings({ certificate }: Host, member: string, nowMs: numbe
   if (nowMs >= startMs && nowMs < endMs - warningMs) return [];
   const fault =
     nowMs < startMs ? "is not valid yet" : nowMs > endMs ? "has expired" : "expires soon";
-  const problem = `The certificate for HTTPS ${fault}.`;
+  const problem = `The HTTPS certificate ${fault}.`;
   const evidence = `It is valid from ${new Date(startMs).toISOString()} until ${new Date(endMs).toISOString()}.`;
-  const comment = "here: renew that file and its key; the agent needs no reload";
+  const comment =
+    "here: renew the certificate and its key; the agent picks them up without a reload";
   const fix = remedy(`openssl x509 -noout -dates -in ${shellWord(path)}`, comment);
   return [{ kind: "certificate", member, problem, evidence, fix }];
 }
@@ -86,11 +87,11 @@ function fileRemedy({ isLinux, pid, userId }: Host, { kind, place }: WriteFault)
     case "no-file":
       return remedy(`ls -ld ${path}`, "here: remove it, or give the agent another path");
     case "full":
-      return remedy(`df -h ${path}`, "here: make room on that disk");
+      return remedy(`df -h ${path}`, "here: free up space on that disk");
     case "read-only":
       return remedy(
         isLinux ? `findmnt --task ${pid} --target ${shellWord(place)}` : "mount",
-        "here: mount it writable, or add it to ReadWritePaths of the systemd unit",
+        "here: remount it read-write, or add it to ReadWritePaths in the systemd unit",
       );
   }
 }

@@ -12,11 +12,12 @@ export function keyFindings({ unsavedKeyHolders }: Examination): readonly Findin
     {
       kind: "unsaved-keys",
       member: unsavedKeyHolders.join(", "),
-      problem: `The next restart may lock ${names} out: the keys have changed, and there is no keyring file.`,
-      evidence: "The keys in use are not the one of encrypt_key, with which an agent starts.",
+      problem: `The next restart may lock ${names} out: the encryption keys have changed, and there is no keyring file to persist them.`,
+      evidence:
+        "The keys in use differ from encrypt_key, which the agent reverts to when it restarts.",
       fix: remedy(
         restartWith("-keyring-file=FILE"),
-        `on ${names}, without encrypt_key; FILE is a JSON list of the keys of 'serf keys -list', the one in use first`,
+        `on ${names}, without encrypt_key; FILE holds a JSON array of the keys from 'serf keys -list', with the primary key first`,
       ),
     },
   ];

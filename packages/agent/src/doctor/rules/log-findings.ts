@@ -62,7 +62,8 @@ const RULES: readonly LogRule[] = [
     pattern: `memberlist: (?:discarding \\w+ with unacceptable label .*|(?:failed to receive: )?the label is not that of this cluster) from=${ENDPOINT}`,
     withinSeconds: RETRY_SECONDS,
     finding([address = ""], facts) {
-      const orElse = "if it belongs to another cluster, take this address out of its settings";
+      const orElse =
+        "if that agent belongs to another cluster, remove this agent's address from its configuration";
       return keptOut(address, "label", `${giveLabel(address)}; ${orElse}`, facts);
     },
   },
@@ -75,7 +76,7 @@ const RULES: readonly LogRule[] = [
       problem: `${shown(name)} and this cluster have no common protocol version.`,
       fix: remedy(
         "serf version",
-        "there: run a version that speaks a common protocol, or set -protocol",
+        "on that member: run a version with a compatible protocol, or set -protocol",
       ),
     }),
   },
@@ -85,10 +86,10 @@ const RULES: readonly LogRule[] = [
     finding: ([names = "", count]) => ({
       kind: "merged",
       member: names,
-      problem: `Two clusters have become one: ${quoted(names)} joined the ${count} members that were here.`,
+      problem: `Two clusters have merged: ${quoted(names)} joined the ${count} members of this cluster.`,
       fix: remedy(
         restartWith("-label=LABEL"),
-        "on all members of one of them, without addresses of the other, if that was a mistake; otherwise this finding ends by itself",
+        "on every member of one cluster, if the merge was a mistake; also remove the other cluster's addresses from their configuration. Otherwise this finding expires by itself",
       ),
     }),
   },
@@ -109,7 +110,7 @@ export function logFindings(examination: Examination): readonly Finding[] {
       // A rule sees what the log has said since.
       const found = finding(groups, { ...examination, log: log.slice(index + 1) });
       const { ageSeconds = 0, text = "" } = log[index] ?? {};
-      const evidence = `${ageSeconds} s ago, the agent's log said ${quoted(text)}.`;
+      const evidence = `${ageSeconds} s ago, the agent logged ${quoted(text)}.`;
       return found === undefined ? [] : [{ ...found, evidence, quotesLog: true }];
     });
   });
@@ -131,6 +132,6 @@ function keptOut(
   );
   if (hasJoined || hasOwnFinding) return undefined;
   const member = `an agent at ${address}`;
-  const problem = `Another ${cause === "key" ? "encryption key" : cause} keeps ${member} out of this cluster.`;
+  const problem = `A mismatched ${cause === "key" ? "encryption key" : cause} prevents ${member} from joining this cluster.`;
   return { kind: `other-${cause}`, member, problem, fix };
 }

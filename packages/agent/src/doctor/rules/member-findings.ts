@@ -61,19 +61,19 @@ export function memberFindings(
   return groups.flatMap((group): Finding[] => {
     const { member, names, places } = group;
     if (symptom === "other-key") {
-      const problem = `The encryption key of ${names} is not that of this cluster.`;
-      const evidence = `An agent answers at ${places}, but it and this agent have no key in common.`;
+      const problem = `The encryption key of ${names} does not match this cluster's key.`;
+      const evidence = `An agent responds at ${places}, but it has no key in common with this agent.`;
       return [{ kind: "other-key", member, problem, evidence, fix: giveKey(names, examination) }];
     }
     if (symptom === "other-label") {
-      const problem = `The label of ${names} is probably not that of this cluster.`;
-      const evidence = `A program at ${places} accepts a connection, and closes it without an answer.`;
+      const problem = `The label of ${names} probably does not match this cluster's label.`;
+      const evidence = `A process at ${places} accepts connections, then closes them without responding.`;
       const fix = giveLabel(names);
       return [{ kind: "other-label", member, problem, evidence, fix }];
     }
     if (symptom === "paused") {
-      const problem = `The agent of ${names} does not respond: its process hangs or is paused.`;
-      const evidence = `The system at ${places} accepts connections, but the agent does not take them.`;
+      const problem = `The agent on ${names} is not responding: its process is hung or paused.`;
+      const evidence = `The kernel at ${places} accepts TCP connections, but the agent does not serve them.`;
       const pid = `ss -Hltnp 'sport = :${group.paths[0]?.member.port}' | grep -o 'pid=[0-9]*' | cut -c5-`;
       const fix = remedy(
         `kill -CONT $(${pid})`,
@@ -99,11 +99,11 @@ function apartFindings(
   const flapping = groupsOf(paths.filter(isHeld)).map(({ member, names, places }): Finding => ({
     kind: "slow",
     member,
-    problem: `The connection to ${names} comes and goes, so it counts as failed until it has been stable for a while.`,
-    evidence: `An agent answers at ${places} now, but has failed several times.`,
+    problem: `The connection to ${names} is flapping. A flapping member stays marked as failed until it has been stable for a while.`,
+    evidence: `An agent responds at ${places} now, but it has failed repeatedly.`,
     fix: remedy(
       "serf doctor",
-      `on ${names}, while the fault lasts; look for a firewall, a bad link or a busy machine`,
+      `on ${names}, while the problem lasts; check for a firewall, an unreliable link or an overloaded machine`,
     ),
   }));
   return apart.length === 0 ? flapping : [apartFinding(groupOf(apart), serf), ...flapping];
@@ -115,8 +115,8 @@ function apartFinding({ paths, member, names, places }: Group, serf: AgentComman
   return {
     kind: "split",
     member,
-    problem: `The cluster has split: ${names} ${paths.length === 1 ? "runs" : "run"} apart from this agent.`,
-    evidence: `An agent answers at ${places}, but counts as ${statuses} here.`,
+    problem: `The cluster has split: ${names} ${paths.length === 1 ? "is" : "are"} running, but not in this agent's cluster.`,
+    evidence: `An agent responds at ${places}, but this agent lists it as ${statuses}.`,
     fix: remedy(
       serf("join", [], ...addresses.slice(0, COMMAND_LIMIT)),
       "here; if it belongs to another cluster now, use 'serf force-leave -prune' instead",
@@ -142,10 +142,10 @@ function goneFindings(
         kind: "unreachable-address",
         member,
         problem: `${names} ${own.length === 1 ? "is" : "are"} gone, and another member has the address now.${lostText(examination, own)}`,
-        evidence: `The agent of ${heirs} lives at ${places}.`,
+        evidence: `${places} now belongs to ${heirs}.`,
         fix: remedy(
           forceLeave(serf, namesOf(own)),
-          "here, if it was replaced or renamed; otherwise start its agent at another address",
+          "here, if the member was replaced or renamed; otherwise start its agent at another address",
         ),
       };
     },
@@ -172,12 +172,12 @@ function silentFindings(
   const addresses = gone.slice(0, COMMAND_LIMIT).map(({ member }) => at(member));
   const problem =
     gone.length === others.length
-      ? "This machine is cut off from the cluster, or all other members are down."
-      : `The network has split, or several machines are down: ${groupOf(gone).names}.`;
-  const evidence = `Nothing answers at ${gone.length} of the ${others.length} other members.`;
+      ? "This machine is partitioned from the cluster, or all other members are down."
+      : `The network is partitioned, or several machines are down: ${groupOf(gone).names}.`;
+  const evidence = `No response from ${gone.length} of the ${others.length} other members.`;
   const fix = remedy(
     serf("join", [], ...addresses),
-    `here, when the network works again. If these machines are gone for good: ${forceLeave(serf, namesOf(gone))}`,
+    `here, once the network has recovered. If these machines are gone for good: ${forceLeave(serf, namesOf(gone))}`,
   );
   return [...found, { kind: "split", member: examination.self.name, problem, evidence, fix }];
 }
@@ -203,13 +203,13 @@ function addressFinding(
   return {
     kind: isPrivate ? "private-address" : "unreachable-address",
     member,
-    problem: `${names} tells the others an address at which they cannot reach it: ${at(path.member)}.`,
+    problem: `${names} advertises an address that other members cannot reach: ${at(path.member)}.`,
     evidence: isFound
-      ? `It does not answer there, but an agent at ${real}, which is no member's address, keeps connecting.`
-      : `It does not answer there, and the address is in ${network}.`,
+      ? `That address does not respond, but an agent keeps connecting from ${real}, which no member advertises.`
+      : `That address does not respond, and it belongs to ${network}.`,
     fix: remedy(
       restartWith(`-advertise=${isFound ? real : "ADDRESS"}`),
-      `on ${names}${isFound ? "" : "; 'serf doctor' there names the address"}`,
+      `on ${names}${isFound ? "" : "; run 'serf doctor' there to find the address"}`,
     ),
   };
 }
@@ -249,20 +249,22 @@ function downFinding(examination: Examination, group: Group, serf: AgentCommand)
   // From here, a machine that is off looks the same as one whose firewall drops the agent's port.
   const port = paths[0]?.member.port;
   const [state, cause, help] = isStopped
-    ? ["down", "the machine runs, but no agent", `start the agent of ${names}`]
+    ? ["down", "the machine is up, but no agent is running", `start the agent on ${names}`]
     : [
-        "down or cut off",
-        `the machine is off, or port ${port} is blocked on the way`,
-        `start the machine of ${names}, or open port ${port} for TCP and UDP`,
+        "down or unreachable",
+        `the machine is off, or a firewall blocks port ${port}`,
+        `boot ${names}, or open port ${port} for TCP and UDP`,
       ];
   const problem = `${names} ${paths.length === 1 ? "is" : "are"} ${isMissing ? "missing" : state}: ${cause}.${lostText(examination, paths)}`;
-  const since = isMissing ? "It is in the snapshot, and was not seen since the start. " : "";
-  const evidence = `${since}${isStopped ? "Connections are refused" : "Nothing answers"} at ${places}.`;
-  const unblock = isStopped ? "" : `; if its agent runs, open port ${port} for TCP and UDP`;
+  const since = isMissing
+    ? "The member is in the snapshot, but has not been seen since this agent started. "
+    : "";
+  const evidence = `${since}${isStopped ? "Connections are refused" : "Nothing responds"} at ${places}.`;
+  const unblock = isStopped ? "" : `; if its agent is running, open port ${port} for TCP and UDP`;
   const fix = getsTraffic(examination, paths)
     ? remedy(
         restartWith(),
-        `on ${names}: it still gets traffic, which force-leave would end${unblock}`,
+        `on ${names}: the member still gets traffic, and force-leave would stop that traffic${unblock}`,
       )
     : remedy(forceLeave(serf, namesOf(paths)), `here, if it is gone for good; otherwise ${help}`);
   return { kind: "unreachable-address", member, problem, evidence, fix };

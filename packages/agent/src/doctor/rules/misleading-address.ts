@@ -25,19 +25,22 @@ export function misleadingAddressFault(
   const [first] = paths;
   if (first === undefined) return undefined;
   const { member, names, places } = groupOf(paths);
-  const [announces, isShared] = [paths.length === 1 ? "announces" : "announce", paths.some(isOwn)];
-  const choice = "with an address that the other machines reach, or with -iface=NAME";
+  const [advertises, isShared] = [
+    paths.length === 1 ? "advertises" : "advertise",
+    paths.some(isOwn),
+  ];
+  const choice = "with an address that other machines can reach, or with -iface=NAME";
   const finding: Finding = {
     kind: "private-address",
     member,
     problem: isShared
-      ? `${names} ${announces} the same address as this agent, so they cannot reach each other.`
-      : `${names} ${announces} an address of loopback, at which other machines cannot reach it.`,
-    evidence: `What this agent sends to ${isShared ? at(self) : places} stays on this machine.`,
+      ? `${names} ${advertises} the same address as this agent, so they cannot reach each other.`
+      : `${names} ${advertises} a loopback address, which other machines cannot reach.`,
+    evidence: `Packets that this agent sends to ${isShared ? at(self) : places} never leave this machine.`,
     fix: remedy(
       restartWith("-advertise=ADDRESS"),
       isShared
-        ? `on ${names} and here, each ${choice}; if this agent has replaced it: ${serf("force-leave", [], first.member.name)}`
+        ? `on ${names} and here, each ${choice}; if this agent has replaced that member: ${serf("force-leave", [], first.member.name)}`
         : `on ${names}, ${choice}`,
     ),
   };

@@ -31,22 +31,31 @@ const NO_UDP: Loss = [
 ];
 /** A firewall that closes the whole port looks the same from inside as one that drops only UDP. */
 const NO_UDP_PERHAPS_TCP: Loss = [
-  (who) => `UDP packets to or from ${who} are lost, and perhaps TCP connections to it too.`,
+  (who) =>
+    `UDP packets to or from ${who} are lost, and inbound TCP connections may be blocked too.`,
   UDP_IN,
   UDP_OUT,
   TCP_IN,
 ];
 const NO_UDP_IN: Loss = [(who) => `UDP packets do not reach ${who}.`, UDP_IN];
-const NO_UDP_OUT: Loss = [(who) => `UDP packets do not get out of ${who}.`, UDP_OUT];
+const NO_UDP_OUT: Loss = [(who) => `Outbound UDP packets from ${who} are lost.`, UDP_OUT];
 const NO_TCP_IN: Loss = [(who) => `TCP connections to ${who} fail, though UDP works.`, TCP_IN];
 const NO_TCP_OUT: Loss = [(who) => `TCP connections from ${who} fail, though UDP works.`, TCP_OUT];
 
 /** For each symptom: the loss if its cause is here, the loss if it is there, and what was seen. */
 const LOSSES: Partial<Record<Symptom, readonly [here: Loss, there: Loss, evidence: string]>> = {
-  lost: [NO_UDP_PERHAPS_TCP, NO_UDP, "No datagram was answered directly by"],
-  "outward-lost": [NO_UDP_OUT, NO_UDP_IN, "Datagrams from here were not answered by"],
-  "inward-lost": [NO_UDP_IN, NO_UDP_OUT, "Datagrams from here arrive, but none came directly from"],
-  "tcp-lost": [NO_TCP_OUT, NO_TCP_IN, "Datagrams were answered, but no TCP connection by"],
+  lost: [NO_UDP_PERHAPS_TCP, NO_UDP, "Direct UDP probes got no reply from"],
+  "outward-lost": [NO_UDP_OUT, NO_UDP_IN, "UDP probes from this agent got no reply from"],
+  "inward-lost": [
+    NO_UDP_IN,
+    NO_UDP_OUT,
+    "UDP packets from this agent arrive, but none came back directly from",
+  ],
+  "tcp-lost": [
+    NO_TCP_OUT,
+    NO_TCP_IN,
+    "UDP probes succeeded, but no TCP connection was accepted by",
+  ],
 };
 
 /** IP and UDP headers. Source: RFC 791, RFC 8200, RFC 768. */
@@ -55,8 +64,8 @@ const HEADER_BYTES = { 4: 28, 6: 48 } as const;
 const LEAST_IPV6_MTU = 1_280;
 /** With this health score, an agent waits several times as long before it suspects others. */
 const POOR_HEALTH_SCORE = 3;
-const BUSY = "look for a busy processor or a machine without memory";
-const ELSEWHERE = "or open the port in the firewall that you use, or in one on the way";
+const BUSY = "check for high CPU load or memory pressure";
+const ELSEWHERE = "or open the port in whichever host or network firewall blocks it";
 
 /** @returns nothing for the symptoms that are about members. */
 export function networkFindings(
@@ -112,7 +121,8 @@ export function ownNetworkFindings(examination: Examination): readonly Finding[]
 /** Many faults raise the health score, so it is only a finding if there is no other. */
 export function healthFindings({ healthScore, self }: Examination): readonly Finding[] {
   if (!(healthScore >= POOR_HEALTH_SCORE)) return [];
-  const problem = "This agent is slow, or loses many packets: it finds failures late.";
+  const problem =
+    "This agent is overloaded or is losing many packets, which delays failure detection.";
   const evidence = `Its health score is ${healthScore}; 0 is healthy.`;
   return [
     { kind: "slow", member: self.name, problem, evidence, fix: remedy("top", `here: ${BUSY}`) },
@@ -155,7 +165,7 @@ function pathFinding(
     ? ["Packets", `${seen} TCP connections fail too.`]
     : ["UDP packets", seen];
   if (symptom === "outward-lost") {
-    const problem = `${packets} from this agent do not reach ${names}, though those of others do.`;
+    const problem = `${packets} from this agent do not reach ${names}, though packets from other members do.`;
     const commands = isAll ? openFirewall([allFrom(examination.self)]) : openThere(group, [UDP_IN]);
     const fix = remedy(commands, `on ${names}; ${ELSEWHERE}`);
     return { kind: "cannot-reach", member, problem, evidence, fix };
@@ -165,14 +175,14 @@ function pathFinding(
     ? openFirewall(openings, examination.network?.chains)
     : openHere(examination, [UDP_IN]);
   if (symptom === "lost") {
-    const problem = `Packets between this agent and ${names} are lost both ways, though others reach both.`;
+    const problem = `Packets between this agent and ${names} are lost in both directions, though other members reach both.`;
     const fix = remedy(
       commands,
-      `here, and the same for this machine's address there; ${ELSEWHERE}`,
+      `here, and add the matching rule on the other member; ${ELSEWHERE}`,
     );
     return { kind: "cannot-reach", member, problem, evidence, fix };
   }
-  const problem = `${packets} from ${names} reach others, but not this agent.`;
+  const problem = `${packets} from ${names} reach other members, but not this agent.`;
   return {
     kind: "not-heard",
     member,
@@ -189,12 +199,12 @@ function allFrom({ address: value }: { readonly address: string }): Opening {
 function largeFinding(examination: Examination, group: Group, place: "here" | "there"): Finding {
   const isHere = place === "here";
   const bytes = Math.min(...group.paths.map(({ passingBytes }) => passingBytes ?? Infinity));
-  const streams = examination.areStreamsLost === true ? " So were long TCP messages." : "";
+  const streams = examination.areStreamsLost === true ? " Large TCP messages were lost too." : "";
   return {
     kind: "large-packets-lost",
     member: isHere ? examination.self.name : group.member,
-    problem: `Large UDP packets between this machine and ${isHere ? "all others" : group.names} are lost, so events and news come late.`,
-    evidence: `Packets of ${bytes} bytes pass. Larger ones, as the agents send them, were lost each time.${streams}`,
+    problem: `Large UDP packets between this machine and ${isHere ? "all other members" : group.names} are lost, which delays events and membership updates.`,
+    evidence: `Packets of ${bytes} bytes get through. The agents also send larger packets, and those were lost in every test.${streams}`,
     fix: largeRemedy(examination, group, bytes),
   };
 }
@@ -208,21 +218,21 @@ function largeRemedy(
   const family = self.address.includes(":") ? 6 : 4;
   const mtu = bytes + HEADER_BYTES[family];
   const flag = `-packet-size=${bytes}`;
-  const place = "on every member; or repair the MTU of that path";
-  let flagLimit = "helps only UDP";
+  const place = "on every member; or fix the MTU of that path";
+  let flagLimit = "only affects UDP";
   if (bytes < PACKET_BYTES.min) flagLimit = `cannot be below ${PACKET_BYTES.min}`;
-  else if (canShrinkPackets !== true) flagLimit = "is not known to HashiCorp's agent";
+  else if (canShrinkPackets !== true) flagLimit = "is not supported by HashiCorp Serf";
   else if (areStreamsLost !== true) return remedy(restartWith(flag), place);
   const aboutFlag = `The flag ${flag} (packet_size) ${flagLimit}`;
   // A lower MTU would take away the addresses at which the members reach each other.
   if (family === 6 && mtu < LEAST_IPV6_MTU) {
     return remedy(
       `ip route get ${shellWord(first?.member.address ?? "ADDRESS")}`,
-      `here, shows where that path begins; give each of its links an MTU of at least ${LEAST_IPV6_MTU}, which IPv6 needs. ${aboutFlag}`,
+      `here, to see the first hop; every link on that path needs an MTU of at least ${LEAST_IPV6_MTU} for IPv6. ${aboutFlag}`,
     );
   }
   const device = shellWord(network?.interfaces.get(self.address) ?? "INTERFACE");
-  const warning = mtu < LEAST_IPV6_MTU ? `. This MTU turns IPv6 off on ${device}` : "";
+  const warning = mtu < LEAST_IPV6_MTU ? `. This MTU disables IPv6 on ${device}` : "";
   return remedy(`ip link set dev ${device} mtu ${mtu}`, `${place}. ${aboutFlag}${warning}`);
 }
 
@@ -231,7 +241,7 @@ function slowFinding({ paths, member, names }: Group): Finding {
   return {
     kind: "slow",
     member,
-    problem: `The answers of ${names} are slow: others may take it for failed.`,
+    problem: `Responses from ${names} are slow, which can cause false positives in failure detection.`,
     evidence: `The fastest acknowledgement took ${Math.round(delayMs)} ms.`,
     fix: remedy("top", `on ${names}: ${BUSY}`),
   };

@@ -38,16 +38,16 @@ function addressFault(examination: Examination): Finding | undefined {
   return {
     kind: "unreachable-address",
     member: self.name,
-    problem: `This agent tells the others an address at which they cannot reach it: ${at(self)}.`,
+    problem: `This agent advertises an address that other members cannot reach: ${at(self)}.`,
     evidence: isVanished
-      ? "No working interface of this machine has that address, and nothing arrives there."
-      : `Nothing arrives there. This machine reaches the others from ${sourceAddress}.`,
+      ? "No active interface on this machine has that address, and no packets arrive at it."
+      : `No packets arrive at that address. This machine connects to other members from ${sourceAddress}.`,
     fix:
       address === undefined
-        ? remedy("ip address", "here: bring up the interface, or give it its address again")
+        ? remedy("ip address", "here: bring up the interface, or restore its address")
         : remedy(
             restartWith(...addressFlags(examination, address)),
-            "here; or, if a router translates that address, forward the port for TCP and UDP",
+            "here; or, if the agent is behind NAT, forward the port for TCP and UDP",
           ),
   };
 }
@@ -77,7 +77,7 @@ function refusalFault(examination: Examination, serf: AgentCommand): Finding | u
   const [member, names] = [self.name, someNames(otherKey.length > 0 ? otherKey : otherLabel)];
   if (otherKey.length > 0 && isEncrypted && isClusterPlain(examination)) {
     const problem = "This agent has an encryption key, and the cluster has none.";
-    const evidence = `The answers of ${names} are not encrypted.`;
+    const evidence = `Responses from ${names} are not encrypted.`;
     const comment =
       "here, without -encrypt, encrypt_key and keyring_file; or give this key to all other members";
     return { kind: "other-key", member, problem, evidence, fix: remedy(restartWith(), comment) };
@@ -86,16 +86,16 @@ function refusalFault(examination: Examination, serf: AgentCommand): Finding | u
     const problem = isEncrypted
       ? "This agent does not have the encryption key of the cluster."
       : "The cluster is encrypted, and this agent has no key.";
-    const evidence = `This agent cannot decrypt the answers of ${names}.`;
+    const evidence = `This agent cannot decrypt the responses from ${names}.`;
     const command = settings?.keyringFile ? installKey(serf) : restartWith("-encrypt=KEY");
     const comment = "here. To get the KEY, run 'serf keys -list' on a member of the cluster";
     return { kind: "other-key", member, problem, evidence, fix: remedy(command, comment) };
   }
   if (otherLabel.length === 0) return undefined;
-  const problem = "This agent probably has another label than the cluster.";
-  const evidence = `The connection is accepted and then closed without an answer by ${names}.`;
+  const problem = "This agent's label probably does not match the cluster's label.";
+  const evidence = `Connections to ${names} are accepted, then closed without a response.`;
   const comment =
-    "here, with the label that 'serf config' shows there; if that is no agent, correct the address";
+    "here, with the label that 'serf config' shows on a cluster member; if the join address is not a Serf agent, correct it";
   const fix = remedy(restartWith("-label=LABEL"), comment);
   return { kind: "other-label", member, problem, evidence, fix };
 }
@@ -118,10 +118,10 @@ function isClusterPlain({ joinAttempts, paths }: Examination): boolean {
 }
 
 const JOIN_FAULTS: readonly (readonly [JoinAttempt["kind"], what: string, first: string])[] = [
-  ["refused", "no agent listens at", "an agent runs there"],
-  ["unanswered", "nothing answers at", "that machine runs and its firewall lets this port through"],
-  ["unresolved", "no address is known for", "the name is known"],
-  ["failed", "the join fails at", "that is solved"],
+  ["refused", "no agent listens at", "an agent is running there"],
+  ["unanswered", "nothing responds at", "that machine is up and its firewall allows this port"],
+  ["unresolved", "no address was found for", "the name resolves"],
+  ["failed", "the join fails at", "that error is fixed"],
 ];
 
 /** The agent was told where to join, and has not. Addresses of known members have their own findings. */
@@ -143,10 +143,10 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
     .filter((address) => answeringAddresses.has(address) && !left.has(address));
   if (back.length > 0) {
     return make(
-      `This agent has not joined ${someNames(back)}, though it was told to.`,
-      "The last attempt has failed, but a program answers there now.",
+      `This agent is configured to join ${someNames(back)}, but has not joined yet.`,
+      "The last attempt failed, but that address accepts connections now.",
       back.slice(0, 3),
-      "; if that times out, long TCP messages are lost on the way: correct the MTU",
+      "; if the join times out, large TCP messages are being dropped: correct the MTU",
     );
   }
   if (members.some((member) => isLiving(member) && member.name !== self.name)) return [];
@@ -160,19 +160,19 @@ export function joinFindings(examination: Examination, serf: AgentCommand): read
     const isList = isCommand(attempt) || /^(?:file:|_)/.test(place);
     return make(
       `This agent cannot join its cluster${notReady}: ${what} ${someNames(failed.map(placeOf))}.`,
-      `The last attempt at ${shown(attempt.address || attempt.text)} has ended with ${quoted(attempt.message)}.`,
+      `The last attempt to join ${shown(attempt.address || attempt.text)} failed with ${quoted(attempt.message)}.`,
       [isList ? "ADDRESS" : place],
       isList
-        ? `, with the address of a member; and repair ${shown(place)}, which each attempt reads again`
+        ? `, with the address of a member; also fix ${shown(place)}, which the agent re-evaluates on each attempt`
         : `, when ${first}; if the address is wrong, correct retry_join and run 'serf reload'`,
     );
   }
   if (readiness?.isInDoubt !== true || paths.length > 0) return [];
   return make(
-    `This agent has not met another member${notReady}.`,
-    `It says: ${quoted(readiness.reason)}.`,
+    `This agent has not contacted any other member${notReady}.`,
+    `The agent reports ${quoted(readiness.reason)}.`,
     ["ADDRESS"],
-    ", with the address of a member; the first agent of a cluster only has to wait",
+    ", with the address of a member; if this is the first agent of a new cluster, just wait",
   );
 }
 
@@ -183,8 +183,8 @@ const JUMPED_TIME = 2 ** 40;
 export function clockFindings({ lamportTime, self }: Examination): readonly Finding[] {
   if (!(lamportTime >= JUMPED_TIME)) return [];
   const problem =
-    "A Lamport clock has jumped: older agents and HashiCorp's may miss events and queries.";
-  const evidence = `It stands at ${lamportTime}, so some member has sent a faulty time.`;
+    "A Lamport clock has jumped: older agents and HashiCorp Serf agents may miss events and queries.";
+  const evidence = `The clock is at ${lamportTime}, so a member must have sent an invalid time.`;
   const comment = "on every member, while all agents are stopped; repair the faulty member first";
   const fix = remedy("sed -i '/^[a-z-]*clock: /d' SNAPSHOT", comment);
   return [{ kind: "clock-jump", member: self.name, problem, evidence, fix }];
@@ -195,7 +195,7 @@ export function aloneNotes({ paths }: Examination, serf: AgentCommand): readonly
   if (paths.some(({ member }) => member.status !== "left")) return [];
   return [
     "The network and other members: this agent is alone. If it belongs to a cluster, run " +
-      `'${serf("join", [], "ADDRESS")}' with the address of a member, and give it -retry-join for its next start.`,
+      `'${serf("join", [], "ADDRESS")}' with the address of a member, and add -retry-join for future starts.`,
   ];
 }
 

@@ -87,13 +87,18 @@ function groupFinding(group: Group, examination: Examination, serf: AgentCommand
     const kind = lost.length === 0 ? "old-drain" : about.kind;
     return { ...about, kind, evidence, fix: remedy(command, isHere ? "here" : `on ${where}`) };
   }
-  const says = output === undefined ? "its output did not come" : `it says ${quoted(output)}`;
+  const says =
+    output === undefined ? "its output could not be fetched" : `its output is ${quoted(output)}`;
   const evidence =
     state === "held"
-      ? `${instance} has changed its state too often, and is held${when("until", heldUntil)}.`
-      : `The check of ${instance} has not passed${when("since", since)}; ${says}.`;
-  const help = state === "standby" ? promotion(examination) : `repair or start it on ${where}`;
-  const fix = remedy(serf("services", [], service), `here, shows when it passes again; ${help}`);
+      ? `${instance} is flapping, and is held out of traffic${when("until", heldUntil)}.`
+      : `The health check of ${instance} has not passed${when("since", since)}; ${says}.`;
+  const help =
+    state === "standby" ? promotion(examination) : `fix or start the service on ${where}`;
+  const fix = remedy(
+    serf("services", [], service),
+    `here, to see whether it has recovered; ${help}`,
+  );
   return { ...about, evidence, fix };
 }
 
@@ -108,8 +113,8 @@ function promotion({ members, paths, readiness }: Examination): string {
     members.every(({ status }) => status !== "failed") &&
     paths.every(({ member, udp }) => member.status === "left" || udp === "works");
   return isWhole
-    ? "make one of its instances the active one"
-    : "promote no standby while members are out of reach: the active instance may run there";
+    ? "promote one of the standby instances"
+    : "do not promote a standby while members are unreachable: one of them may be running the active instance";
 }
 
 function severalActive({ instances, name, usable }: ServiceJson): Finding[] {
@@ -117,9 +122,10 @@ function severalActive({ instances, name, usable }: ServiceJson): Finding[] {
   const active = instances.filter(({ serving }) => serving);
   const members = [...new Set(active.map((each) => each.name))];
   const member = members.join(", ");
-  const problem = `The service ${shown(name)} has standbys, but ${usable} active instances: on ${someNames(members)}.`;
+  const problem = `The active/standby service ${shown(name)} has ${usable} active instances, on ${someNames(members)}.`;
   const evidence = `Traffic goes to ${someNames(active.map(({ address }) => address))}.`;
-  const comment = "on all but the right one; then compare their data, and make them standbys";
+  const comment =
+    "on all but the intended active member; then compare their data, and demote the drained instances to standby";
   const fix = remedy(agentCommand()("drain", [`-service=${name}`]), comment);
   return [{ kind: "several-active", member, service: name, problem, evidence, fix }];
 }
@@ -132,9 +138,11 @@ function documentFindings({ members, missingDocuments, paths }: Examination): re
   return missingDocuments.flatMap(({ members: announcing, refusal }) => {
     const names = running.map(({ name }) => name).filter((name) => announcing.has(name));
     const [member, where] = [names.join(", "), someNames(names)];
-    const problem = `The document with the services of ${where} cannot be fetched: instances may be missing.`;
-    const evidence = refusal ? `It is refused: ${quoted(refusal)}.` : "Queries get no answer.";
-    const comment = `on ${where}, if it has ended beside HashiCorp's agent; otherwise read the log there`;
+    const problem = `The service document of ${where} cannot be fetched, so instances may be missing.`;
+    const evidence = refusal
+      ? `The document was rejected: ${quoted(refusal)}.`
+      : "Queries for the document get no response.";
+    const comment = `on ${where}, if it runs HashiCorp Serf and 'serf check' has exited; otherwise read the agent's log there`;
     const fix = remedy("serf check ...", comment);
     return names.length === 0 ? [] : { kind: "missing-document", member, problem, evidence, fix };
   });
@@ -154,9 +162,11 @@ export function documentNotes({
   return [
     ...(incomplete === "" || isTold
       ? []
-      : [`Services that this agent has not heard of: ${incomplete}.`]),
+      : [`Services that this agent has not discovered yet: ${incomplete}.`]),
     ...(names.length === 0
       ? []
-      : [`Further services of ${someNames(names)}: it cannot send its document.`]),
+      : [
+          `Other services on ${someNames(names)}: a failed member cannot send its service document.`,
+        ]),
   ];
 }

@@ -16,30 +16,33 @@ export function stateFileFindings({ fileFaults, host, self }: Examination): read
       .map(({ path, fault }): Finding => ({
         kind: "file-not-writable",
         member: self.name,
-        problem: `The agent cannot write ${shown(path)}, so a restart would undo the last changes of its services.`,
-        evidence: `The system says ${quoted(fault)}.`,
+        problem: `The agent cannot write ${shown(path)}, so a restart would lose the latest service changes.`,
+        evidence: `The write failed with ${quoted(fault)}.`,
         fix: remedy(
           `ls -ld ${shellWord(path)}`,
-          "here: make room on that disk, or let the agent write there; it keeps trying",
+          "here: free up disk space, or give the agent write permission; the agent keeps retrying",
         ),
       })),
     ...setAside.map((path): Finding => ({
       kind: "damaged-file",
       member: self.name,
       problem:
-        "A start could not use all that the agent had saved: registered instances or drains may be missing.",
-      evidence: `The file was set aside as ${shown(path)}. The log of that start says why.`,
+        "The agent could not restore all of its saved state: registered instances or drains may be missing.",
+      evidence: `The damaged file was kept as ${shown(path)}. The agent logged the reason at startup.`,
       fix: remedy(
         `rm ${shellWord(path)}`,
-        "here, when you have registered or drained again what is missing",
+        "here, after you have restored the missing registrations and drains",
       ),
     })),
     ...broken.map((path): Finding => ({
       kind: "broken-definition",
       member: self.name,
-      problem: `The agent runs without services or checks of ${shown(path)}, so a dead service may pass.`,
-      evidence: "Its start has found a fault in that file, and has logged it.",
-      fix: remedy("serf reload", "here: it names the fault, and applies the file once it is right"),
+      problem: `The agent skipped services or health checks in ${shown(path)}, so a dead service may be listed as passing.`,
+      evidence: "The agent logged an error in that file at startup.",
+      fix: remedy(
+        "serf reload",
+        "here: the reload reports the error, or applies the file once you have fixed it",
+      ),
     })),
   ];
 }

@@ -14,9 +14,9 @@ const infoRoute = route({
   method: "get",
   path: "/v1/agent",
   needs: "read",
-  summary: "Statistics of the agent",
+  summary: "Get agent statistics",
   replies: {
-    200: { description: "As serf info -format=json", schema: z.record(z.string(), texts) },
+    200: { description: "Same as serf info -format=json", schema: z.record(z.string(), texts) },
   },
   async answer({ agent }) {
     const groups = Object.entries(sortedKeys(await agent.stats()));
@@ -35,7 +35,10 @@ const joinRoute = route({
   summary: "Join a cluster through these addresses",
   body: z.strictObject({
     addresses: z.array(z.string()).min(1).max(JOIN_ADDRESS_LIMIT),
-    replay: z.boolean().default(false).describe("Deliver user events from before the join"),
+    replay: z
+      .boolean()
+      .default(false)
+      .describe("Replay user events that were sent before the join"),
   }),
   replies: {
     200: {

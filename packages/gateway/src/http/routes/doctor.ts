@@ -7,11 +7,14 @@ import { type Route, route } from "../route.ts";
 
 const findingSchema = z.object({
   kind: z.string(),
-  member: z.string().describe("The member that has the problem"),
-  service: z.string().optional().describe("The service that has it, if any"),
+  member: z.string().describe("The affected member"),
+  service: z.string().optional().describe("The affected service, if any"),
   problem: z.string(),
   evidence: z.string().describe("The observation that shows the problem"),
-  quotesLog: z.literal(true).optional().describe("A token that only reads gets no such evidence"),
+  quotesLog: z
+    .literal(true)
+    .optional()
+    .describe("Set if the evidence quotes the log. Such evidence is hidden from read-only tokens"),
   fix: z.string().describe("The command that solves the problem"),
 });
 
@@ -26,7 +29,7 @@ const diagnosisSchema = z.object({
     }),
   ),
   findings: z.array(findingSchema),
-  unchecked: z.array(z.string()).describe("The checks that could not be made"),
+  unchecked: z.array(z.string()).describe("The checks that could not be run"),
 });
 
 /** How long a diagnosis is used again after its examination has ended, in milliseconds. */
@@ -50,10 +53,10 @@ export const doctorRoutes: readonly Route[] = [
     method: "get",
     path: "/v1/doctor",
     needs: "read",
-    summary: "Find problems of the cluster; this takes some seconds",
+    summary: "Diagnose cluster problems; this can take several seconds",
     replies: {
       200: {
-        description: "As serf doctor -format=json",
+        description: "Same as serf doctor -format=json",
         schema: diagnosisSchema,
       },
     },

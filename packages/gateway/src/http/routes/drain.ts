@@ -9,17 +9,26 @@ import { type Route, route } from "../route.ts";
 const targetSchema = z.strictObject({
   service: z
     .string()
-    .refine(isInstanceName, "A service has a name of 1 to 63 letters, digits, - and _")
+    .refine(isInstanceName, "A service name must be 1 to 63 letters, digits, - and _")
     .optional()
     .describe("All instances of this service. Default: the whole member"),
-  id: z.string().min(1).optional().describe("Only this instance. It needs our agent"),
+  id: z
+    .string()
+    .min(1)
+    .optional()
+    .describe("Only this instance. Not supported with HashiCorp Serf"),
 });
 const drainSchema = targetSchema.extend({
-  reason: z.string().optional().describe("Shown beside the state"),
+  reason: z
+    .string()
+    .optional()
+    .describe("The reason for the drain, shown next to the instance's state"),
   for: z
     .string()
     .optional()
-    .describe("A duration such as 2h, after which it ends. It needs our agent"),
+    .describe(
+      "A duration such as 2h, after which the drain expires. Not supported with HashiCorp Serf",
+    ),
 });
 
 const replies = {
@@ -31,7 +40,7 @@ const drainRoute = route({
   method: "put",
   path: "/v1/drain",
   needs: "services",
-  summary: "Send no new traffic to the agent's own member, or to one of its services",
+  summary: "Drain the local member or one of its services, so that it gets no new traffic",
   query: drainSchema,
   body: drainSchema,
   replies,
@@ -61,7 +70,7 @@ const endDrainRoute = route({
 function oneOf<Fields extends object>(query: Fields, body: Fields): Fields {
   const twice = Object.keys(query).find((field) => field in body);
   if (twice === undefined) return { ...query, ...body };
-  throw new HttpProblem(400, `Give ${twice} in the query or in the body, not in both`);
+  throw new HttpProblem(400, `Specify '${twice}' in the query or in the body, not in both`);
 }
 
 function lastingMs(text: string): number {
@@ -71,7 +80,10 @@ function lastingMs(text: string): number {
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
   }
-  throw new HttpProblem(400, "for is no duration: give one such as 90s or 2h");
+  throw new HttpProblem(
+    400,
+    `'for' must be a duration such as 90s or 2h, got ${JSON.stringify(text.slice(0, 60))}`,
+  );
 }
 
 /** @throws {HttpProblem} 404 for what the member does not have, and 400 for other mistakes. */

@@ -24,13 +24,13 @@ const FILTER_ITEM_LIMIT = 256;
 export function eventFilter(text: string): RecordFilter {
   const items = text.split(",").map((item) => item.trim());
   if (items.length > FILTER_ITEM_LIMIT) {
-    throw new HttpProblem(400, `query.filter: Name at most ${FILTER_ITEM_LIMIT} events`);
+    throw new HttpProblem(400, `query.filter: Specify at most ${FILTER_ITEM_LIMIT} events`);
   }
   const filters = parseEventFilters(items.join());
   const unknown = filters.find((filter) => !isValidFilter(filter));
   if (unknown !== undefined) {
     const known = [...eventKinds, "user:NAME", "query:NAME", "*"].join(", ");
-    const what = `There is no event ${JSON.stringify(unknown.event)}. Events are ${known}`;
+    const what = `Unknown event type ${JSON.stringify(unknown.event)}. Valid types are ${known}`;
     throw new HttpProblem(400, `query.filter: ${what}`);
   }
   return ({ event, name }) => filters.some((filter) => matchesFilter(filter, event, name));
@@ -45,14 +45,16 @@ const eventsRoute = route({
   method: "get",
   path: "/v1/events",
   needs: "read",
-  summary: "Follow member events, user events and queries",
+  summary: "Stream member events, user events and queries",
   query: z.strictObject({
     filter: z
       .string()
       .default("*")
       .describe("The same filter as for event handlers: member-join,user:deploy"),
   }),
-  replies: { 200: stream("One record for each event. A record `gap` says how many are missing.") },
+  replies: {
+    200: stream("One record per event. A `gap` record reports how many events were missed."),
+  },
   async answer({ agent, query, lastEventId, stream: answerStream }) {
     const filter = eventFilter(query.filter);
     return answerStream(() => agent.events.read(filter, lastEventId ?? "new"));
@@ -72,13 +74,13 @@ const sendRoute = route({
         .boolean()
         .default(true)
         .describe(
-          "Members may deliver only the newest event of this name. Such events are outside the promise that every event arrives once and in order",
+          "Allow members to deliver only the newest event with this name. The guarantee that events arrive once and in order does not cover coalesced events",
         ),
     })
     .refine(hasOnePayload, ONE_PAYLOAD),
   replies: {
     202: { description: "The event was sent" },
-    429: { description: "Events come faster than the cluster takes them; this one was not sent" },
+    429: { description: "Backpressure: the event queue is full, and this event was not sent" },
   },
   async answer({ agent, body }) {
     const { name, coalesce } = body;
@@ -87,7 +89,7 @@ const sendRoute = route({
     } catch (error) {
       if (!(error instanceof RpcError) || error.refusal !== "no-room") throw error;
       const text =
-        "The agent has no room for more events, and has not sent this one: send it again in a second";
+        "The agent's event queue is full, and this event was not sent: retry in a second";
       throw new HttpProblem(429, text, { headers: { "retry-after": "1" } });
     }
     return { status: 202 };
@@ -100,14 +102,14 @@ const logsRoute = route({
   method: "get",
   path: "/v1/logs",
   needs: "logs",
-  summary: "Read the last lines of the agent's log, and follow it",
+  summary: "Stream the agent's log, starting with its recent lines",
   query: z.strictObject({
     level: z
       .string()
       .toUpperCase()
       .pipe(z.enum(LEVELS))
       .default("INFO")
-      .describe("The lowest level"),
+      .describe("The minimum log level"),
   }),
   replies: { 200: stream("One record for each line.") },
   async answer({ agent, query, lastEventId, stream: answerStream }) {

@@ -8,25 +8,27 @@ import { type Route, route } from "../route.ts";
 import { agentState, unlessAway } from "./agent-state.ts";
 
 const statusSchema = z.object({
-  name: z.string().describe("The agent's own member; empty if the agent was never reached"),
+  name: z.string().describe("The local member's name; empty if the agent was never reached"),
   agent: z.object({
     answers: z.boolean(),
-    fault: z.string().describe("Why it does not answer; empty if it does"),
+    fault: z.string().describe("Why the agent is not responding; empty if it responds"),
     isInside: z.boolean().describe("Whether the gateway runs in the agent's process"),
   }),
-  ready: z.boolean().describe("Whether the wait for a complete list is over, as in /readyz"),
-  reason: z.string().describe("Why it is not; empty if it is"),
-  doubt: z.string().describe("Set if the agent is ready only because it has waited long enough"),
+  ready: z
+    .boolean()
+    .describe("Whether the agent has finished waiting for a complete service list, as in /readyz"),
+  reason: z.string().describe("Why the agent is not ready; empty if it is ready"),
+  doubt: z.string().describe("Set if the agent is ready only because ready_timeout expired"),
   list: z.object({
     state: z.enum(["complete", "remembered", "unknown"]),
-    reason: z.string().describe("Why the list of services is not complete, and how to end that"),
+    reason: z.string().describe("Why the service list is incomplete, and how to fix that"),
   }),
   missing: z
     .array(z.object({ name: z.string(), addr: z.string() }))
-    .describe("Members that the agent knew before its start, and has not heard of since"),
+    .describe("Members that the agent knew before it restarted and has not seen since"),
   may: z
     .object({ change: z.boolean(), keys: z.boolean(), logs: z.boolean() })
-    .describe("What this client may do besides reading"),
+    .describe("This client's permissions, in addition to read access"),
 });
 
 const statusRoute = route({
@@ -34,8 +36,13 @@ const statusRoute = route({
   path: "/v1/status",
   needs: "read",
   summary:
-    "Whether the agent answers and is ready, the state of its list, who is missing, and what this client may do",
-  replies: { 200: { description: "Also while the agent is away", schema: statusSchema } },
+    "Get the agent's reachability, readiness, list state and missing members, and this client's permissions",
+  replies: {
+    200: {
+      description: "The status, which is returned even while the agent is unreachable",
+      schema: statusSchema,
+    },
+  },
   async answer({ agent, rights }) {
     const list = await unlessAway(agent.serviceList(), undefined);
     const { link, stats, missing } = await agentState(agent);
@@ -60,8 +67,8 @@ const healthRoute = route({
   method: "get",
   path: "/healthz",
   needs: "nothing",
-  summary: "Check whether the process answers",
-  replies: { 200: { description: "The process answers", type: "text/plain" } },
+  summary: "Liveness probe",
+  replies: { 200: { description: "The process is running", type: "text/plain" } },
   answer: () => Promise.resolve(textAnswer("ok\n")),
 });
 
@@ -69,13 +76,13 @@ const readyRoute = route({
   method: "get",
   path: "/readyz",
   needs: "nothing",
-  summary: "Check whether the wait for a complete list is over",
+  summary: "Readiness probe: whether the agent has finished waiting for a complete service list",
   replies: {
     200: {
-      description: "The gateway is ready. /v1/status has the state of its list",
+      description: "The gateway is ready. /v1/status reports the state of the service list",
       type: "text/plain",
     },
-    503: { description: "The agent does not answer, or still waits for its cluster" },
+    503: { description: "The agent is not responding, or is still waiting to join its cluster" },
   },
   async answer({ agent: { link } }) {
     if (!link.isReady) throw new HttpProblem(503, `Not ready: ${publicFault(link)}`);

@@ -10,16 +10,16 @@ import { type Route, route } from "../route.ts";
 import { texts } from "../schemas.ts";
 
 const outcomeSchema = z.object({
-  members: z.int().describe("How many members were asked"),
+  members: z.int().describe("How many members were queried"),
   responses: z.int(),
   errors: z.int(),
-  messages: texts.describe("Messages of members, with errors"),
+  messages: texts.describe("Messages from members, including errors"),
   error: z.string().optional().describe("The agent's summary, if some members failed"),
 });
 
 const REPLIES = {
   200: { description: "All members succeeded", schema: outcomeSchema },
-  207: { description: "Some members failed; `messages` names them", schema: outcomeSchema },
+  207: { description: "Some members failed; `messages` lists them", schema: outcomeSchema },
   502: { description: "All members failed; `messages` has the reasons" },
 } as const;
 
@@ -95,7 +95,7 @@ function changeRoute(action: KeyAction, summary: string): Route {
 
 export const keyRoutes: readonly Route[] = [
   listRoute,
-  changeRoute("install", "Add a key on all members"),
-  changeRoute("use", "Encrypt with this key"),
+  changeRoute("install", "Install a key on all members"),
+  changeRoute("use", "Make this key the primary key on all members"),
   changeRoute("remove", "Remove a key from all members"),
 ];

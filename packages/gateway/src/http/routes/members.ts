@@ -30,7 +30,7 @@ const membersRoute = route({
   }),
   replies: {
     200: {
-      description: "As serf members -format=json",
+      description: "Same as serf members -format=json",
       schema: z.object({ members: z.array(memberSchema).nullable() }),
     },
   },
@@ -100,7 +100,7 @@ const rttRoute = route({
   }),
   replies: {
     200: { description: "The estimate", schema: z.object({ seconds: z.number() }) },
-    404: { description: "A member has no coordinate; the error names it" },
+    404: { description: "One of the members has no coordinate; the error says which" },
   },
   async answer({ agent, query }) {
     const to = query.to ?? (await agent.stats())["agent"]?.["name"] ?? "";

@@ -12,7 +12,7 @@ import { agentState, unlessAway } from "./agent-state.ts";
 const portText = z.string().transform((text, context) => {
   const port = readPort(text);
   if (port !== undefined) return port;
-  context.addIssue({ code: "custom", message: "A port is a number from 1 to 65535" });
+  context.addIssue({ code: "custom", message: "The port must be an integer from 1 to 65535" });
   return z.NEVER;
 });
 
@@ -22,11 +22,15 @@ const targetsRoute = route({
   needs: "read",
   summary: "List alive members, or the instances of a service, as targets for Prometheus' http_sd",
   query: z.strictObject({
-    service: z.string().min(1).optional().describe("List its instances, in every state"),
+    service: z
+      .string()
+      .min(1)
+      .optional()
+      .describe("List the instances of this service, whatever their state"),
     port: portText
       .optional()
       .describe(
-        `Port of the exporter; default: that of the service, else ${NODE_EXPORTER_PORT}, unless port-tag is given`,
+        `Port of the exporter. Without port-tag, it defaults to the service's port, or else ${NODE_EXPORTER_PORT}`,
       ),
     "port-tag": z.string().default("").describe("Tag that contains the port"),
     tag: z.array(tagText).default([]).describe("KEY=RE; may be repeated"),
@@ -36,7 +40,7 @@ const targetsRoute = route({
       description: "One group for each member or instance",
       schema: z.array(z.object({ targets: z.array(z.string()), labels: texts })),
     },
-    503: { description: "The answer would be empty, and the list is unknown" },
+    503: { description: "The result would be empty, and the list state is unknown" },
   },
   async answer({ agent, takeTurn, query: { service, port, tag, "port-tag": portTag } }) {
     const choice = { service, port, portTag, tags: Object.fromEntries(tag) };
@@ -68,7 +72,8 @@ const metricsRoute = route({
 function certificateGauge(endMs: number | undefined): string {
   if (endMs === undefined) return "";
   const name = "serf_http_certificate_remaining_seconds";
-  const help = "Time until the certificate of this port expires; negative after that";
+  const help =
+    "Seconds until this listener's TLS certificate expires; negative once it has expired";
   const seconds = Math.floor((endMs - Date.now()) / 1_000);
   return `# HELP ${name} ${help}\n# TYPE ${name} gauge\n${name} ${seconds}\n`;
 }

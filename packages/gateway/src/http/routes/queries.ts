@@ -19,18 +19,18 @@ const querySchema = z
   .strictObject({
     name: z.string().min(1),
     ...payloadShape,
-    nodes: z.array(z.string()).default([]).describe("Ask only these members"),
-    tags: texts.default({}).describe("Ask only members whose tags match these RE2 expressions"),
+    nodes: z.array(z.string()).default([]).describe("Query only these members"),
+    tags: texts.default({}).describe("Query only members whose tags match these RE2 expressions"),
     timeout: durationText
       .optional()
-      .describe("Such as 5s; the default depends on the size of the cluster"),
-    ack: z.boolean().default(true).describe("Also ask each member for an ack"),
+      .describe("A duration such as 5s; the default depends on the cluster size"),
+    ack: z.boolean().default(true).describe("Request an acknowledgement from each member"),
     relay: z
       .int()
       .min(0)
       .max(255)
       .default(0)
-      .describe("How many copies of each answer are relayed by other members"),
+      .describe("How many copies of each response are relayed through other members"),
   })
   .refine(hasOnePayload, ONE_PAYLOAD);
 
@@ -69,14 +69,14 @@ const askRoute = route({
   method: "post",
   path: "/v1/queries",
   needs: "change",
-  summary: "Ask all members, or those that match the filters",
+  summary: "Send a query to all members, or to those that match the filters",
   body: querySchema,
   replies: {
     200: {
       description:
-        "Records `ack` and `response`, then `done` with the members that did not answer. " +
+        "A stream of `ack` and `response` records, then a `done` record that lists the members that did not respond. " +
         "Server-sent events, or JSON lines with Accept: application/x-ndjson. With Accept: " +
-        "application/json one object at the end, as from serf query -format=json",
+        "application/json, a single object at the end, the same as serf query -format=json",
       type: "text/event-stream",
     },
   },

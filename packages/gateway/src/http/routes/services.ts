@@ -19,22 +19,32 @@ import { servicesText } from "./services-text.ts";
 const time = z.string().optional();
 
 const instanceSchema = z.object({
-  name: z.string().describe("The member"),
-  id: z.string().describe("Unique on its member"),
-  ip: z.string().describe("Its own IP address or host name, or else its member's address"),
+  name: z.string().describe("The member's name"),
+  id: z.string().describe("The instance id, unique within its member"),
+  ip: z
+    .string()
+    .describe("The instance's IP address or host name; defaults to the member's address"),
   port: z.int().nullable().describe("null for an instance without a port"),
   address: z.string().describe("IP:PORT, IPv6 in brackets"),
   state: z.enum(INSTANCE_STATES),
-  withheld: z.enum(["held", "standby"]).optional().describe("Why its check counts as critical"),
-  serving: z.boolean().describe("Whether it gets traffic, also as a last resort"),
-  doubt: z.string().optional().describe("Why it gets traffic only if no other instance is usable"),
+  withheld: z
+    .enum(["held", "standby"])
+    .optional()
+    .describe(
+      "Set if the instance is critical because it is held by flap damping or is on standby",
+    ),
+  serving: z.boolean().describe("Whether the instance gets traffic, including as a last resort"),
+  doubt: z
+    .string()
+    .optional()
+    .describe("Why the instance gets traffic only if no other instance is usable"),
   weight: z.int(),
   service_tags: z.array(z.string()),
   meta: texts,
-  tags: texts.describe("Those of the member"),
-  reason: z.string().optional().describe("Why it is drained"),
-  output: z.string().optional().describe("What its check said, if that does not pass"),
-  since: time.describe("Since when its check has not passed; all times as in RFC 3339"),
+  tags: texts.describe("The member's tags"),
+  reason: z.string().optional().describe("The reason for the drain"),
+  output: z.string().optional().describe("The health check's output, if the check is not passing"),
+  since: time.describe("When the health check stopped passing. All times are in RFC 3339 format"),
   held_until: time,
   drain: z.object({ since: time, until: time, account: z.string().optional() }).optional(),
 } satisfies Record<keyof InstanceJson, z.ZodType>);
@@ -43,7 +53,10 @@ const serviceSchema = z.object({
   name: z.string(),
   usable: z.int().describe("How many instances are passing or warning"),
   total: z.int(),
-  last_resort: z.enum(LAST_RESORTS).optional().describe("Who gets traffic while none is usable"),
+  last_resort: z
+    .enum(LAST_RESORTS)
+    .optional()
+    .describe("The fallback that gets traffic while no instance is usable"),
   instances: z.array(instanceSchema),
 } satisfies Record<keyof ServiceJson, z.ZodType>);
 
@@ -54,10 +67,10 @@ const servicesRoute = route({
   summary: "List all services with their instances",
   replies: {
     200: {
-      description: "As serf services -format=json",
+      description: "Same as serf services -format=json",
       schema: z.object({ services: z.array(serviceSchema) }),
     },
-    503: { description: "The list would be empty, and is unknown" },
+    503: { description: "The result would be empty, and the list state is unknown" },
   },
   async answer({ agent }) {
     const list = await currentList(agent);
@@ -71,17 +84,17 @@ const serviceRoute = route({
   method: "get",
   path: "/v1/services/{name}",
   needs: "read",
-  summary: "Get one service, with the output of checks that do not pass",
+  summary: "Get one service, including the output of health checks that are not passing",
   query: z.strictObject({
     usable: z
       .stringbool()
       .default(false)
-      .describe("true: only the usable instances, without outputs"),
+      .describe("If true, return only usable instances and omit check output"),
   }),
   replies: {
-    200: { description: "As serf services -format=json NAME", schema: serviceSchema },
+    200: { description: "Same as serf services -format=json NAME", schema: serviceSchema },
     404: { description: "No member offers the service" },
-    503: { description: "The answer would be empty, and the list is unknown" },
+    503: { description: "The result would be empty, and the list state is unknown" },
   },
   async answer({ agent, takeTurn, params: { name: asked = "" }, query }) {
     const list = await (query.usable ? readyList(agent) : currentList(agent));

@@ -58,10 +58,10 @@ export function checkHttpAccess(
 ): void {
   const { listen, token, readToken = "", servicesToken = "" } = settings;
   if (servicesToken !== "" && token === "") {
-    throw new RangeError(`the token for services needs an RPC token beside it. ${SET_TOKEN}`);
+    throw new RangeError(`the services token requires an RPC token. ${SET_TOKEN}`);
   }
   if (servicesToken !== "" && [token, readToken].includes(servicesToken)) {
-    throw new RangeError("the token for services is the same as another token: choose a new one");
+    throw new RangeError("the services token must differ from the RPC token and the read token");
   }
   if (token === "" && readToken === "" && !listen.isLoopback) {
     throw new RangeError(
@@ -71,7 +71,7 @@ export function checkHttpAccess(
   }
   if (token !== "" && token === readToken) {
     throw new RangeError(
-      "http_read_token is the same as the RPC token, which allows everything: choose another one",
+      "http_read_token must differ from the RPC token, which grants full access",
     );
   }
 }
@@ -113,8 +113,8 @@ export async function serveHttp(
   serve(server, app, connections, certificate);
   if (isRpcPrivate && token === "" && readToken === "") {
     gate.log.warn(
-      `${listen.text} has no token: every account of this machine can control the agent there, ` +
-        `though not over RPC. Requests for keys are refused. ${SET_TOKEN}`,
+      `${listen.text} has no token: every local user can control the agent over HTTP, ` +
+        `even though RPC is restricted. Keyring requests are rejected. ${SET_TOKEN}`,
     );
   }
   const { address, port } = listener.address() as AddressInfo;
@@ -254,12 +254,15 @@ function connectionProblem(
   limits: HttpLimits,
 ): HttpProblem | undefined {
   if (code === "HPE_HEADER_OVERFLOW") {
-    return new HttpProblem(431, `The headers may have at most ${limits.headerBytes} bytes`);
+    return new HttpProblem(431, `The headers must be at most ${limits.headerBytes} bytes`);
   }
   if (code === "ERR_HTTP_REQUEST_TIMEOUT") {
-    return new HttpProblem(408, `A request may take at most ${limits.requestMs / 1_000} s`);
+    return new HttpProblem(
+      408,
+      `The request was not received within ${limits.requestMs / 1_000} s`,
+    );
   }
-  return code.startsWith("HPE_") ? new HttpProblem(400, "This is no HTTP request") : undefined;
+  return code.startsWith("HPE_") ? new HttpProblem(400, "Malformed HTTP request") : undefined;
 }
 
 /** How long running answers may take after `close`, in milliseconds. */

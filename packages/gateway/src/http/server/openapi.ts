@@ -10,7 +10,7 @@ const problemSchema = z.looseObject({
   errors: z
     .array(z.object({ field: z.string(), problem: z.string() }))
     .optional()
-    .describe("The faults of the request, at most 100"),
+    .describe("The validation errors, at most 100"),
 });
 
 const PROBLEM_TYPE = "application/problem+json";
@@ -32,7 +32,8 @@ export function openApiDocument(
     info: {
       title: "Serf gateway",
       version: "1",
-      description: "What a Serf agent can report and do, over HTTP.",
+      description:
+        "The HTTP API of a Serf agent: membership, services, events, queries, keys and metrics.",
     },
     // Relative to this document, so that it also holds behind a proxy.
     servers: [{ url: "." }],

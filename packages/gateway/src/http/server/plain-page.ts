@@ -53,7 +53,7 @@ export function plainPage(
   const banner =
     fault === ""
       ? ""
-      : `<p class="banner">This list may be old or incomplete: ${escaped(fault)}</p>`;
+      : `<p class="banner">This list may be stale or incomplete: ${escaped(fault)}</p>`;
   const links = routes
     .filter(({ method, path }) => method === "get" && !path.includes("{"))
     .map(({ path, summary }) => `<li><a href="..${path}">${path}</a> ${escaped(summary)}</li>`);
@@ -64,7 +64,7 @@ ${banner}
 <table><thead><tr><th>Name</th><th>Address</th><th>Status</th><th>Tags</th></tr></thead>
 <tbody>${members.map(row).join("\n")}</tbody></table>
 <h2>API</h2>
-<ul>${links.join("\n")}<li><a href="../openapi.json">/openapi.json</a> All requests and answers</li></ul>
+<ul>${links.join("\n")}<li><a href="../openapi.json">/openapi.json</a> OpenAPI description of all endpoints</li></ul>
 </body></html>
 `;
   return {

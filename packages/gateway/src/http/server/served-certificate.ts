@@ -69,7 +69,7 @@ export class ServedCertificate {
   #noteFileFault(text: string): void {
     const count = text === this.#fileFault.text ? this.#fileFault.count + 1 : 1;
     this.#fileFault = { text, count };
-    if (count === 2) this.#options.warn(`The former certificate stays in use: ${text}`);
+    if (count === 2) this.#options.warn(`The previous certificate stays in use: ${text}`);
   }
 
   #warnOfDates(): void {
@@ -77,6 +77,6 @@ export class ServedCertificate {
     const fault = certificateFault(this.#identity.cert, Date.now());
     if (fault === undefined) return;
     this.#hasWarnedOfDates = true;
-    this.#options.warn(`The certificate ${fault}, so clients refuse it: renew http_cert_file`);
+    this.#options.warn(`The certificate ${fault}, so clients will reject it: renew http_cert_file`);
   }
 }
