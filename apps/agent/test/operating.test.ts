@@ -92,7 +92,9 @@ describe("a reload", () => {
 
     expect((await client.reload())?.faults).toEqual([
       expect.stringContaining("invalid keys: bnid"),
-      expect.stringContaining(`Invalid service "web": 'port' is "none"`),
+      expect.stringContaining(
+        `Invalid service "web": 'port' must be an integer from 1 to 65535, got "none"`,
+      ),
       "Failed to reload configs",
     ]);
     expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);

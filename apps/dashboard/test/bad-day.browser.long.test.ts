@@ -88,7 +88,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
 
   it("shows why a service does not pass while its agent lives", async () => {
     brokenPath = "/1";
-    await headline(page, "web runs on 2 of 3 instances.");
+    await headline(page, "web is degraded: 2 of 3 instances usable.");
 
     await page.getByRole("region", { name: "Services" }).getByText(CHECK_OUTPUT).waitFor();
     const card = page.getByRole("listitem").filter({ hasText: CHECK_OUTPUT });
@@ -125,11 +125,11 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
     await page.getByLabel("Reason").fill("<b>new disk</b>");
     expect(await seriousFindings(page, PANEL)).toEqual([]);
     await page.keyboard.press("Enter");
-    await headline(page, "web runs on 1 of 3 instances.");
+    await headline(page, "web is degraded: 1 of 3 instances usable.");
     await page.getByRole("region", { name: "Services" }).getByText("<b>new disk</b>").waitFor();
 
     await page.getByRole("button", { name: "End the drain" }).click();
-    await headline(page, "web runs on 2 of 3 instances.");
+    await headline(page, "web is degraded: 2 of 3 instances usable.");
     await closePanel(page);
   });
 
@@ -139,7 +139,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
       members[0]?.command(ourProgram(), [name, "-rpc-auth=all", ...words]);
     const cards = page.getByRole("region", { name: "Services" });
     await serf("register", `-service=web:${port}:/green`, "-id=web-green");
-    await headline(page, "web runs on 3 of 4 instances.");
+    await headline(page, "web is degraded: 3 of 4 instances usable.");
     await serf("drain", "-id=web-green", "-for=2h", "-wait=0s");
 
     await cards
@@ -151,11 +151,11 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
       .getByRole("button", { name: host(0) })
       .click();
     await page.getByRole("button", { name: "End the drain of web-green" }).click();
-    await headline(page, "web runs on 3 of 4 instances.");
+    await headline(page, "web is degraded: 3 of 4 instances usable.");
     await closePanel(page);
     await page.getByRole("row").getByText("web (web-green)").waitFor();
     await serf("deregister", "web-green");
-    await headline(page, "web runs on 2 of 3 instances.");
+    await headline(page, "web is degraded: 2 of 3 instances usable.");
 
     const timeline = await page.getByRole("region", { name: "Timeline, newest" }).innerText();
     expect(timeline.match(/(added|drained|ended the drain of|removed) web \(web-green\)/g)).toEqual(
@@ -168,7 +168,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
 
   it("shows the same with the read token, without actions", async () => {
     const reader = await openWith("look");
-    await headline(reader, "web runs on 2 of 3 instances.");
+    await headline(reader, "web is degraded: 2 of 3 instances usable.");
     await reader.getByRole("region", { name: "Services" }).getByText(CHECK_OUTPUT).waitFor();
     await reader
       .getByRole("row")
@@ -185,7 +185,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a bad day", () => 
   it("keeps its charts when it is loaded again", async () => {
     const firstSecond = async (): Promise<unknown> => {
       await page.reload();
-      await headline(page, "web runs on 2 of 3 instances.");
+      await headline(page, "web is degraded: 2 of 3 instances usable.");
       return page.evaluate('JSON.parse(sessionStorage.getItem("serf-charts /"))[0].second');
     };
 

@@ -73,7 +73,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     await page.keyboard.press("Enter");
     const panel = page.getByRole("dialog", { name: "Query" });
 
-    await panel.getByText("3 answered, 3 of 3 members acknowledged.").waitFor();
+    await panel.getByText("3 responded, 3 of 3 members acknowledged.").waitFor();
     await panel.getByText("here", { exact: true }).waitFor();
     await takePicture(page, "dashboard-query.png");
     await closePanel(page);
@@ -94,7 +94,7 @@ describe.skipIf(chromiumPath === undefined)("the dashboard on a real cluster", (
     key = newKey;
     await page
       .getByRole("region", { name: "Timeline" })
-      .getByText("Encryption key replaced")
+      .getByText("Encryption key rotated")
       .waitFor();
   });
 

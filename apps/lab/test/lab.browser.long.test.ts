@@ -79,7 +79,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await page.getByText("All of them have the tag dc=virginia").waitFor();
 
     await press("Escape");
-    await page.getByText("The 3 found:").waitFor({ state: "hidden" });
+    await page.getByText("All 3 matching:").waitFor({ state: "hidden" });
     await tabTo("Reconnect 3 partitioned");
     await press("Enter");
     await headline(page, "All 10 members are alive.");

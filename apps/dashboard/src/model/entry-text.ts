@@ -37,7 +37,7 @@ export function entryText(entry: TimelineEntry): EntryText {
   if (entry.kind === "key") {
     const isRotation = entry.steps.join() === "install,use,remove";
     const steps = entry.steps.map((step) => KEY_STEPS[step]).join("; ");
-    return { subject: "Encryption key", verb: isRotation ? "replaced" : steps };
+    return { subject: "Encryption key", verb: isRotation ? "rotated" : steps };
   }
   if (!("names" in entry)) {
     const times = entry.count > 1 ? ` (${entry.count} times)` : "";

@@ -83,7 +83,7 @@ describe("ClusterModel", () => {
     const model = loaded(3);
     model.happened({ kind: "member-suspected", atMs: 2_000, names: ["m1"] }, false);
     expect(model.counts).toMatchObject({ suspect: 1, alive: 2 });
-    expect(summaryOf(model).sentence).toBe("1 of 3 members does not answer:");
+    expect(summaryOf(model).sentence).toBe("1 of 3 members is not responding:");
 
     model.membersListed(records(3), 3_000);
     expect(model.members.get("m1")?.condition).toBe("suspect");

@@ -73,7 +73,7 @@ describe("rotateKey", () => {
     const stopped = await rotate(cluster);
 
     expect(states(stopped)).toEqual(["done", "stopped", "waiting"]);
-    expect(stopped.fault).toBe("1 member refused.");
+    expect(stopped.fault).toBe("1 member returned an error.");
     expect(stopped.messages).toEqual({ m2: "disk full" });
     expect(cluster.rings[0]).toContain("old");
 
@@ -90,7 +90,7 @@ describe("rotateKey", () => {
     silent.lostCount = 99;
     const stopped = await rotate(silent);
     expect(states(stopped)).toEqual(["stopped", "waiting", "waiting"]);
-    expect(stopped.fault).toBe("1 member did not answer.");
+    expect(stopped.fault).toBe("1 member did not respond.");
   });
 
   it.each([

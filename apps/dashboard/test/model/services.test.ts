@@ -26,10 +26,10 @@ describe("the services of the page", () => {
     [undefined, [{}]],
     ["web is up.", [passing, drained, { ...passing, status: "left" }]],
     ["Both services are up.", [passing, database]],
-    ["web runs on 1 of 2 instances.", [passing, critical, database]],
-    ["web runs on 1 of 2 instances.", [passing, { ...passing, status: "failed" }]],
+    ["web is degraded: 1 of 2 instances usable.", [passing, critical, database]],
+    ["web is degraded: 1 of 2 instances usable.", [passing, { ...passing, status: "failed" }]],
     ["web is up.", [passing, standby, standby]],
-    ["web runs on 1 of 3 instances.", [passing, standby, held]],
+    ["web is degraded: 1 of 3 instances usable.", [passing, standby, held]],
     ["web has no usable instance.", [standby, standby]],
     ["web has no usable instance, so requests go to flapping instances.", [held, critical]],
     ["web has no usable instance.", [critical, drained, database]],
@@ -136,7 +136,7 @@ describe("the top of the page", () => {
       "db has no usable instance.",
       "api has no usable instance, so requests go to failed members.",
       "2 of 4 members have failed:",
-      "web runs on 1 of 2 instances.",
+      "web is degraded: 1 of 2 instances usable.",
     ]);
   });
 
@@ -145,7 +145,7 @@ describe("the top of the page", () => {
       ["web is up.", "Both members are alive."],
       [passing, passing],
     ],
-    [["web runs on 1 of 2 instances."], [passing, critical]],
+    [["web is degraded: 1 of 2 instances usable."], [passing, critical]],
     [["1 of 3 members has failed:"], [passing, passing, { status: "failed" }]],
   ])("has good news only if there is no other: %j", (sentences, members) => {
     expect(factsOf(modelOf(...members)).map(({ sentence }) => sentence)).toEqual(sentences);

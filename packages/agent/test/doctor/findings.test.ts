@@ -267,7 +267,7 @@ describe("findings about addresses", () => {
         fix: expect.stringContaining("open port 7946 for TCP and UDP") as string,
       },
     ]);
-    expect(JSON.stringify(about("refused"))).not.toMatch(/blocked|open port/);
+    expect(JSON.stringify(about("refused"))).not.toMatch(/firewall|open port/);
   });
 
   it("show a member that only the snapshot knows as missing", () => {
@@ -314,7 +314,7 @@ describe("findings about IPv4 and IPv6", () => {
       "d is down: the machine is up, but no agent is running.",
     ]);
     expect(found[0]?.fix).toMatch(
-      /^serf leave && serf agent -advertise=ADDRESS .* on b, c, with the IPv6 /,
+      /^serf leave && serf agent -advertise=ADDRESS .* on b, c, with that machine's IPv6 /,
     );
   });
 

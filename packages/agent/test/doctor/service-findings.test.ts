@@ -106,7 +106,7 @@ describe("findings about services", () => {
     });
 
     expect(findings).toMatchObject([
-      { fix: expect.stringMatching(/^serf agent \.\.\. +# on b: it still/) },
+      { fix: expect.stringMatching(/^serf agent \.\.\. +# on b: the member still/) },
     ]);
     expect(unchecked).toEqual([expect.stringMatching(/^Other services on b: /)]);
   });

@@ -249,7 +249,10 @@ describe("a restart", () => {
     ["\0".repeat(200), "it is empty"],
     ['{"version": 1, "regis', "it is not valid JSON"],
     ['{"version": 2}', "not a version 1 file"],
-    ['{"version": 1, "registered": [], "drains": [null], "reports": []}', "'drains' is damaged"],
+    [
+      '{"version": 1, "registered": [], "drains": [null], "reports": []}',
+      "'drains' array is invalid",
+    ],
     [
       '{"version":1,"registered":[{"name":"a","check":{"script":"true"}}],"drains":[],"reports":[]}',
       "script",

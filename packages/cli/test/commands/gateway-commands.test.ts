@@ -105,7 +105,7 @@ describe("serf ui and serf dns", () => {
   it("do not start with a token the agent refuses", async () => {
     const { exitCode, stdout } = await agent.serf(["ui", "-http-addr=127.0.0.1:0"]);
 
-    expect([exitCode, stdout]).toEqual([1, expect.stringContaining("refuses")]);
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining("rejected the connection")]);
   });
 });
 

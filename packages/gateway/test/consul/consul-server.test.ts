@@ -217,7 +217,7 @@ describe("Consul's API", () => {
   );
 
   it.each([
-    ["GET", "health/service/web?filter=Port==80", 400, 'no field "Port"'],
+    ["GET", "health/service/web?filter=Port==80", 400, 'unknown field "Port"'],
     ["GET", "catalog/nodes?filter=Node==a&filter=Node==b", 400, "a single filter"],
     ["GET", "agent/members?filter=Port==80", 400, "does not support ?filter"],
     ["GET", "agent/members?wan=1", 200, "[]"],
@@ -229,7 +229,7 @@ describe("Consul's API", () => {
     ["DELETE", "kv/?recurse", 405, "no key/value store"],
     ["PUT", "session/create", 400, "no sessions"],
     ["GET", "health/connect/web", 400, "or mesh"],
-    ["GET", "agent/maintenance?enable=true", 405, "takes PUT"],
+    ["GET", "agent/maintenance?enable=true", 405, "supports PUT"],
     ["GET", "catalog/nodes?dc=DC1&filter=&ns=default&cached&pretty", 200, "[]"],
   ])("answers %s %s with %i", async (method, path, status, words) => {
     const { ask } = await serve();
@@ -316,7 +316,7 @@ describe("Consul's API", () => {
     );
     expect(await ask("catalog/nodes")).toMatchObject({
       status: 401,
-      text: expect.stringMatching(/http_read_token.*X-Consul-Token/) as string,
+      text: expect.stringMatching(/X-Consul-Token.*http_read_token/) as string,
     });
     expect(await status("?token=all", { host: "other.example" })).toBe(403);
     expect(await status("?token=all", { origin: "https://other.example" })).toBe(403);

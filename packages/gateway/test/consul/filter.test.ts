@@ -47,14 +47,14 @@ describe("a filter", () => {
   });
 
   it.each([
-    ["Service.Prot == 80", 'no field "Service.Prot"'],
-    ["Service.Port.x == 80", "there are: none"],
+    ["Service.Prot == 80", 'unknown field "Service.Prot"'],
+    ["Service.Port.x == 80", 'in place of "x": none'],
     ["Service.Port == http", "is a number"],
-    ["Service.Tags == v1", "is a list"],
+    ["Service.Tags == v1", "is an array"],
     ["Service is empty", "is an object"],
     ["Service.Port > 80", "at character 14, expected =="],
     ["Service.Port == 80 AND x", 'expected "and", "or" or the end of the filter'],
-    ["(Service.Port == 80", "expected and, or, or )"],
+    ["(Service.Port == 80", 'expected "and", "or" or ")"'],
     ['Service.ID matches "\\d"', "backticks"],
     ["Service.ID matches `(?=a)`", "RE2"],
     [`${"(".repeat(FILTER_DEPTH_LIMIT + 1)}x`, "levels"],

@@ -336,10 +336,10 @@ describe("faulty requests", () => {
     ["GET", "/v1/members/%ff", undefined, 400, "UTF-8"],
     ["GET", `/v1/events?filter=${"user,".repeat(300)}user`, undefined, 400, "at most 256"],
     ["POST", "/v1/queries", { name: "x", nodes: Array(500).fill(1) }, 400, "and 400 more"],
-    ["POST", "/ui/", undefined, 405, "takes GET"],
-    ["GET", "/v1/members/a/force-leave", undefined, 405, "takes POST"],
+    ["POST", "/ui/", undefined, 405, "supports GET"],
+    ["GET", "/v1/members/a/force-leave", undefined, 405, "supports POST"],
     ["GET", "/v1/nothing", undefined, 404, "/openapi.json"],
-    ["DELETE", "/v1/members", undefined, 405, "takes GET"],
+    ["DELETE", "/v1/members", undefined, 405, "supports GET"],
   ])("%s %s says what to do", async (method, path, body, status, words) => {
     const answer = await api.ask(method, path, body);
 

@@ -144,7 +144,7 @@ describe("connections", () => {
   it("are closed if no whole request comes in time, even if the client keeps its end open", async () => {
     const { talk } = await serve({ limits: { requestMs: 100, connections: 1 } });
     const slow = talk(`${HEALTH}GET /healthz HTTP/1.1\r\n`, { allowHalfOpen: true });
-    await expect.poll(slow.text, soon).toMatch(/HTTP\/1\.1 408 [\s\S]*at most 0\.1 s/);
+    await expect.poll(slow.text, soon).toMatch(/HTTP\/1\.1 408 [\s\S]*within 0\.1 s/);
 
     await expect.poll(() => talk(MEMBERS).firstText, soon).toContain("200 OK");
   });

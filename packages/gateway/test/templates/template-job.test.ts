@@ -29,7 +29,7 @@ describe.skipIf(process.platform === "win32")("a template's commands", () => {
     writeFileSync(join(folder, "wrong"), "{{ members[0].address }}");
 
     expect((await update("empty", { source: "wrong", command: "echo ran" })).reports).toEqual([
-      expect.stringMatching(/^wrong: a member has no "address"/),
+      expect.stringMatching(/^wrong: a member has no field "address"/),
       "empty was written",
       "ran",
     ]);

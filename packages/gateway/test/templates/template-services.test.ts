@@ -105,8 +105,8 @@ describe("services in a template", () => {
     ],
     ["{{ members[0].protocol.current }}", `a member's protocol has no field "current"`],
     ["{{ services.web.address }}", 'a list of instances has no field "address". Select an item'],
-    ["{{ members.a.ip }}", 'the list of members has no "a"'],
-    ["{% for s in services %}{{ s.name }}{% endfor %}", 'and its instances has no "name"'],
+    ["{{ members.a.ip }}", 'the list of members has no field "a"'],
+    ["{% for s in services %}{{ s.name }}{% endfor %}", 'and its instances has no field "name"'],
     ["{% for s in services.web %}{{ s.adress }}{% endfor %}", 'Did you mean "address"?'],
   ])("do not have what %s reads, which is said once", (source, doubt) => {
     const template = new Template(source, "t");

@@ -72,7 +72,7 @@ describe("Template", () => {
     ],
     ['port {{ key "web/port" }}', "this is Go template syntax"],
     ["{{- range $i, $s := nodes -}}{{ $s.Node }}{{ end }}", "this is Go template syntax"],
-    ["{% for m in memebrs %}{{ m.name }}{% endfor %}", 't: there is no "memebrs"'],
+    ["{% for m in memebrs %}{{ m.name }}{% endfor %}", 't: unknown variable "memebrs"'],
   ])("refuses %j, which would make a useless file", (source, message) => {
     expect(() => new Template(source, "t")).toThrow(message);
   });

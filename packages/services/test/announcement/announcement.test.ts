@@ -119,7 +119,9 @@ describe("the tags of a member", () => {
     const motto = "x".repeat(490);
     const length = encodedLength({ motto, "service.web": "80:critical" });
 
-    expect(() => offering([{ service: "web", port: 80 }], { motto })).toThrow(`need ${length}.`);
+    expect(() => offering([{ service: "web", port: 80 }], { motto })).toThrow(
+      `need ${length} bytes.`,
+    );
   });
 
   it("keep room for a drain of the longest name, in place of the drain that is there", () => {
@@ -259,8 +261,8 @@ describe("a document", () => {
     [{ instances: [7] }, "no name"],
     [{ instances: [{ name: "a b" }] }, "invalid instance name"],
     [{ instances: [{ name: "a", id: "x".repeat(129) }] }, "128 bytes"],
-    [{ instances: [{ name: "a", port: 65_536 }] }, "no port"],
-    [{ instances: [{ name: "a", weight: 0 }] }, "no weight"],
+    [{ instances: [{ name: "a", port: 65_536 }] }, "invalid instance port"],
+    [{ instances: [{ name: "a", weight: 0 }] }, "invalid instance weight"],
     [{ instances: [{ name: "a", tags: [1] }] }, "wrong type"],
     [{ instances: [{ name: "a", meta: ["x"] }] }, "wrong type"],
     [{ instances: [{ name: "a" }, { name: "a" }] }, "two instances"],
@@ -279,7 +281,7 @@ describe("a document", () => {
 
     expect(() => checkInstances(withTag(65_534))).not.toThrow();
     expect(() => checkInstances(withTag(65_535))).toThrow("64 KiB");
-    expect(() => checkInstances(many)).toThrow("may have 256");
+    expect(() => checkInstances(many)).toThrow("the limit is 256");
     expect(() => decodeDocument(new Uint8Array(262_145))).toThrow("the limit is 262144");
   });
 });

@@ -121,8 +121,7 @@ export function ownNetworkFindings(examination: Examination): readonly Finding[]
 /** Many faults raise the health score, so it is only a finding if there is no other. */
 export function healthFindings({ healthScore, self }: Examination): readonly Finding[] {
   if (!(healthScore >= POOR_HEALTH_SCORE)) return [];
-  const problem =
-    "This agent is overloaded or is losing many packets, which delays failure detection.";
+  const problem = "This agent is slow or is losing many packets, which delays failure detection.";
   const evidence = `Its health score is ${healthScore}; 0 is healthy.`;
   return [
     { kind: "slow", member: self.name, problem, evidence, fix: remedy("top", `here: ${BUSY}`) },
