@@ -1,0 +1,147 @@
+/** The examples in `docs/reference/wire-extensions.md` are exactly what the codecs produce. */
+import { readFileSync } from "node:fs";
+import { expect, it } from "vitest";
+import { nameHash } from "../../../packages/serf/src/core/random-id.ts";
+import { Run } from "../../../packages/serf/src/events/run.ts";
+import { Runs } from "../../../packages/serf/src/events/runs.ts";
+import { encodeFailure } from "../../../packages/serf/src/node/typed/answer-failure.ts";
+import { DIRECT_FLAGS } from "../../../packages/serf/src/queries/direct-query.ts";
+import { encodeFilters } from "../../../packages/serf/src/wire/filter-codec.ts";
+import { encodeSerfMessage } from "../../../packages/serf/src/wire/message-codec.ts";
+import { encodeRepairMessage } from "../../../packages/serf/src/wire/repair-codec.ts";
+import { lineage as lineageFormat } from "../../../packages/serf/src/wire/run-codec.ts";
+import {
+  documentAnswer,
+  documentQuestion,
+} from "../../../packages/services/src/announcement/document-query.ts";
+import { documentTag } from "../../../packages/services/src/announcement/state-tags.ts";
+import { instanceFields } from "../../../packages/services/src/instance/instance-fields.ts";
+import { hashedDocument } from "../../../packages/services/src/node/hashed-document.ts";
+import { MemberRecordPool } from "../../../packages/swim/src/members/member-record.ts";
+import { MsgpackWriter } from "../../../packages/swim/src/wire/msgpack-writer.ts";
+
+const SESSION = 0x01_02_03_04_05_06;
+const original = { cluster: 70, ageMs: Infinity };
+const lineage = { cluster: 70, isNew: false, clusters: [original] };
+const event = {
+  kind: "user-event",
+  lamportTime: 7n,
+  name: "deploy",
+  payload: Buffer.from("v1"),
+  coalesce: false,
+  serial: { run: SESSION, number: 1, sender: nameHash("web-1"), originCluster: 70 },
+} as const;
+
+// The session after its first event, which was delivered at time 0.
+const session = new Run(SESSION, 0, 2);
+session.beginning = { state: "following", number: 1 };
+session.learnOrigin(70, 0);
+session.dates.noteLast(0, 7n, 8n);
+const sessions = new Runs();
+sessions.list(session, 0);
+
+const digest = {
+  kind: "summary",
+  from: "web-1",
+  cluster: 70,
+  salt: 9,
+  sums: sessions.sums(9, 0),
+} as const;
+const document = hashedDocument([
+  instanceFields({ service: "web", id: "web-green", port: 8081, serviceTags: ["v2"] }),
+]);
+const pageRequest = documentQuestion(document.hash, 0);
+
+const EXAMPLES: Readonly<Record<string, Uint8Array | readonly string[]>> = {
+  hashes: ["web-1", "nœud"].flatMap((name) => [
+    `senderHash("${name}") = 0x${nameHash(name).toString(16)}`,
+    `ringHash("${name}") = 0x${new MemberRecordPool().hold(name).hash.toString(16)}`,
+  ]),
+  event: encodeSerfMessage(event),
+  lineage: mergedLineage(),
+  digest: encodeRepairMessage(digest),
+  request: encodeRepairMessage({
+    kind: "question",
+    from: "web-2",
+    lineage,
+    arrivalAgeMs: 5_000,
+    buckets: 1 << 6,
+    known: [{ run: SESSION, end: 2 }],
+    wanted: [{ run: SESSION, first: 1, end: 2 }],
+    unknown: [],
+    stamp: 99,
+  }),
+  response: encodeRepairMessage({
+    kind: "answer",
+    from: "web-1",
+    lineage,
+    stamp: 99,
+    runs: [session.report(Infinity, 300)],
+    events: [{ message: event, ageMs: 300 }],
+  }),
+  state: encodeSerfMessage({
+    kind: "push-pull",
+    lamportTime: 4n,
+    statusTimes: new Map([["web-1", 1n]]),
+    leftMembers: [],
+    eventLamportTime: 8n,
+    events: [{ lamportTime: 7n, events: [{ ...event, coalesce: undefined, ageMs: 300 }] }],
+    queryLamportTime: 1n,
+    standing: { summary: digest, lineage, retired: [] },
+    prunedMembers: new Map([["old", 3n]]),
+  }),
+  query: encodeSerfMessage({
+    kind: "query",
+    lamportTime: 1n,
+    id: 5,
+    address: Uint8Array.of(127, 0, 0, 1),
+    port: 7946,
+    sourceNode: "web-1",
+    filters: encodeFilters({ nodes: ["web-2"] }),
+    flags: DIRECT_FLAGS,
+    relayFactor: 0,
+    timeoutNs: 1_000_000_000n,
+    name: "load",
+    payload: undefined,
+    serial: { run: 77, number: 1 },
+  }),
+  failure: encodeFailure(new Error("no"), { isTooLarge: false }),
+  document: [
+    textOf(document.bytes),
+    ...Object.entries(documentTag({ hash: document.hash, states: ["passing"] })).map((tag) =>
+      tag.join("="),
+    ),
+  ],
+  page: [textOf(pageRequest), "", textOf(documentAnswer(pageRequest, document, 40))],
+};
+
+function mergedLineage(): Uint8Array {
+  const writer = new MsgpackWriter();
+  const clusters = [original, { cluster: 30, ageMs: 5_000 }];
+  lineageFormat.write(writer, { cluster: 30, isNew: false, clusters });
+  return writer.finish();
+}
+
+function textOf(bytes: Uint8Array | undefined): string {
+  return new TextDecoder().decode(bytes);
+}
+
+function printed(example: Uint8Array | readonly string[]): string {
+  if (!(example instanceof Uint8Array)) return example.join("\n");
+  return Buffer.from(example)
+    .toString("hex")
+    .replaceAll(/.{64}(?=.)/g, "$&\n");
+}
+
+it("shows the bytes that the codecs write", () => {
+  const page = readFileSync(
+    new URL("../../../docs/reference/wire-extensions.md", import.meta.url),
+    "utf8",
+  );
+
+  const blocks = [...page.matchAll(/<!-- example: (\w+) -->\s+```text\n([^`]*)\n```/g)];
+
+  expect(blocks.map(([, name, text]) => [name, text])).toEqual(
+    Object.entries(EXAMPLES).map(([name, example]) => [name, printed(example)]),
+  );
+});
