@@ -4,7 +4,8 @@
  * The pages are those of the repository, so that they read the same there. Links to source files
  * lead to `REPOSITORY_URL` if it is set, and are plain text otherwise.
  */
-import { existsSync } from "node:fs";
+import { existsSync, realpathSync } from "node:fs";
+import { createRequire } from "node:module";
 import { posix } from "node:path";
 import { fileURLToPath } from "node:url";
 
@@ -39,7 +40,7 @@ interface MarkdownIt {
         name: string,
         rule: (state: {
           env: { relativePath?: string };
-          tokens: { children: Token[] | null }[];
+          tokens: { type: string; info: string; content: string; children: Token[] | null }[];
         }) => void,
       ): void;
     };
@@ -100,9 +101,26 @@ function keepBraces(markdown: MarkdownIt): void {
   });
 }
 
+/** Hands Mermaid blocks to the component in `theme/index.mjs`. */
+function drawDiagrams(markdown: MarkdownIt): void {
+  markdown.core.ruler.push("draw-diagrams", ({ tokens }) => {
+    for (const token of tokens) {
+      if (token.type !== "fence" || token.info !== "mermaid") continue;
+      token.type = "html_block";
+      token.content = `<MermaidDiagram source="${encodeURIComponent(token.content)}" />\n`;
+    }
+  });
+}
+
+/** `npx` installs Mermaid next to VitePress, outside the repository, where Vite would not look. */
+function resolveMermaid(id: string): string | undefined {
+  if (id !== "mermaid") return undefined;
+  return createRequire(realpathSync(process.argv[1] ?? "")).resolve(id);
+}
+
 export default {
   title: "Serf in TypeScript",
-  description: "Cluster membership, failure detection, events, queries and network coordinates.",
+  description: "Cluster membership, failure detection and service discovery over gossip.",
   srcDir: "..",
   srcExclude: [
     "**/node_modules/**",
@@ -119,8 +137,10 @@ export default {
     config(markdown: MarkdownIt): void {
       linkSources(markdown);
       keepBraces(markdown);
+      drawDiagrams(markdown);
     },
   },
+  vite: { plugins: [{ name: "resolve-mermaid", resolveId: resolveMermaid }] },
   themeConfig: {
     search: {
       provider: "local",
@@ -140,65 +160,68 @@ export default {
     outline: [2, 3],
     sidebar: [
       {
-        text: "Start",
+        text: "Introduction",
         items: [
           { text: "Overview", link: "/" },
-          { text: "Tour", link: "/docs/tour" },
-          { text: "Install", link: "/docs/install" },
-          { text: "A load balancer on one machine", link: "/examples/recipes/haproxy/" },
-          { text: "From HashiCorp Serf", link: "/docs/migration" },
-          { text: "Comparison", link: "/docs/comparison" },
+          { text: "Getting started", link: "/docs/tour" },
+          { text: "Installation", link: "/docs/install" },
+          { text: "Load balancing with HAProxy", link: "/examples/recipes/haproxy/" },
+          { text: "Migrating from HashiCorp Serf", link: "/docs/migration" },
+          { text: "Comparison with alternatives", link: "/docs/comparison" },
         ],
       },
       {
-        text: "Run a site",
+        text: "Operations",
         items: [
-          { text: "A production site", link: "/docs/production" },
-          { text: "Services, checks and drain", link: "/docs/services" },
+          { text: "Production deployment", link: "/docs/production" },
+          { text: "Service discovery and health checks", link: "/docs/services" },
           { text: "DNS and templates", link: "/docs/gateway" },
-          { text: "Joining and restarts", link: "/docs/joining" },
+          { text: "Joining a cluster", link: "/docs/joining" },
           { text: "Recipes", link: "/examples/recipes/" },
-          { text: "Tools that read Consul", link: "/docs/consul" },
-          { text: "HTTP and metrics", link: "/docs/http" },
+          { text: "Consul compatibility", link: "/docs/consul" },
+          { text: "HTTP API and metrics", link: "/docs/http" },
           { text: "Dashboard", link: "/docs/dashboard" },
-          { text: "Doctor", link: "/docs/troubleshooting" },
-          { text: "Change an agent", link: "/docs/operating" },
-          { text: "Encryption", link: "/docs/encryption" },
+          { text: "Troubleshooting", link: "/docs/troubleshooting" },
+          { text: "Operating a cluster", link: "/docs/operating" },
+          { text: "Tuning failure detection", link: "/docs/tuning" },
+          { text: "Gossip encryption", link: "/docs/encryption" },
           { text: "Security", link: "/SECURITY" },
           { text: "Kubernetes", link: "/docs/kubernetes" },
           { text: "Upgrading", link: "/docs/upgrading" },
         ],
       },
       {
-        text: "Build on it",
+        text: "Libraries",
         items: [
-          { text: "In a Node program", link: "/docs/library" },
-          { text: "The RPC port", link: "/docs/rpc" },
+          { text: "Using the libraries", link: "/docs/library" },
+          { text: "RPC clients", link: "/docs/rpc" },
           ...packages.map((name) => ({ text: `@x/${name}`, link: `/packages/${name}/` })),
         ],
       },
       {
-        text: "Look up",
+        text: "Reference",
         items: [
           { text: "Commands", link: "/docs/commands" },
-          { text: "Configuration", link: "/docs/configuration" },
-          { text: "HTTP and RPC calls", link: "/docs/calls" },
+          { text: "Agent configuration", link: "/docs/configuration" },
+          { text: "Library options", link: "/docs/library-options" },
+          { text: "HTTP and RPC API", link: "/docs/calls" },
           { text: "Limits", link: "/docs/limits" },
           { text: "Glossary", link: "/docs/glossary" },
-          { text: "Installing in detail", link: "/docs/details/install" },
-          { text: "Services in detail", link: "/docs/details/services" },
-          { text: "DNS and templates in detail", link: "/docs/details/gateway" },
-          { text: "Joining in detail", link: "/docs/details/joining" },
+          { text: "Installation reference", link: "/docs/details/install" },
+          { text: "Services reference", link: "/docs/details/services" },
+          { text: "DNS and templates reference", link: "/docs/details/gateway" },
+          { text: "Joining reference", link: "/docs/details/joining" },
         ],
       },
       {
-        text: "How it works",
+        text: "Internals",
         items: [
           { text: "Architecture", link: "/docs/architecture" },
-          { text: "Evidence", link: "/docs/evidence" },
-          { text: "Speed", link: "/docs/bench/cluster" },
-          { text: "A bad day", link: "/docs/bench/fault-injection" },
-          { text: "The protocols", link: "/docs/reference/" },
+          { text: "Simulation results", link: "/docs/evidence" },
+          { text: "Benchmarks", link: "/docs/bench/cluster" },
+          { text: "Fault injection", link: "/docs/bench/fault-injection" },
+          { text: "Protocol reference", link: "/docs/reference/" },
+          { text: "Wire extensions", link: "/docs/reference/wire-extensions" },
           { text: "Contributing", link: "/CONTRIBUTING" },
           { text: "Releasing", link: "/docs/releasing" },
         ],

@@ -15,6 +15,6 @@ it("a disadvantage counts unless it is the listed price", () => {
 
   expect(unlisted(network, differences)).toEqual([]);
   expect(unlisted({ title: "without a price" }, differences)).toContainEqual(
-    expect.objectContaining({ figure: "false failures" }),
+    expect.objectContaining({ figure: "false positives" }),
   );
 });

@@ -16,9 +16,9 @@ const SIZES = [30, 100, 300] as const;
 const RUMOURS = 40;
 
 const WAYS: Readonly<Record<string, SwimKnobs>> = {
-  "ours, rounds only": { eagerGossip: false, probeIntervalMs: 0 },
-  "ours, rounds and pings (the plain policy)": { eagerGossip: false },
-  "ours, the default": {},
+  "gossip rounds only": { eagerGossip: false, probeIntervalMs: 0 },
+  "standard gossip (rounds and piggybacking)": { eagerGossip: false },
+  "eager gossip (the default)": {},
 };
 
 export function epidemicEvidence(): string {
@@ -26,7 +26,7 @@ export function epidemicEvidence(): string {
     const times = [idealLastMs(size), ...Object.values(WAYS).map((swim) => lastMs(size, swim))];
     return [String(size), ...times.map((ms) => `${Math.round(ms)} ms`)];
   });
-  return table([["members", "ideal process", ...Object.keys(WAYS)], ...rows]);
+  return table([["members", "ideal model", ...Object.keys(WAYS)], ...rows]);
 }
 
 /** The mean time until the last member has the news in the ideal process. */

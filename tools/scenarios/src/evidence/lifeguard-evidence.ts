@@ -38,8 +38,8 @@ export function lifeguardEvidence(): string {
   const delays = [BEHIND_MS, FAR_BEHIND_MS];
   const head = [
     "configuration",
-    ...delays.map((behindMs) => `false deaths, delay of ${secondsText(behindMs, 0)}`),
-    "a real crash is known to all after",
+    ...delays.map((behindMs) => `false positives with a delay of ${secondsText(behindMs, 0)}`),
+    "time until all members detect a real crash",
   ];
   const rows = Object.entries(CONFIGURATIONS).map(([title, swim]) => {
     const counts = delays.map((behindMs) => slowMembers({ seed: 1, swim, behindMs }));

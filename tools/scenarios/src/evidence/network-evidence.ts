@@ -13,26 +13,26 @@ const RULES: readonly (readonly [name: string, off: Switches, helps: Place, hurt
   [
     "eagerGossip",
     { swim: { eagerGossip: false } },
-    ["loss in bursts", "% events late or lost"],
-    ["sources are rewritten, 30 events/s", "datagrams/s"],
+    ["bursty loss", "% events late or lost"],
+    ["a proxy rewrites source addresses, 30 events/s", "datagrams/s"],
   ],
   [
     "believeRefusals",
     { swim: { believeRefusals: false } },
-    ["a good network; an agent is killed", "s to detect"],
-    ["a firewall rejects for 4 s in every 8", "false failures"],
+    ["an agent is killed on a healthy network", "s to detect"],
+    ["a firewall rejects traffic for 4 s in every 8 s", "false positives"],
   ],
   [
     "repeatedPingCount",
     { swim: { repeatedPingCount: 0 } },
-    ["connections are refused, 20 % loss", "kB/s"],
+    ["TCP connections are refused, 20 % UDP loss", "kB/s"],
     ["three sites, 150 ms apart", "datagrams/s"],
   ],
   [
     "reaskMemberLimit",
     { reaskMemberLimit: 0 },
-    ["20 % loss", "% answers lost"],
-    ["a good network; no handler answers", "datagrams/s"],
+    ["20 % loss", "% responses lost"],
+    ["queries have no handler", "datagrams/s"],
   ],
 ];
 
@@ -59,8 +59,15 @@ export function networkEvidence(): string {
     }),
   ]);
   return [
-    table([["network", "clearly better (default / plain)", "clearly worse"], ...rows]),
-    table([["rule", "helps (with / without)", "hurts"], ...rules]),
+    table([
+      [
+        "scenario",
+        "defaults are better (default / baseline)",
+        "defaults are worse (default / baseline)",
+      ],
+      ...rows,
+    ]),
+    table([["option", "helps (enabled / disabled)", "hurts (enabled / disabled)"], ...rules]),
   ]
     .join("\n\n")
     .replaceAll("---:", "---");

@@ -17,7 +17,7 @@ const FAULTY: readonly string[] = ["m10", "m60"];
 const HEALTHY_COUNT = MEMBERS - FAULTY.length;
 const LASTS = { atMs: 0, forMs: DURATION_MS };
 const FAULTS: Readonly<Record<string, Fault>> = {
-  "deaf for 20 s in every 40 s": {
+  "inbound traffic blocked for 20 s in every 40 s": {
     ...LASTS,
     kind: "flap",
     from: "all",
@@ -26,7 +26,7 @@ const FAULTS: Readonly<Record<string, Fault>> = {
     downMs: 20_000,
     upMs: 20_000,
   },
-  "lose 80 % of what they send": {
+  "80 % outbound packet loss": {
     ...LASTS,
     kind: "impair",
     rule: { from: FAULTY, to: "all", lossRatio: 0.8 },
@@ -39,11 +39,11 @@ const WAYS: Readonly<Record<string, SerfKnobs>> = {
 
 export function rapidEvidence(): string {
   const head = [
-    "the faulty members",
-    `healthy members that show both as failed at the end, of ${HEALTHY_COUNT}`,
-    "failures / returns that each sees after the first minute",
-    "false deaths",
-    "all are alive again after",
+    "fault",
+    `observers that end up showing both members as failed, out of ${HEALTHY_COUNT}`,
+    "failures / recoveries per observer after the first minute",
+    "false positives",
+    "recovery time after the fault ends",
   ];
   const rows = Object.entries(FAULTS).flatMap(([what, fault]) =>
     Object.entries(WAYS).map(([way, serf]) => [`${what}, ${way}`, ...partial(fault, serf)]),

@@ -15,27 +15,42 @@ const GROWTH = {
 type Row = readonly [label: string, read: (storms: Storms) => number, growth?: keyof typeof GROWTH];
 
 const ROWS: readonly Row[] = [
-  ["an event: ms until all have it", ({ event }) => event.lastMs, "log n"],
-  ["a query: acks and answers that arrive", ({ query }) => query.acks + query.answers, "n"],
-  ["… ms until the last", ({ query }) => query.lastMs, "n"],
-  ["a new key: replies that arrive", ({ key }) => key.replies, "n"],
-  ["… ms until the last", ({ key }) => key.lastMs, "n"],
-  ["a new document: readers that have it after 2 s", ({ document }) => document.served],
-  ["… ms until the last", ({ document }) => document.lastMs, "n"],
-  ["8 members change a tag every 5 s: extra exchanges", ({ deploy }) => deploy.extraExchanges, "n"],
-  ["20 members are cut off for 10 s: extra exchanges", ({ cut }) => cut.extraExchanges, "n"],
-  ["… MB that all send in 40 s", ({ cut }) => cut.bytes / 1e6, "n²"],
-  ["… failures that all members show together", ({ cut }) => cut.failuresShown],
-  ["400 send an event at once: datagrams for one in 100 ms", ({ burst }) => burst.peak, "log n"],
-  ["… ms until all have all", ({ burst }) => burst.lastMs, "log n"],
-  ["a member joins: kB that it gossips in 15 s", ({ join }) => join.gossipBytes / 1e3, "log n"],
+  ["event: time to reach all members (ms)", ({ event }) => event.lastMs, "log n"],
+  ["query: acks and responses received", ({ query }) => query.acks + query.answers, "n"],
+  ["… time until the last response (ms)", ({ query }) => query.lastMs, "n"],
+  ["key installation: responses received", ({ key }) => key.replies, "n"],
+  ["… time until the last response (ms)", ({ key }) => key.lastMs, "n"],
+  ["new service document: consumers that fetch it within 2 s", ({ document }) => document.served],
+  ["… time until the last response (ms)", ({ document }) => document.lastMs, "n"],
   [
-    "at rest after 9,000 senders: kB a second for each member",
+    "8 members change a tag every 5 s: extra push/pulls",
+    ({ deploy }) => deploy.extraExchanges,
+    "n",
+  ],
+  ["20 members are partitioned for 10 s: extra push/pulls", ({ cut }) => cut.extraExchanges, "n"],
+  ["… total traffic in 40 s (MB)", ({ cut }) => cut.bytes / 1e6, "n²"],
+  ["… false positives across all members", ({ cut }) => cut.failuresShown],
+  [
+    "400 simultaneous events: peak datagrams received per 100 ms by the median member",
+    ({ burst }) => burst.peak,
+    "log n",
+  ],
+  ["… time until every member has every event (ms)", ({ burst }) => burst.lastMs, "log n"],
+  [
+    "join: gossip sent by the new member in 15 s (kB)",
+    ({ join }) => join.gossipBytes / 1e3,
+    "log n",
+  ],
+  [
+    "idle traffic per member after events from 9,000 senders (kB/s)",
     ({ senders }) => senders.bytesPerSecond / 1e3,
     "none",
   ],
-  ["datagrams that sockets drop, in all these situations", (all) => sum(all, "dropped")],
-  ["… and that the collector's socket drops", (all) => sum(all, "droppedAtCollector")],
+  ["datagrams dropped by full socket buffers, across all scenarios", (all) => sum(all, "dropped")],
+  [
+    "… datagrams dropped at the member that batches events",
+    (all) => sum(all, "droppedAtCollector"),
+  ],
 ];
 
 export async function stormEvidence(): Promise<string> {
@@ -45,7 +60,7 @@ export async function stormEvidence(): Promise<string> {
 }
 
 export function stormTable(ours: Storms, plain: Storms): string {
-  const head = [`${shown(STORM_MEMBERS)} members`, "default", "plain gossip", "grows with"];
+  const head = [`${shown(STORM_MEMBERS)} members`, "default", "standard gossip", "grows with"];
   const rows = ROWS.map(([label, read, growth]) => [
     label,
     shown(read(ours)),
@@ -53,7 +68,10 @@ export function stormTable(ours: Storms, plain: Storms): string {
     growth ?? "",
     ...DERIVED_SIZES.map((size) => (growth ? rounded(read(ours) * GROWTH[growth](size)) : "")),
   ]);
-  return table([[...head, ...DERIVED_SIZES.map((size) => `${shown(size)}, derived`)], ...rows]);
+  return table([
+    [...head, ...DERIVED_SIZES.map((size) => `${shown(size)}, extrapolated`)],
+    ...rows,
+  ]);
 }
 
 function rounded(value: number): string {

@@ -22,9 +22,9 @@ const PAPER = {
 export function swimEvidence(): string {
   const head = [
     "members",
-    "datagrams per member and period",
+    "datagrams per member per period",
     "periods from a crash to the first suspicion",
-    "from the first declaration of death until all know",
+    "time for the dead message to reach all members",
   ];
   const paper = ["in the paper", "about 2 at every size", "1.58 at every size", "grows with log n"];
   return `${table([head, ...SIZES.map(measureSize), paper])}\n\n${joinsUnderLoss()}`;
@@ -65,8 +65,12 @@ function joinsUnderLoss(): string {
     return names.filter((name) => cluster.believedBy(name).length === members).length;
   });
   return table([
-    [`${members} members join with 10 % loss; two minutes later`, "in the paper", "ours, 20 seeds"],
-    ["members in the cluster, in the worst run", "12", String(Math.min(...held))],
-    ["false deaths, in all runs", "", String(falseDeaths)],
+    [
+      `${members} members, two minutes after joining with 10 % loss`,
+      "in the paper",
+      "ours, 20 seeds",
+    ],
+    ["cluster size in the worst run", "12", String(Math.min(...held))],
+    ["false positives across all runs", "", String(falseDeaths)],
   ]);
 }

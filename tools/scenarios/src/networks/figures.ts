@@ -35,20 +35,20 @@ const LATE_MS = 5_000;
 
 /** In each figure, less is better. */
 export const FIGURES = {
-  "false failures": { of: ({ falseFailures }) => mean(falseFailures), margin: 0.3 },
-  "s wrongly failed": { of: ({ wronglyFailedS }) => mean(wronglyFailedS), margin: 3 },
+  "false positives": { of: ({ falseFailures }) => mean(falseFailures), margin: 0.3 },
+  "s wrongly shown as failed": { of: ({ wronglyFailedS }) => mean(wronglyFailedS), margin: 3 },
   "leaves seen as failures": { of: ({ failedLeaves }) => mean(failedLeaves), margin: 0.1 },
   "s to detect": { of: ({ detectionsMs }) => median(detectionsMs) / 1_000, margin: 3 },
-  "ms per event": {
+  "ms event latency": {
     of: ({ deliveriesMs }) => median(deliveriesMs.filter(Number.isFinite)),
     margin: 250,
   },
   "% events lost": { of: (tally) => percentAbove(tally, Number.MAX_VALUE), margin: 0.2 },
   "% events late or lost": { of: (tally) => percentAbove(tally, LATE_MS), margin: 2 },
-  "% queries not run": { of: ({ notRun }) => 100 * mean(notRun.all), margin: 2 },
-  "% answers lost": { of: ({ unanswered }) => 100 * mean(unanswered.all), margin: 2 },
-  "% named queries not run": { of: ({ notRun }) => 100 * mean(notRun.named), margin: 5 },
-  "% named answers lost": { of: ({ unanswered }) => 100 * mean(unanswered.named), margin: 5 },
+  "% queries lost": { of: ({ notRun }) => 100 * mean(notRun.all), margin: 2 },
+  "% responses lost": { of: ({ unanswered }) => 100 * mean(unanswered.all), margin: 2 },
+  "% targeted queries lost": { of: ({ notRun }) => 100 * mean(notRun.named), margin: 5 },
+  "% targeted responses lost": { of: ({ unanswered }) => 100 * mean(unanswered.named), margin: 5 },
   "kB/s": { of: ({ bytes }) => mean(bytes) / 1_000, margin: 1, factor: 2 },
   "datagrams/s": { of: ({ datagrams }) => mean(datagrams), margin: 10, factor: 2 },
 } as const satisfies Record<string, Figure>;

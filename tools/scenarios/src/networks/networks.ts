@@ -86,22 +86,22 @@ function behindNat(stage: Stage, member: number): void {
 /** See the head of this file. */
 export const NETWORKS: readonly Network[] = [
   {
-    title: "a good network; a machine dies",
+    title: "a machine crashes on a healthy network",
     seedCount: 3,
     faults: (stage) => stage.at(20_000, () => stage.crash(1, "machine")),
   },
   {
-    title: "a good network; an agent is killed",
+    title: "an agent is killed on a healthy network",
     seedCount: 6,
     load: { ...SILENT, lastsMs: 5_000 },
     faults: (stage) => stage.at(1_000, () => stage.crash(1, "process")),
   },
   {
-    title: "a good network; no handler answers",
+    title: "queries have no handler",
     load: { eventsPerSecond: 0, queries: "unhandled" },
   },
   {
-    title: "half of the machines die",
+    title: "half of the machines crash",
     seedCount: 6,
     load: { ...SILENT, lastsMs: 5_000 },
     faults(stage) {
@@ -123,7 +123,7 @@ export const NETWORKS: readonly Network[] = [
     sites: { count: 3, oneWayMs: 150 },
   },
   {
-    title: "the same, with the profile `wan`",
+    title: "three sites, 150 ms apart, `wan` profile",
     profile: "wan",
     seedCount: 1,
     sites: { count: 3, oneWayMs: 150 },
@@ -137,9 +137,9 @@ export const NETWORKS: readonly Network[] = [
   },
   { title: "20 % loss", faults: (stage) => everywhere(stage, { lossRatio: 0.2 }) },
   { title: "40 % loss", faults: (stage) => everywhere(stage, { lossRatio: 0.4 }) },
-  { title: "loss in bursts", load: { eventsPerSecond: 5 }, faults: (stage) => bursts(stage, 500) },
+  { title: "bursty loss", load: { eventsPerSecond: 5 }, faults: (stage) => bursts(stage, 500) },
   {
-    title: "loss in bursts; members leave",
+    title: "members leave during bursty loss",
     seedCount: 6,
     load: SILENT,
     faults(stage) {
@@ -162,7 +162,7 @@ export const NETWORKS: readonly Network[] = [
     faults: (stage) => towards(stage, 1, NO_UDP),
   },
   {
-    title: "datagrams above 1,200 bytes are dropped; one outage",
+    title: "datagrams above 1,200 bytes are dropped, with a brief UDP outage",
     memberCount: 5,
     load: { eventsPerSecond: 2, eventBytes: 300, settlesMs: 70_000, sender: 0 },
     faults(stage) {
@@ -171,7 +171,7 @@ export const NETWORKS: readonly Network[] = [
     },
   },
   {
-    title: "one member accepts no connections; one outage",
+    title: "one member accepts no TCP connections, with a brief UDP outage",
     memberCount: 5,
     load: { eventsPerSecond: 2, eventBytes: 300, settlesMs: 70_000, sender: 0 },
     faults(stage) {
@@ -180,11 +180,11 @@ export const NETWORKS: readonly Network[] = [
     },
   },
   {
-    title: "no connections, 5 % loss",
+    title: "TCP is blocked, 5 % UDP loss",
     faults: (stage) => everywhere(stage, { connections: "dropped", datagramLossRatio: 0.05 }),
   },
   {
-    title: "connections are refused, 20 % loss",
+    title: "TCP connections are refused, 20 % UDP loss",
     faults: (stage) => everywhere(stage, { connections: "refused", datagramLossRatio: 0.2 }),
   },
   { title: "one member is behind a NAT", faults: (stage) => behindNat(stage, 1) },
@@ -198,45 +198,45 @@ export const NETWORKS: readonly Network[] = [
     },
   },
   {
-    title: "the same, in the direction of the query",
+    title: "a one-way link failure blocks queries",
     memberCount: 6,
     load: { sender: 1, asked: 2 },
     faults: (stage) => link(stage, 1, 2, CUT),
   },
   {
-    title: "the same, in the direction of the answer",
+    title: "a one-way link failure blocks responses",
     memberCount: 6,
     load: { sender: 1, asked: 2 },
     faults: (stage) => link(stage, 2, 1, CUT),
   },
   {
-    title: "hub and spokes, 30 events/s",
+    title: "hub-and-spoke network, 30 events/s",
     memberCount: 9,
     seedCount: 5,
     load: BUSY,
     faults: (stage) => spokes(stage, CUT),
   },
   {
-    title: "hub and spokes that reject, 80 ms apart",
+    title: "hub-and-spoke network, 80 ms apart, spokes reject each other's traffic",
     memberCount: 9,
     seedCount: 3,
     sites: { count: 3, oneWayMs: 80 },
     faults: (stage) => spokes(stage, REJECT),
   },
   {
-    title: "a firewall drops for 4 s in every 8",
+    title: "a firewall drops traffic for 4 s in every 8 s",
     memberCount: 5,
     seedCount: 6,
     faults: (stage) => stage.every(8_000, () => around(stage, 1, CUT, 4_000), 2_000),
   },
   {
-    title: "a firewall rejects for 4 s in every 8",
+    title: "a firewall rejects traffic for 4 s in every 8 s",
     memberCount: 5,
     faults: (stage) => stage.every(8_000, () => around(stage, 1, REJECT, 4_000), 2_000),
-    pays: { price: "refusals", figures: ["false failures", "s wrongly failed"] },
+    pays: { price: "refusals", figures: ["false positives", "s wrongly shown as failed"] },
   },
   {
-    title: "sources are rewritten, 30 events/s",
+    title: "a proxy rewrites source addresses, 30 events/s",
     memberCount: 24,
     seedCount: 1,
     load: { ...BUSY, lastsMs: 10_000 },
@@ -244,18 +244,18 @@ export const NETWORKS: readonly Network[] = [
     pays: { price: "rewritten addresses", figures: ["datagrams/s", "kB/s"] },
   },
   {
-    title: "each member may send 20 datagrams/s",
+    title: "each member is limited to 20 datagrams/s",
     load: { eventsPerSecond: 5, lastsMs: 20_000 },
     faults: (stage) => policer(stage, { perSecond: 20, burst: 5 }, (_, from) => [from, 1]),
   },
   {
-    title: "a policer drops bursts of more than 5",
+    title: "a policer drops bursts of more than 5 datagrams",
     memberCount: 16,
     load: { eventsPerSecond: 0, lastsMs: 20_000 },
     faults: (stage) => policer(stage, { perSecond: 1_000, burst: 5 }, (_, __, to) => [to, 1]),
   },
   {
-    title: "the same, with acks",
+    title: "rate limiting drops bursts of more than 5 datagrams, and queries request acks",
     memberCount: 16,
     load: { eventsPerSecond: 0, lastsMs: 20_000, queries: "acked" },
     faults: (stage) => policer(stage, { perSecond: 1_000, burst: 5 }, (_, __, to) => [to, 1]),
@@ -294,7 +294,7 @@ export const NETWORKS: readonly Network[] = [
     },
   },
   {
-    title: "a sender dies after an outage",
+    title: "a sender crashes after a UDP outage",
     seedCount: 10,
     memberCount: 5,
     load: { eventsPerSecond: 20, lastsMs: 5_000, settlesMs: 80_000, queries: "none", sender: 1 },
@@ -302,7 +302,10 @@ export const NETWORKS: readonly Network[] = [
       stage.at(1_000, () => around(stage, 1, NO_UDP, 3_000));
       stage.at(4_100, () => stage.crash(1, "machine"));
     },
-    pays: { price: "order of events", figures: ["% events late or lost", "ms per event", "kB/s"] },
+    pays: {
+      price: "order of events",
+      figures: ["% events late or lost", "ms event latency", "kB/s"],
+    },
   },
   {
     title: "a partition of 90 s",
@@ -333,14 +336,14 @@ export const NETWORKS: readonly Network[] = [
     faults: (stage) => stage.at(20_000, () => stage.sleep(1, 300_000)),
   },
   {
-    title: "a laptop sleeps for 20 s in every 50",
+    title: "a laptop sleeps for 20 s in every 50 s",
     memberCount: 5,
     load: { ...SILENT, lastsMs: 150_000 },
     faults: (stage) => stage.every(50_000, () => stage.sleep(1, 20_000), 1_000),
-    pays: { price: "flap damping", figures: ["s wrongly failed"] },
+    pays: { price: "flap damping", figures: ["s wrongly shown as failed"] },
   },
   {
-    title: "18 of 20 members are plain, 2 % loss",
+    title: "18 of 20 members use standard gossip, 2 % loss",
     memberCount: 20,
     plainCount: 18,
     seedCount: 1,
@@ -348,7 +351,7 @@ export const NETWORKS: readonly Network[] = [
     faults: (stage) => everywhere(stage, { lossRatio: 0.02 }),
   },
   {
-    title: "1 of 10 members is plain, 2 % loss, 30 events/s",
+    title: "1 of 10 members uses standard gossip, 2 % loss, 30 events/s",
     memberCount: 10,
     plainCount: 1,
     seedCount: 1,
