@@ -8,8 +8,10 @@ import { type LongTimer, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 
 const LOOK_INTERVAL_MS = 250;
-/** An older answer is not used. A member takes twice this time for a pause. */
-const ANSWER_AGE_LIMIT_MS = 500;
+/** A lookup does not use an older answer. This is half the lowest pause threshold that a member's options can yield. */
+const ANSWER_AGE_LIMIT_MS = 50;
+/** A longer gap between two looks means that this program was blocked. */
+const BLOCKED_MS = 2 * LOOK_INTERVAL_MS;
 
 /** What a guard watches. */
 export interface PauseGuardOptions {
@@ -59,21 +61,21 @@ export class PauseGuard {
     look();
   }
 
-  /** Called before each lookup. It costs one reading of the clock. */
+  /** Called before each lookup. It usually costs one reading of the clock. */
   check(): void {
-    if (this.#isRunning && this.#isStale()) this.#look();
+    if (this.#isRunning && this.#answerAgeMs > ANSWER_AGE_LIMIT_MS) this.#look();
   }
 
-  #isStale(): boolean {
-    return Math.abs(this.#nowMs() - this.#lookedMs) > ANSWER_AGE_LIMIT_MS;
+  get #answerAgeMs(): number {
+    return Math.abs(this.#nowMs() - this.#lookedMs);
   }
 
   #look(): void {
     const { lagMs, member, onChange } = this.#options;
-    const [wasHolding, wasStale] = [this.#isHolding, this.#isStale()];
+    const [wasHolding, wasBlocked] = [this.#isHolding, this.#answerAgeMs > BLOCKED_MS];
     this.#lookedMs = this.#nowMs();
     this.#isHolding = (member.catchUp?.() ?? Infinity) < lagMs;
     // A member in a thread has gone on while this program was blocked, and its events still wait.
-    if (wasStale || this.#isHolding !== wasHolding) onChange();
+    if (wasBlocked || this.#isHolding !== wasHolding) onChange();
   }
 }

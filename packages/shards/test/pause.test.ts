@@ -33,6 +33,41 @@ describe("a member that was paused", () => {
     },
   );
 
+  it.each([20, 50, 100, 200, 500])(
+    "never keeps a key that has moved, with a probe interval of %i ms",
+    async (probeIntervalMs) => {
+      await using network = createTestNetwork({ latencyMs: 1 });
+      const swim = { probeIntervalMs, probeTimeoutMs: probeIntervalMs / 2 };
+      const members = await network.startCluster(NAMES, { swim });
+      const views = members.map((member) => followShards(member, { settleMs: 0 }));
+      const owners = (): string[] => NAMES.filter((_, index) => views[index]?.isMine(KEY));
+      network.pause(SLEEPER);
+      await network.until(() => views[1]?.owner(KEY) !== SLEEPER);
+
+      network.resume(SLEEPER);
+
+      expect(owners()).not.toContain(SLEEPER);
+      await network.until(() => owners().includes(SLEEPER), { withinMs: 3_000 });
+      expect(owners()).toEqual([SLEEPER]);
+    },
+  );
+
+  it.each([
+    { probeIntervalMs: 1_000, pauseMs: 900 },
+    { probeIntervalMs: 200, pauseMs: 300 },
+    { probeIntervalMs: 0, pauseMs: 900 },
+  ])("keeps its keys through a harmless delay: %j", async ({ probeIntervalMs, pauseMs }) => {
+    await using network = createTestNetwork();
+    const [sleeper] = await network.startCluster(NAMES, { swim: { probeIntervalMs } });
+    const shards = followShards(sleeper);
+    network.pause(SLEEPER);
+    await network.advance(pauseMs);
+
+    network.resume(SLEEPER);
+
+    expect(shards.isMine(KEY)).toBe(true);
+  });
+
   it("takes no packet that has waited for news, and owns all when the others have failed", async () => {
     await using network = createTestNetwork();
     const [sleeper] = await network.startCluster(NAMES);

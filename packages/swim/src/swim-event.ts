@@ -5,7 +5,12 @@ import type { Member } from "./member.ts";
 export type SwimEvent =
   | { readonly kind: "member-joined"; readonly member: Member }
   /** The `member.state` is `left` if it announced that it leaves, and `dead` if it failed. */
-  | { readonly kind: "member-left"; readonly member: Member }
+  | {
+      readonly kind: "member-left";
+      readonly member: Member;
+      /** The accuser's minimum suspicion timeout, if the accuser's timing is tuned. @internal */
+      readonly minSuspicionMs?: number;
+    }
   /** The member has new metadata. */
   | { readonly kind: "member-updated"; readonly member: Member; readonly previous: Member }
   /** The member is a suspect, and has time to refute. The reference has no such event. */

@@ -29,6 +29,7 @@ import { ReturnCalls } from "./exchange/return-calls.ts";
 import { StreamTable } from "./streams/stream-table.ts";
 import type { SwimDelegate } from "./swim-delegate.ts";
 import type { SwimEvent } from "./swim-event.ts";
+import type { DetectionTiming } from "./option-defaults.ts";
 import type { SwimOptions } from "./swim-options.ts";
 import type { SwimReport } from "./swim-report.ts";
 import { compoundPartOverheadBytes } from "./wire/compound.ts";
@@ -272,6 +273,11 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   /** 0 = healthy. */
   get healthScore(): number {
     return this.#context.health.score;
+  }
+
+  /** @internal */
+  get detectionTiming(): DetectionTiming {
+    return this.#context.options;
   }
 
   get keyring(): Keyring | undefined {

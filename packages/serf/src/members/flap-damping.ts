@@ -27,7 +27,7 @@ import type { RegistryEntry } from "./member-registry.ts";
 import { OutageWatch } from "./outage-watch.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
-import { minSuspicionMs, type Timer } from "@x/swim/core/internal";
+import { minSuspicionMs, profileTiming, type Timer } from "@x/swim/core/internal";
 
 /** The greatest share of the other members that may be held. */
 const HELD_SHARE = 1 / 3;
@@ -35,7 +35,7 @@ const HELD_SHARE = 1 / 3;
 const SUSPICIONS_PER_FAILURE = 2;
 /**
  * Only some members see the refusal that halves a suspicion. The others know it by the time: the failure comes within
- * this share of the shortest ordinary suspicion.
+ * this share of the accuser's minimum suspicion timeout.
  */
 const HASTENED_SHARE = 3 / 4;
 
@@ -94,20 +94,29 @@ export class FlapDamping {
     return this.#streaks.get(name)?.isFlapping === true;
   }
 
-  /** SWIM has declared the member dead. */
-  noteFailure(entry: RegistryEntry, nowMs: number): void {
-    const { options, swim } = this.#context;
+  /**
+   * SWIM has declared the member dead.
+   *
+   * @param accuserMinMs - the accuser's minimum suspicion timeout, if it has announced one.
+   */
+  noteFailure(entry: RegistryEntry, nowMs: number, accuserMinMs: number | undefined): void {
     const suspectedMs = this.#outages.endSuspicion(entry.name) ?? Infinity;
     const streak = this.#troubled(entry.name, nowMs);
     if (streak === undefined) return;
     this.#stopHolding(entry.name, streak);
     streak.statusTime = entry.statusTime;
-    const isHastened =
-      suspectedMs < HASTENED_SHARE * minSuspicionMs(swim.estimatedSize, options.swim);
+    const isHastened = suspectedMs < HASTENED_SHARE * (accuserMinMs ?? this.#assumedMinMs);
     if (isHastened || this.#outages.isOutage(nowMs)) return;
     streak.failureCount += 1;
     this.#weigh(streak);
     if (!this.#isShareSmall()) this.#releaseAll(nowMs);
+  }
+
+  /** An accuser that announces no timeout uses the defaults, or is an earlier release that is tuned like this member. */
+  get #assumedMinMs(): number {
+    const { options, swim } = this.#context;
+    const timings = [options.swim, profileTiming(options.swim.profile)];
+    return Math.min(...timings.map((timing) => minSuspicionMs(swim.estimatedSize, timing)));
   }
 
   /** SWIM sees a failed member alive again. @returns whether it stays failed for the user. */

@@ -78,7 +78,7 @@ export class Membership {
       case "member-joined":
         return this.#handleJoined(event.member, nowMs);
       case "member-left":
-        return this.#handleDeparted(event.member, nowMs);
+        return this.#handleDeparted(event, nowMs);
       case "member-updated":
         return this.#handleUpdated(event.member, nowMs);
       case "member-suspected":
@@ -299,14 +299,15 @@ export class Membership {
     this.#raise("member-join", entry, nowMs, false);
   }
 
-  #handleDeparted(member: SwimMember, nowMs: number): void {
+  #handleDeparted(event: Extract<SwimEvent, { kind: "member-left" }>, nowMs: number): void {
+    const { member, minSuspicionMs } = event;
     const { registry } = this.#context;
     const hasSigned = member.state === "left";
     const transition = registry.departed(member, hasSigned, nowMs);
     const entry = registry.find(member.name);
     if (entry === undefined) return;
     if (entry.status === "left") this.#damping.forget(entry.name);
-    else this.#damping.noteFailure(entry, nowMs);
+    else this.#damping.noteFailure(entry, nowMs, minSuspicionMs);
     if (transition !== "ignored") {
       this.#raise(transition === "left" ? "member-leave" : "member-failed", entry, nowMs, false);
     }

@@ -3,6 +3,7 @@
  *
  * `partition-watch.ts` counts failures instead. It misses a partition that ends before many have failed.
  */
+import { gracePeriodMs } from "../core/grace-period.ts";
 import type { SerfContext } from "../serf-context.ts";
 
 /** An outage begins when this share of the others are suspected at once, and at least this many. */
@@ -26,7 +27,7 @@ export class OutageWatch {
     const { nowMs, options, registry } = this.#context;
     const { size } = this.#suspects.set(name, nowMs);
     if (size >= Math.max(OUTAGE_MEMBERS, OUTAGE_SHARE * (registry.presentCount - 1))) {
-      this.#untilMs = nowMs + OUTAGE_PROBES * options.swim.probeIntervalMs;
+      this.#untilMs = nowMs + gracePeriodMs(OUTAGE_PROBES, options.swim);
     }
   }
 

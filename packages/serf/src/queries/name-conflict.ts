@@ -15,6 +15,7 @@ import type { Member as SwimMember } from "@x/swim";
 import { WireError } from "@x/swim/wire";
 import { canonicalAddress, encodeName } from "@x/swim/wire/internal";
 import { endpointText } from "@x/swim/address/internal";
+import { gracePeriodMs } from "../core/grace-period.ts";
 import { SerfError } from "../errors.ts";
 import type { Queries } from "./query.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -81,7 +82,7 @@ export class NameConflicts {
       this.#silent = { address, sinceMs: nowMs };
       this.#context.report({ kind: "name-rival-silent", other: endpoint });
     }
-    return nowMs - this.#silent.sinceMs > PATIENCE_PROBES * options.swim.probeIntervalMs;
+    return nowMs - this.#silent.sinceMs > gracePeriodMs(PATIENCE_PROBES, options.swim);
   }
 
   #settle(existing: SwimMember, other: SwimMember, nowMs: number): void {

@@ -585,6 +585,18 @@ describe("an outage, in which three members are suspected at once", () => {
     expect(flap(parts, "bar", 2).status("bar")).toBe("alive");
   });
 
+  it.each([
+    [15_000, "alive"],
+    [21_000, "failed"],
+  ])("lasts 20 s with a short probe interval too: after %i ms, %s", (afterMs, status) => {
+    const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
+    const parts = crowd({ swim: { advertiseEndpoint, probeIntervalMs: 200 } });
+    for (const name of ["a", "b", "c"]) suspected(parts, name);
+    parts.advance(afterMs);
+
+    expect(flap(parts, "bar", 2).status("bar")).toBe(status);
+  });
+
   it.each<[string, (parts: SerfParts) => unknown]>([
     ["refuted", (parts) => refuted(parts, "a")],
     ["failed", (parts) => parts.departed("a")],

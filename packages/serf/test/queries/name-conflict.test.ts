@@ -155,13 +155,21 @@ describe("NameConflicts (Serf specification §11.1)", () => {
     expect(vote.parts.queries.outstandingCount).toBe(1);
   });
 
-  it("is patient for 150 probe intervals", () => {
-    const vote = new Vote();
+  it.each([
+    [150_000, {}],
+    [150_000, { probeIntervalMs: 200 }],
+    [150_000, { suspicionMultiplier: 3 }],
+    [300_000, { probeIntervalMs: 2_000 }],
+    [300_000, { suspicionMultiplier: 8 }],
+    [750_000, { profile: "wan", probeIntervalMs: 1_000 }],
+  ] as const)("waits %i ms for a silent rival with %j", (waitMs, timing) => {
+    const advertiseEndpoint = { address: "10.0.0.1", port: 7_946 };
+    const vote = new Vote({ options: { swim: { advertiseEndpoint, ...timing } } });
     vote.parts.swim.answersPings = false;
     const countAfter = (ms: number): number =>
       vote.parts.advance(ms) && vote.notice().parts.queries.outstandingCount;
 
-    expect([1_000, 150_000, 1].map(countAfter)).toEqual([0, 0, 1]);
+    expect([1_000, waitMs, 1].map(countAfter)).toEqual([0, 0, 1]);
     expect(vote.parts.reported("name-rival-silent")).toHaveLength(1);
   });
 

@@ -86,7 +86,8 @@ export class Membership {
       context,
       hooks.sendAccusation,
       (row, isUnconfirmed, nowMs) => {
-        const claim = { ...this.accusation(row), kind: "dead" } as const;
+        const minSuspicionMs = this.#suspicions.tunedMinMs;
+        const claim = { ...this.accusation(row), kind: "dead", minSuspicionMs } as const;
         // If nobody confirmed, the fault may be ours. Others would accept the death without a check.
         this.handleDead(claim, { skipsGossip: isUnconfirmed }, nowMs);
         if (isUnconfirmed) this.#reminders.remind(row, nowMs);
@@ -214,7 +215,9 @@ export class Membership {
       this.#announce(row, claim, topic, { encoded: origin.encoded, finished }, nowMs);
     }
     this.#returns.successors.handleDeparture(claim.node, nowMs);
-    this.#publish({ kind: "member-left", member: table.member(row) }, nowMs);
+    const { minSuspicionMs } = claim;
+    const timing = minSuspicionMs === undefined ? {} : { minSuspicionMs };
+    this.#publish({ kind: "member-left", member: table.member(row), ...timing }, nowMs);
     this.#hooks.memberDeparted();
   }
 

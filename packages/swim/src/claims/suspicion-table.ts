@@ -18,7 +18,8 @@
  */
 import type { CoreContext } from "../core-context.ts";
 import type { NameKey } from "../members/member-record.ts";
-import { Suspicion, suspicionBounds } from "./suspicion.ts";
+import { profileTiming } from "../option-defaults.ts";
+import { minSuspicionMs, Suspicion, suspicionBounds } from "./suspicion.ts";
 import type { Timer } from "../core/timer-table.ts";
 
 /**
@@ -27,6 +28,8 @@ import type { Timer } from "../core/timer-table.ts";
  * Deviation: in the reference such a member declares every suspect dead at once.
  */
 const UNPROBED_INTERVAL_MS = 1_000;
+/** The wire field is a 32-bit integer. */
+const ANNOUNCED_TIMEOUT_LIMIT_MS = 0xffff_ffff;
 
 interface RunningSuspicion {
   readonly suspicion: Suspicion;
@@ -64,6 +67,14 @@ export class SuspicionTable {
 
   get size(): number {
     return this.#running.size;
+  }
+
+  /** The minimum suspicion timeout to announce with a failure; `undefined` if it is the profile's default. */
+  get tunedMinMs(): number | undefined {
+    const { options, table } = this.#context;
+    const minMs = minSuspicionMs(table.size, { ...options, probeIntervalMs: this.#intervalMs });
+    if (minMs === minSuspicionMs(table.size, profileTiming(options.profile))) return undefined;
+    return Math.min(Math.ceil(minMs), ANNOUNCED_TIMEOUT_LIMIT_MS);
   }
 
   has(key: NameKey): boolean {

@@ -93,6 +93,12 @@ const claim = {
   from: ["From", text],
 } as const;
 
+const dead = record<DeadMessage>({
+  kind: "dead",
+  ...claim,
+  minSuspicionMs: ["MinSuspicionMs", ifPresent(uint32, (ms) => ms === 0)],
+});
+
 const alive = record<AliveMessage>({
   kind: "alive",
   incarnation: ["Incarnation", uint32],
@@ -118,7 +124,7 @@ const FORMATS: {
     record<NackMessage>({ kind: "nack", sequenceNumber: ["SeqNo", uint32] }),
   ],
   suspect: [MessageType.suspect, record<SuspectMessage>({ kind: "suspect", ...claim })],
-  dead: [MessageType.dead, record<DeadMessage>({ kind: "dead", ...claim })],
+  dead: [MessageType.dead, dead],
   alive: [MessageType.alive, alive],
   user: [
     MessageType.user,

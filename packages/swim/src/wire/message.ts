@@ -85,6 +85,12 @@ export interface DeadMessage {
   readonly node: string;
   /** The accuser; equal to `node` if the member announced that it leaves. */
   readonly from: string;
+  /**
+   * The accuser's minimum suspicion timeout, if it differs from the default of the accuser's profile.
+   *
+   * Deviation: memberlist has no such field and ignores it.
+   */
+  readonly minSuspicionMs?: number | undefined;
 }
 
 /** The claim that a member is alive, with its address and metadata. */

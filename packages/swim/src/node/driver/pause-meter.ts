@@ -2,10 +2,14 @@
  * Notices that a core has not been run in time: its process was stopped, its event loop was blocked, or its
  * machine was suspended. It has no timer, so it knows of a pause before any other code runs.
  */
+import type { DetectionTiming } from "../../option-defaults.ts";
 import { type Clock, systemClock } from "../runtime/clock.ts";
 
-/** A program that is only busy is late by less. With each profile, others need longer to declare a failure. */
-const SHORTEST_PAUSE_MS = 1_000;
+/**
+ * The range of the delay that counts as a pause. Ordinary timer jitter stays below the minimum, and a program that
+ * is merely busy stays below the maximum.
+ */
+const THRESHOLD_MS = { min: 100, max: 1_000 } as const;
 
 /** Compares the time with the deadlines of one core. @internal */
 export class PauseMeter {
@@ -17,6 +21,7 @@ export class PauseMeter {
   #onTimeMs: number;
   #wallOffsetMs: number;
   #isLate = false;
+  #thresholdMs: number = THRESHOLD_MS.max;
 
   constructor(core: { nextDeadlineMs(): number }, clock: Clock) {
     this.#core = core;
@@ -30,12 +35,20 @@ export class PauseMeter {
     return this.#isLate;
   }
 
+  /** Sets the threshold to half the suspicion timeout, so that every pause that could cause a failure is noticed. */
+  adaptTo({ probeIntervalMs, suspicionMultiplier }: DetectionTiming): void {
+    // The options of a member that does not probe say nothing about the timing of its peers.
+    if (probeIntervalMs === 0) return;
+    const halfMs = (suspicionMultiplier * probeIntervalMs) / 2;
+    this.#thresholdMs = Math.min(THRESHOLD_MS.max, Math.max(THRESHOLD_MS.min, halfMs));
+  }
+
   /** Called with each time, before the core gets it. */
   observe(nowMs: number): void {
     const deadlineMs = this.#core.nextDeadlineMs();
     if (deadlineMs > nowMs) this.#onTimeMs = nowMs;
-    this.#isLate = nowMs - Math.max(deadlineMs, this.#onTimeMs) >= SHORTEST_PAUSE_MS;
-    if (this.#suspendedMs(nowMs) >= SHORTEST_PAUSE_MS || this.#isLate) this.onPause?.();
+    this.#isLate = nowMs - Math.max(deadlineMs, this.#onTimeMs) >= this.#thresholdMs;
+    if (this.#suspendedMs(nowMs) >= this.#thresholdMs || this.#isLate) this.onPause?.();
   }
 
   /** The core's timers run now. */

@@ -24,6 +24,7 @@ export class PauseRecovery {
   constructor(core: Swim, driver: Driver) {
     this.#core = core;
     this.#driver = driver;
+    driver.pauses.adaptTo(core.detectionTiming);
     driver.pauses.onPause = () => {
       if (this.#hasOthers()) this.#pause = { attemptMs: -Infinity };
     };
