@@ -1,20 +1,20 @@
 import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 
 const members = ["ann", "ben", "eve"];
-const news = new TransmitLimitedQueue({
+const queue = new TransmitLimitedQueue({
   retransmitMultiplier: 2,
   memberCount: () => members.length,
 });
 
-news.enqueue({ key: "door", payload: new TextEncoder().encode("the door is open") });
-news.enqueue({
-  key: "door", // newer news about the same thing takes the place of the older
+queue.enqueue({ key: "door", payload: new TextEncoder().encode("the door is open") });
+queue.enqueue({
+  key: "door", // replaces the queued message with the same key
   payload: new TextEncoder().encode("the door is shut"),
-  finished: (reason) => console.log(`no longer told: ${reason}`),
+  finished: (reason) => console.log(`finished: ${reason}`),
 });
 
 for (const member of members) {
-  const packet = news.take(2, 1400); // at most 1400 bytes, 2 of overhead for each rumour
+  const packet = queue.take(2, 1400); // 2 bytes of overhead per message, 1400 bytes in total
   console.log(
     member,
     packet.map((payload) => new TextDecoder().decode(payload)),

@@ -3,4 +3,4 @@ import { Ownership } from "@x/shards";
 
 const caches = new Ownership(["cache-1", "cache-2", "cache-3"]);
 console.log(caches.owner("user:42"));
-console.log(caches.owners("user:42", 2)); // the owner, then the one that would follow it
+console.log(caches.owners("user:42", 2)); // the owner, then its fallback

@@ -10,14 +10,14 @@ await ben.join([seed]);
 await eve.join([seed]);
 
 const events = ann.events();
-await eve.close(); // No goodbye: as the others see it, a crash.
+await eve.close(); // Closing without leave() looks like a crash.
 
 for await (const event of events) {
   console.log(event.kind, "member" in event ? event.member.name : "");
   if (event.kind !== "member-left") continue;
   console.log(`${event.member.name} is ${event.member.state}`);
   if (event.member.state === "left") break;
-  await ben.leave(); // A goodbye.
+  await ben.leave(); // A graceful leave.
 }
 
 console.log("still here:", ann.members.map(({ name }) => name).join(", "));

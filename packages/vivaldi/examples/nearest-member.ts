@@ -20,7 +20,7 @@ for (let round = 0; round < 50; round++) {
   }
 }
 
-// A client pings two of them, again and again. Each answer has the server's coordinate as JSON.
+// A client repeatedly pings two servers. Each response carries the server's coordinate as JSON.
 const client = new CoordinateClient();
 const pings = [
   ["paris", 0.017],
