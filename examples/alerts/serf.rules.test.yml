@@ -199,3 +199,25 @@ tests:
             exp_annotations:
               summary: "The TLS certificate of a expires within a week, or has expired"
               description: "Replace the certificate file. The gateway picks up the new certificate without a reload."
+
+  - name: a rebuilt load balancer no longer lists a service, and another one is switched off
+    interval: 1m
+    input_series:
+      - { series: 'serf_agent_up{job="serf",instance="lb"}', values: 1x70 }
+      - { series: 'serf_agent_up{job="serf",instance="web"}', values: 1x70 }
+      - { series: 'serf_agent_up{job="serf",instance="off"}', values: 1 1 stale }
+      - series: 'serf_service_instances{job="serf",instance="lb",service="web",state="passing"}'
+        values: 2 2 stale
+      - series: 'serf_service_instances{job="serf",instance="off",service="web",state="passing"}'
+        values: 2 2 stale
+      - series: 'serf_service_instances{job="serf",instance="web",service="web",state="passing"}'
+        values: 2x70
+    alert_rule_test:
+      - alertname: SerfServiceVanished
+        eval_time: 5m
+        exp_alerts:
+          - exp_labels: { job: serf, instance: lb, service: web, severity: warning }
+            exp_annotations:
+              summary: Service web has vanished from the list of lb
+              description: "Unless the service was retired, run `serf members` on that machine to check that it is still in the cluster."
+      - { alertname: SerfServiceVanished, eval_time: 63m, exp_alerts: [] }

@@ -31,6 +31,21 @@ groups:
           summary: "The cluster {{ $labels.job }} is partitioned"
           description: "Run `serf doctor` on each side of the partition."
 
+      # A load balancer that has lost its cluster reports no series for the service at all. The alert
+      # resolves after an hour, because the service may have been retired.
+      - alert: SerfServiceVanished
+        expr: |
+          max by (job, instance, service) (
+            max_over_time(serf_service_instances{state=~"passing|warning"}[1h])
+          ) > 0
+          unless on (job, instance, service) serf_service_instances
+          and on (job, instance) serf_agent_up == 1
+        for: 2m
+        labels: { severity: warning }
+        annotations:
+          summary: "Service {{ $labels.service }} has vanished from the list of {{ $labels.instance }}"
+          description: "Unless the service was retired, run `serf members` on that machine to check that it is still in the cluster."
+
       - alert: SerfServiceUnusable
         expr: |
           max by (job, service) (

@@ -7,7 +7,7 @@ import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import { membersJson } from "../../src/formats/json.ts";
 import { OwnCatalogue } from "../../src/services/reader/own-catalogue.ts";
 
-/** Slow probes make days affordable. All timeouts keep their defaults. */
+/** Slow probes make days affordable. The expiries keep their defaults. */
 export const SLOW_PROBES = { probeIntervalMs: 10_000, gossipIntervalMs: 5_000, compress: false };
 
 export interface Machine {
@@ -49,6 +49,7 @@ export class Fleet {
       name,
       transport,
       swim: SLOW_PROBES,
+      broadcastTimeoutMs: 60_000,
       tags: { "service.web": "8080:passing" },
       snapshotPath: join(this.#folder, name),
       retryJoin: () => this.seeds,

@@ -55,6 +55,12 @@ function failing(names: readonly string[], seconds: number, output: string): Hos
 const active = { tags: { "service.db": "5432:passing" } };
 const standby = { tags: { "service.db": "5432:critical", "serf.withheld": "db:standby" } };
 
+it("the instance count includes failed members, but not those that have left", () => {
+  const hosts = cluster(active, { ...active, status: "failed" }, { ...active, status: "left" });
+
+  expect(diagnosis(hosts).services).toEqual([{ name: "db", usable: 1, total: 2 }]);
+});
+
 describe("findings about services", () => {
   const error = (ip: string): string => `HTTP GET http://${ip}:80/health: 500: no Redis\nrm -rf`;
   const users = [

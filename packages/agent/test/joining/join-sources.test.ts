@@ -33,6 +33,15 @@ describe("readJoinList", () => {
     expect(await find(["_serf._tcp.example"])).toEqual(["a.example:7946", "b.example:1234"]);
   });
 
+  it("records which addresses come from one SRV name, so that a join can sample them", async () => {
+    const { origins = [] } = await read(["10.0.0.1", "_serf._tcp.example"]);
+
+    expect([...origins]).toEqual([
+      ["a.example:7946", "_serf._tcp.example"],
+      ["b.example:1234", "_serf._tcp.example"],
+    ]);
+  });
+
   it("reads a file as people write it, again each time", async () => {
     const path = join(folder, "seeds");
     writeFileSync(

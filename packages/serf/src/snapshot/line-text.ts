@@ -10,7 +10,7 @@ import { decodeName } from "@x/swim/wire/internal";
 const BYTE_ORDER_MARK = "\u{FEFF}";
 
 /** These lines end with a name, and a name may end with a space or a carriage return. */
-const ENDS_WITH_NAME = /^(not-alive|# forget): /;
+const ENDS_WITH_NAME = /^(not-alive|# forget|# absent): /;
 
 /** Decodes the lines of one file, in order. */
 export class LineText {

@@ -3,9 +3,9 @@ import { LoneCore } from "../support/lone-core.ts";
 import { fillTable } from "../support/rumours.ts";
 
 /** One of twelve live members, at the moment at which it forgets a dead one. */
-function justReaped(random: number): LoneCore {
+function justReaped(random: number, options = {}): LoneCore {
   const environment = { random: () => random };
-  const core = new LoneCore({ gossipToTheDeadMs: 1_000, lostMemberRetryMs: 5_000, environment });
+  const core = new LoneCore({ gossipToTheDeadMs: 1_000, lostMemberRetryMs: 5_000, ...options, environment });
   fillTable(core, 12);
   core.receive({ kind: "dead", incarnation: 1, node: "m2", from: "m3" });
   while (core.swim.member("m2") !== undefined) core.advance(10);
@@ -21,6 +21,14 @@ describe("a lost member", () => {
     core.advance(1);
 
     expect(core.reportsOf("lost-member-tried")).toMatchObject([{ name: "m2" }]);
+  });
+
+  it("is not contacted after its timeout", () => {
+    const core = justReaped(0, { lostMemberTimeoutMs: 10_000 });
+
+    core.advance(120_000);
+
+    expect(core.reportsOf("lost-member-tried")).toHaveLength(1);
   });
 
   it("is contacted by three members on average", () => {
