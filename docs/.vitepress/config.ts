@@ -52,7 +52,8 @@ function folderPage(folder: string, target: string): string | undefined {
   const [, path = "", anchor = ""] = /^([^#]*?)(?:README\.md)?(#.*)?$/.exec(target) ?? [];
   const page = posix.join(folder, path, "README.md");
   // The READMEs of tools are no pages.
-  if (/^tools\/(?!simulat)/.test(page) || !existsSync(posix.join(root, page))) return undefined;
+  if (/^tools\/(?!scenarios|simulator)/.test(page) || !existsSync(posix.join(root, page)))
+    return undefined;
   return `${path === "" || path.endsWith("/") ? path || "./" : `${path}/`}${anchor}`;
 }
 
@@ -118,6 +119,14 @@ function resolveMermaid(id: string): string | undefined {
   return createRequire(realpathSync(process.argv[1] ?? "")).resolve(id);
 }
 
+/** The pages link to GitHub's anchors, which differ from VitePress's for numbers and punctuation. */
+function githubAnchor(heading: string): string {
+  return heading
+    .toLowerCase()
+    .replaceAll(/[^\p{L}\p{N}_ -]/gu, "")
+    .replaceAll(" ", "-");
+}
+
 export default {
   title: "Serf in TypeScript",
   description: "Cluster membership, failure detection and service discovery over gossip.",
@@ -125,7 +134,7 @@ export default {
   srcExclude: [
     "**/node_modules/**",
     ".changeset/**",
-    "tools/!(simulate|simulator)/**",
+    "tools/!(scenarios|simulator)/**",
     "**/test/**",
     "**/dist/**",
   ],
@@ -134,6 +143,7 @@ export default {
   cleanUrls: true,
   rewrites: { "README.md": "index.md", ":folder(.*)/README.md": ":folder/index.md" },
   markdown: {
+    anchor: { slugify: githubAnchor },
     config(markdown: MarkdownIt): void {
       linkSources(markdown);
       keepBraces(markdown);
