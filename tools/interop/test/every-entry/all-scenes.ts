@@ -1,6 +1,7 @@
 /** Every scene: the longest first. */
 import { agentScenes } from "./agent-scenes.ts";
 import { commandScenes } from "./command-scenes.ts";
+import { detectionScene } from "./detection-scene.ts";
 import { gatewayScenes } from "./gateway-scenes.ts";
 import { rpcScene } from "./rpc-scene.ts";
 import type { Scene } from "./scene.ts";
@@ -10,6 +11,7 @@ import { timeScenes } from "./time-scenes.ts";
 export const bothForms: readonly Form[] = ["file", "flags"];
 export const scenes: readonly Scene[] = [
   ...timeScenes,
+  detectionScene,
   rpcScene,
   ...agentScenes,
   ...gatewayScenes,
