@@ -1,7 +1,7 @@
 /** Keeps {@link Shards} up to date with the members of a running cluster. */
 import type { LocalSerf } from "@x/serf/node";
 import { argumentKinds, checkOptions } from "@x/swim/core/internal";
-import { type LongTimer, systemClock } from "@x/swim/internal";
+import { type LongTimer, onResolved, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 import { candidates, type ListedMember, type Selection } from "./candidates.ts";
 import { PauseGuard } from "./pause-guard.ts";
@@ -104,8 +104,10 @@ export function followShards<Member extends ListedMember>(
   guard.start(signal);
   update();
   void follow();
-  // It rejects when the member is closed, which ends `follow` too.
-  member.ready?.then(update, () => undefined);
+  if (member.ready !== undefined) {
+    const unsubscribe = onResolved(member.ready, update);
+    signal.addEventListener("abort", unsubscribe);
+  }
   return shards;
 }
 

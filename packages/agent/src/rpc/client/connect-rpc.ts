@@ -59,14 +59,18 @@ async function openSession(
   const timer = setTimeout(() => {
     patience.abort(new RpcError("timed-out", `handshake with ${address}: i/o timeout`));
   }, timeoutMs);
-  const either = signal === undefined ? [patience.signal] : [patience.signal, signal];
+  // On Node 20, each `AbortSignal.any` would leave an entry in the caller's signal for ever.
+  const abort = (): void => patience.abort(signal?.reason);
+  signal?.addEventListener("abort", abort);
   try {
-    await session.open(authKey, { signal: AbortSignal.any(either) });
+    signal?.throwIfAborted();
+    await session.open(authKey, { signal: patience.signal });
     return session;
   } catch (error) {
     await session.close();
     throw error;
   } finally {
     clearTimeout(timer);
+    signal?.removeEventListener("abort", abort);
   }
 }

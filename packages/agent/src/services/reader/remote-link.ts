@@ -4,6 +4,7 @@
  * The pauses between attempts become longer, so that a missing agent costs little.
  */
 import { setTimeout as delay } from "node:timers/promises";
+import { onResolved } from "@x/swim/internal";
 import type { RpcClient } from "../../rpc/client/rpc-client.ts";
 import { RpcError } from "../../rpc/client/rpc-error.ts";
 
@@ -108,12 +109,17 @@ export class RemoteLink {
 
   /** Handles one connection. @throws what has ended it. */
   async #hold(client: RpcClient, onReady: () => void): Promise<void> {
+    let unsubscribe = (): void => {};
+    // A borrowed client outlives this link, so awaiting `client.closed` directly would leak the link.
+    const closed = new Promise<void>((resolve) => {
+      unsubscribe = onResolved(client.closed, resolve);
+    });
     const use = async (): Promise<void> => {
       this.#closing.signal.throwIfAborted();
       await this.#listener.onOpen(client);
       onReady();
       this.#firstTry();
-      await client.closed;
+      await closed;
       throw new RpcError("dial-failed", "the agent closed the connection");
     };
     try {
@@ -123,6 +129,7 @@ export class RemoteLink {
         use().catch(reject);
       });
     } finally {
+      unsubscribe();
       if (client !== this.#dialer.borrowed) await client.close();
     }
   }

@@ -8,7 +8,7 @@ import {
   START_WAIT_MS,
   tryTcp,
 } from "@x/services/node/internal";
-import { systemClock } from "@x/swim/internal";
+import { onResolved, systemClock } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 import { argumentKinds, checkOptions } from "../../core/arguments.ts";
 import type { Member } from "../../member.ts";
@@ -51,17 +51,18 @@ export async function followServices(
     feed.flush();
     observe({});
   };
-  // It rejects when the member is closed.
-  serf.ready?.then(noteReady, () => undefined);
+  const unsubscribeReady = serf.ready && onResolved(serf.ready, noteReady);
+  const unsubscribeClosed = onResolved(serf.closed, () => void followed.close());
   const followed = followedServices(reader.catalogue, {
     list: reader,
     rtts: async (names) => names.map((name) => serf.rtt(name)),
     async close() {
+      unsubscribeReady?.();
+      unsubscribeClosed();
       feed.close();
       reader.close();
     },
   });
-  void serf.closed.then(() => followed.close());
   await reader.whenAllFetched(waitMs);
   return followed;
 }

@@ -54,4 +54,5 @@ export { resolveJoinAddress } from "../lookup/resolve-join-address.ts";
 export { nodeAead, prepareAead } from "../runtime/aes-gcm.ts";
 export { type DecodedText, decodeText } from "../runtime/decode-text.ts";
 export { longDelay, type LongTimer, startLongTimer } from "../runtime/long-timer.ts";
+export { onResolved } from "../runtime/on-resolved.ts";
 export { fillRandom } from "../runtime/random-pool.ts";
