@@ -39,7 +39,7 @@ describe("serf doctor", () => {
     expect(text.exitCode).toBe(1);
     expect(text.stdout).toBe(
       "1 problem found among 1 member:\n\n" +
-        "1. This agent is overloaded or is losing many packets, which delays failure detection.\n" +
+        "1. This agent is slow or is losing many packets, which delays failure detection.\n" +
         "   Known from: Its health score is 6; 0 is healthy.\n" +
         "   What helps: top    # here: check for high CPU load or memory pressure\n\n" +
         `Not checked:\n${HOST_NOTE}`,
