@@ -76,7 +76,7 @@ describe.skipIf(chromiumPath === undefined)("the lab by keyboard alone", () => {
     await tabTo("Partition");
     await press("Enter");
     await headline(page, /3 of 10 members have failed/);
-    await page.getByText("All of them have the tag dc=virginia").waitFor();
+    await page.getByText("All affected members have the tag dc=virginia").waitFor();
 
     await press("Escape");
     await page.getByText("All 3 matching:").waitFor({ state: "hidden" });

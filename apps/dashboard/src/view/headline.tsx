@@ -187,7 +187,7 @@ function Context({ summary }: { readonly summary: Summary }): ComponentChild {
     <p class="context">
       {sharedTag !== undefined && (
         <>
-          All of them have the tag <bdi>{sharedTag.text}</bdi>, and{" "}
+          All affected members have the tag <bdi>{sharedTag.text}</bdi>, and{" "}
           {sharedTag.healthyCount === 0
             ? "no healthy member has it"
             : `${countText(sharedTag.healthyCount, "healthy member")} ${sharedTag.healthyCount === 1 ? "has" : "have"} it, too`}

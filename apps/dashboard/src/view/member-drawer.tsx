@@ -89,7 +89,7 @@ function Facts({
       <dd>{address}</dd>
       {!isGone(member) && (
         <>
-          <dt>RTT</dt>
+          <dt>Round trip</dt>
           <dd>
             {rttMs === undefined ? "not measured" : rttMs === 0 ? "this agent" : rttText(rttMs)}
           </dd>

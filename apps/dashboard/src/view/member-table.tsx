@@ -32,7 +32,7 @@ const COLUMNS: readonly { readonly key: SortKey | undefined; readonly title: str
   { key: "condition", title: "Status" },
   { key: "since", title: "Since" },
   { key: "address", title: "Address" },
-  { key: "rtt", title: "RTT" },
+  { key: "rtt", title: "Round trip" },
   { key: undefined, title: "Services and tags" },
 ];
 
