@@ -19,10 +19,11 @@ function probing(settings: LoneCoreSettings = {}) {
   return { core, name, refuse, ack };
 }
 
-/** How long the probed member is a suspect, if two others confirm the suspicion at once. */
-function suspicionMs({ core, name }: ReturnType<typeof probing>): number {
+/** How long the probed member is a suspect, if two others confirm the suspicion after `delayMs`. */
+function suspicionMs({ core, name }: ReturnType<typeof probing>, delayMs = 0): number {
   while (core.swim.member(name)?.state === "alive") core.advance(1);
   const startMs = core.nowMs;
+  core.advance(delayMs);
   for (const from of ["x", "y"])
     core.receive({ kind: "suspect", incarnation: 1, node: name, from });
   while (core.swim.member(name)?.state === "suspect") core.advance(10);
@@ -48,7 +49,21 @@ describe("a refused connection", () => {
     refused.refuse();
     ignored.refuse();
 
-    expect([silent, refused, ignored].map(suspicionMs)).toEqual([4_000, 2_000, 4_000]);
+    expect([silent, refused, ignored].map((each) => suspicionMs(each))).toEqual([
+      4_000, 2_000, 4_000,
+    ]);
+  });
+
+  it.each([
+    [1_400, 2_000],
+    [1_900, 2_400],
+    [5_000, 5_500],
+  ])("leaves half an interval to refute after confirmations at %i ms", (delayMs, expectedMs) => {
+    const refused = probing();
+
+    refused.refuse();
+
+    expect(suspicionMs(refused, delayMs)).toBe(expectedMs);
   });
 
   it("does not hide that no relay has answered either, as when the own firewall rejects", () => {

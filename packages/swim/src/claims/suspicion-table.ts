@@ -9,7 +9,7 @@
  *
  * Deviation: a late confirmation does not end a suspicion at once. We tell the suspect, and it gets one
  * more probe interval. Often our own first accusation was only slow to spread; then the confirmations come
- * back to us before the refutation can.
+ * back to us before the refutation can. A refused connection halves this grace period, like the suspicion itself.
  *
  * Deviation: only live members are expected to confirm a suspicion. memberlist also counts members that have
  * recently left or failed, so a small cluster waits for confirmations that cannot arrive.
@@ -34,7 +34,7 @@ const ANNOUNCED_TIMEOUT_LIMIT_MS = 0xffff_ffff;
 interface RunningSuspicion {
   readonly suspicion: Suspicion;
   readonly timer: Timer;
-  /** A confirmation has shortened the wait. So the timer fires one probe interval before the deadline. */
+  /** A confirmation has shortened the wait. So the timer fires one grace period before the deadline. */
   hasNewConfirmation: boolean;
   /** The suspect has been told again, because nobody confirms. */
   wasReminded: boolean;
@@ -141,17 +141,17 @@ export class SuspicionTable {
   }
 
   #arm({ hasNewConfirmation, suspicion, timer }: RunningSuspicion): void {
-    const earlierMs = hasNewConfirmation ? this.#intervalMs : 0;
+    const earlierMs = hasNewConfirmation ? suspicion.adjustForRefusal(this.#intervalMs) : 0;
     this.#context.timers.move(timer, suspicion.deadlineMs - earlierMs);
   }
 
-  /** After a new confirmation: gives the suspect one more interval. @returns whether it did. */
+  /** After a new confirmation: gives the suspect its grace period. @returns whether it did. */
   #waitAfterConfirmation(running: RunningSuspicion, row: number, nowMs: number): boolean {
     if (!running.hasNewConfirmation) return false;
     running.hasNewConfirmation = false;
     const { suspicion } = running;
     const wasOver = suspicion.deadlineMs <= nowMs;
-    suspicion.lastUntil(nowMs + this.#intervalMs);
+    suspicion.lastUntil(nowMs + suspicion.adjustForRefusal(this.#intervalMs));
     this.#arm(running);
     if (wasOver) this.#sendAccusation(row, false, nowMs);
     return true;

@@ -116,7 +116,11 @@ export class Suspicion {
   }
 
   get #waitMs(): number {
-    const waitMs = suspicionTimeoutMs(this.confirmationCount, this.#bounds);
+    return this.adjustForRefusal(suspicionTimeoutMs(this.confirmationCount, this.#bounds));
+  }
+
+  /** Shortens a wait if the suspicion is fully confirmed and the suspect's machine refused our connection. */
+  adjustForRefusal(waitMs: number): number {
     return this.#wasRefused && this.isAgreed ? waitMs * REFUSED_SHARE : waitMs;
   }
 
