@@ -210,6 +210,6 @@ function ownSources() {
 
 if (isMain(import.meta.url)) {
   const [, , program] = process.argv;
-  if (!Object.hasOwn(PROGRAMS, program)) throw new Error("name a program: serf or serf-agent");
+  if (!Object.hasOwn(PROGRAMS, program)) throw new Error("specify a program: serf or serf-agent");
   await bundleProgram(program);
 }

@@ -39,7 +39,7 @@ try {
   writeFileSync(join(source, "debian", "copyright"), copyright());
   writeFileSync(join(source, "debian", "changelog"), changelog());
   const status = run("dpkg-buildpackage", ["--build=binary", "--no-sign"], { cwd: source });
-  if (status !== 0) fail("No Debian package was made: see the lines above.");
+  if (status !== 0) fail("Building the Debian package failed: see the lines above.");
   mkdirSync(join(root, "dist"), { recursive: true });
   for (const name of readdirSync(folder).filter((each) => each.endsWith(".deb"))) {
     copyFileSync(join(folder, name), join(root, "dist", name));

@@ -103,7 +103,7 @@ export async function runCluster(program) {
   onStop(() => {
     if (leaving) return;
     leaving = true;
-    console.log("\nLetting every node leave gracefully ...");
+    console.log("\nShutting down every node gracefully ...");
     for (const child of running) void child.leave();
     setTimeout(() => {
       for (const child of running) child.kill("SIGKILL");
@@ -124,7 +124,7 @@ export async function runCluster(program) {
     child.on("close", (code) => {
       running.delete(child);
       if (!leaving && code !== 0) for (const line of child.lastLines) say(node, line);
-      if (!leaving) console.log(`${node.name} ended with exit code ${code}.`);
+      if (!leaving) console.log(`${node.name} exited with code ${code}.`);
       else if (code !== 0) killed.push(node.name);
       if (running.size > 0) return;
       if (killed.length > 0) console.log(`\nStopped without leaving: ${killed.join(", ")}.`);
@@ -188,23 +188,23 @@ function sayHowToTalk(nodes, http) {
   const [, second, last] = nodes;
   const web = `http://127.0.0.1:${second.webPort}`;
   console.log(`
-The cluster is running. Look at it:  http://${http}/ui/
+The cluster is running. Dashboard:  http://${http}/ui/
 
-Talk to it from another terminal in this folder:
+Try these commands from another terminal in this directory:
 
   ${serf} members${address}
   ${serf} event${address} deploy v1
   ${serf} query${address} -no-ack uptime
   ${serf} leave${at(last)}        (${last.name} leaves; the others notice)
 
-Each member runs the service "web". Break ${second.name}'s, and watch it leave the list:
+Each member runs the service "web". Break it on ${second.name} and watch its health check fail:
 
   curl ${web}/break
-  ${serf} services${address} web        (two seconds later: critical, and why)
+  ${serf} services${address} web        (two seconds later: critical, with the reason)
   curl ${web}/repair
-  ${serf} drain${at(second)}        (out for maintenance, until the same with -off)
+  ${serf} drain${at(second)}        (drain for maintenance; add -off to undo)
 
-What the members hear of this appears below; ${serf} monitor${address} shows a whole log.
-Ctrl-C here lets every node leave gracefully.
+Cluster events appear below; ${serf} monitor${address} shows an agent's full log.
+Press Ctrl-C here to shut down every node gracefully.
 `);
 }

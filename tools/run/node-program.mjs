@@ -226,7 +226,7 @@ export function startProgram([command, ...words], cwd) {
 export function waitBeside(condition, programs) {
   return until(condition, WAIT_LIMIT_MS).catch((cause) => {
     const outputs = programs.map(({ output }) => output).join("\n---\n");
-    throw new Error(`${cause.message}. The programs said:\n${outputs}`, { cause });
+    throw new Error(`${cause.message}. Program output:\n${outputs}`, { cause });
   });
 }
 

@@ -57,7 +57,7 @@ if (isMain(import.meta.url)) {
   // A release publishes all that is there, so no older version may stay.
   if (given === undefined) rmSync(own, { recursive: true, force: true });
   const packages = packInto(given === undefined ? own : resolve(given));
-  console.log("\nTo install one of them, with those that it needs:");
+  console.log("\nTo install a package together with its dependencies:");
   for (const name of packages.keys()) {
     const [file, ...needed] = withOurs(name, packages);
     const isProgram = manifestIn(file).bin !== undefined;

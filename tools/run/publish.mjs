@@ -28,7 +28,7 @@ function publishedVersions(name) {
   if (error) throw error;
   if (status === 0) return [JSON.parse(stdout)].flat();
   if (/\bE404\b/.test(stdout)) return undefined;
-  throw new Error(`the registry gives no answer about ${name}:\n${stderr}`);
+  throw new Error(`the registry lookup of ${name} failed:\n${stderr}`);
 }
 
 /** @returns the exit code. */
@@ -42,12 +42,14 @@ function publish(folder, mayCreate) {
   if (packages.length === 0) throw new Error(`there is no packed package in ${folder}`);
   if (unknown.length > 0 && !mayCreate) {
     const names = unknown.map(({ name }) => name).join(", ");
-    console.error(`The registry does not know ${names}. Publish once by hand: docs/releasing.md`);
+    console.error(
+      `Not found in the registry: ${names}. Publish the first version manually: see docs/releasing.md`,
+    );
     return 1;
   }
   for (const { name, version, file, published = [] } of packages) {
     if (published.includes(version)) {
-      console.log(`${name}@${version} is there already`);
+      console.log(`${name}@${version} is already published`);
       continue;
     }
     const words = ["publish", "--access=public", "--loglevel=warn", file];
@@ -58,6 +60,7 @@ function publish(folder, mayCreate) {
 
 if (isMain(import.meta.url)) {
   const [, , folder, flag] = process.argv;
-  if (folder === undefined) throw new Error("name the folder with the packed packages");
+  if (folder === undefined)
+    throw new Error("specify the directory that contains the packed packages");
   process.exitCode = publish(folder, flag === "--first");
 }

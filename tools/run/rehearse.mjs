@@ -105,7 +105,7 @@ function startRegistry(port) {
     // It sends a message when it listens.
     ready: Promise.race([
       once(child, "message"),
-      exited.then(([code]) => assert.fail(`verdaccio has ended with ${code}`)),
+      exited.then(([code]) => assert.fail(`verdaccio exited with code ${code}`)),
     ]),
     stop() {
       child.kill("SIGKILL");

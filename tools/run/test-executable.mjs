@@ -13,7 +13,7 @@ if (given === undefined) {
   const status = run(process.execPath, [join(root, "tools", "run", "executable.mjs"), file]);
   if (status !== 0) process.exit(status);
 } else if (!existsSync(file)) {
-  fail(`There is no ${file}.`);
+  fail(`${file} does not exist.`);
 }
 const env = { ...process.env, SERF_OURS: file };
 process.exit(

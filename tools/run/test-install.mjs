@@ -30,7 +30,7 @@ try {
   const packages = packInto(join(folder, "packages"));
   for (const [name, file] of packages) {
     const { bin, exports: entries } = manifestIn(file);
-    await step(`${name}: publint has nothing to say`, () =>
+    await step(`${name}: publint reports no problems`, () =>
       npx(folder, publint, "run", file, "--strict"),
     );
     // With --force npm does not ask the registry for the name, which it has only after the release.
@@ -60,7 +60,7 @@ try {
   await step("the git URL: npx runs the program", () => {
     assertVersion(command(emptyFolder(), "npx", "--yes", url, "version"));
   });
-  await step("the git URL: npm installs the program for the whole machine", () => {
+  await step("the git URL: npm installs the program globally", () => {
     const prefix = join(folder, "from-git");
     command(folder, "npm", "install", "--global", `--prefix=${prefix}`, "--no-audit", url);
     assertVersion(command(folder, join(prefix, "bin", "serf"), "version"));
@@ -178,15 +178,15 @@ async function startAlone(program, file, packages) {
   }
   // Code that is run may not come from where every account of the machine can write.
   const kept = command(folder, "ls", "-A", caches);
-  if (kept !== "") throw new Error(`it keeps something in the shared temporary folder: ${kept}`);
+  if (kept !== "") throw new Error(`files were left in the shared temporary directory: ${kept}`);
 }
 
 function said(agent, text) {
   return new Promise((resolve, reject) => {
     let output = "";
-    const fail = (why) => reject(new Error(`${why}; it said:\n${output}`));
-    setTimeout(() => fail(`no answer after ${readyLimitMs} ms`), readyLimitMs).unref();
-    agent.once("error", reject).once("exit", (code) => fail(`it ended with ${code}`));
+    const fail = (why) => reject(new Error(`${why}; output:\n${output}`));
+    setTimeout(() => fail(`no response after ${readyLimitMs} ms`), readyLimitMs).unref();
+    agent.once("error", reject).once("exit", (code) => fail(`exited with code ${code}`));
     agent.stdout.setEncoding("utf8").on("data", (piece) => {
       output += piece;
       if (output.includes(text)) resolve();
@@ -195,5 +195,6 @@ function said(agent, text) {
 }
 
 function assertVersion(output) {
-  if (!/^\d+\.\d+\.\d+\nAgent Protocol: 5/m.test(output)) throw new Error(`it said: ${output}`);
+  if (!/^\d+\.\d+\.\d+\nAgent Protocol: 5/m.test(output))
+    throw new Error(`unexpected output: ${output}`);
 }

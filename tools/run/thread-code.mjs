@@ -10,7 +10,7 @@ import { Notices, NOTICES_FILE } from "./notices.mjs";
 
 const packages = fileURLToPath(new URL("../../packages/", import.meta.url));
 const [, , name] = process.argv;
-if (name === undefined) throw new Error("name a package: swim or serf");
+if (name === undefined) throw new Error("specify a package: swim or serf");
 
 const dist = join(packages, name, "dist");
 const notices = new Notices();

@@ -183,7 +183,7 @@ class AgentProgram {
       return true;
     } catch (error) {
       this.#output.say((error as Error).message, "ERR");
-      const advice = "-join tries once; -retry-join goes on until a member answers";
+      const advice = "-join makes one attempt; use -retry-join to retry until a member responds";
       this.#log.log("INFO", "agent", advice);
       this.#log.openGate();
       return false;
@@ -204,8 +204,8 @@ class AgentProgram {
         case "member-closed":
           this.#log.log("WARN", "agent", "Serf shutdown detected, quitting");
           this.#output.say(
-            "This member was shut down: another one holds its name, and is running. " +
-              "The log has its address. Stop it, or choose a unique -node name.",
+            "This member was shut down because another running member has the same name. See the log " +
+              "for its address. Stop that member, or choose a unique -node name.",
             "ERR",
           );
           // Deviation: the reference ends with 0, so a supervisor does not restart it.

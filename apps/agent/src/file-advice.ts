@@ -15,10 +15,10 @@ const FOLDER_VARIABLES = { file: "STATE_DIRECTORY", socket: "RUNTIME_DIRECTORY" 
 /** @returns a sentence that follows an error about a path that cannot be written. */
 export function placeAdvice(kind: "file" | "socket", environment: NodeJS.ProcessEnv): string {
   const [folder = ""] = (environment[FOLDER_VARIABLES[kind]] ?? "").split(":");
-  if (folder === "") return ". Name a path that the agent's account may write to";
+  if (folder === "") return ". Use a path that is writable by the agent's user";
   return kind === "file"
-    ? `. Move the file to ${folder} and give it to the service's user`
-    : `. This service may use unix:${folder}/serf.sock`;
+    ? `. Move the file to ${folder} and make the service's user its owner`
+    : `. This service can use unix:${folder}/serf.sock instead`;
 }
 
 /** @returns a warning for each file whose next change would fail. */

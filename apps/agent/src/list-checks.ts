@@ -29,7 +29,7 @@ export function joinFaults(
 }
 
 function sourceAdvice(field: JoinField): string | undefined {
-  return field === "retryJoin" ? undefined : "only retry_join reads files and commands";
+  return field === "retryJoin" ? undefined : "only retry_join supports file: and exec: entries";
 }
 
 function addressAdvice(entry: string): string | undefined {
@@ -37,11 +37,11 @@ function addressAdvice(entry: string): string | undefined {
     checkRetryJoin({ retryJoin: [entry] });
   } catch (error) {
     if (!(error instanceof TypeError)) throw error;
-    return "write one HOST, HOST:PORT or [IPV6]:PORT in each entry";
+    return "each entry must be one HOST, HOST:PORT or [IPV6]:PORT";
   }
   // Any default but 0 will do: only a port that the entry names is judged.
   const { host, port } = parseJoinAddress(entry, 1);
-  if (port === 0) return "no member listens on port 0";
+  if (port === 0) return "the port must not be 0";
   return isMalformedIpv4(host) ? malformedIpv4Advice : undefined;
 }
 
@@ -51,6 +51,6 @@ export function handlerWarnings({ config, origin }: ExaminedConfig): readonly st
     const path = SCRIPT_PATH.exec(spec)?.[1];
     if (path === undefined || existsSync(path)) return [];
     const place = origin("eventHandlers", spec);
-    return [`Warning: the handler's script '${path}' does not exist on this machine${place}`];
+    return [`Warning: the event handler script '${path}' does not exist on this machine${place}`];
   });
 }

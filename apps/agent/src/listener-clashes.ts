@@ -37,7 +37,7 @@ export async function listenerClashes({
     if (first === undefined) return [];
     const keys = `${KEYS[first.field]} and ${KEYS[later.field]}`;
     const place = origin(later.field) || origin(first.field);
-    return [`${keys} both use port ${later.port}: give one of them another port${place}`];
+    return [`${keys} both use port ${later.port}: change one of the ports${place}`];
   });
 }
 

@@ -9,7 +9,7 @@ import { processWorld } from "./process-world.ts";
  */
 export function main(words: readonly string[], version: () => string): void {
   const usage = (): string =>
-    "Usage: serf-agent [options]\n\n  Runs a full node until it is told to stop.\n\nOptions:\n\n" +
+    "Usage: serf-agent [options]\n\n  Runs a Serf agent in the foreground until it is stopped.\n\nOptions:\n\n" +
     agentFlags.map(flagHelp).join("").trimEnd();
   if (words.some((word) => ["-h", "-help", "--help"].includes(word))) {
     process.stderr.write(`${usage()}\n`);

@@ -17,7 +17,9 @@ export function surviveSideFaults(report: (text: string) => void): () => void {
       process.exit(1);
     }
     const details = error instanceof Error ? (error.stack ?? error.message) : inspect(error);
-    report(`A side job has failed, and the member goes on. Please report this: ${details}`);
+    report(
+      `A background task failed, but the member keeps running. Please report this bug: ${details}`,
+    );
   };
   process.on("uncaughtException", listener);
   return () => process.off("uncaughtException", listener);

@@ -28,7 +28,7 @@ export function keepSampling(metrics: Metrics, warn: (text: string) => void): ()
     () => {
       const { memory, failure } = sampleProcess(metrics);
       if (memory !== undefined) spareHeap?.look(memory.heapTotal);
-      else if (wasMeasured) warn(`Failed to measure the process: ${failure}`);
+      else if (wasMeasured) warn(`Failed to collect process metrics: ${failure}`);
       wasMeasured = memory !== undefined;
     },
     metrics.hasSinks ? SINK_INTERVAL_MS : DUMP_INTERVAL_MS,

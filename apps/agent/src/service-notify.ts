@@ -52,7 +52,7 @@ export class ServiceNotifier {
     if (agent.readiness.isReady) return void this.tell("ready");
     this.#isStarting = true;
     const waitMs = Math.ceil(agent.config.readyTimeoutMs + START_MARGIN_MS);
-    void this.#send([`EXTEND_TIMEOUT_USEC=${waitMs}000`, "STATUS=Looking for its cluster"]);
+    void this.#send([`EXTEND_TIMEOUT_USEC=${waitMs}000`, "STATUS=Waiting to join the cluster"]);
     const unsubscribe = agent.subscribeReadiness(() => {
       if (!agent.readiness.isReady) return;
       unsubscribe();
@@ -80,7 +80,7 @@ export class ServiceNotifier {
     this.#told = this.#told
       .then(() => send(words, env))
       .catch((error: unknown) => {
-        this.#onFault(`systemd was not told ${words[0]}: ${(error as Error).message}`);
+        this.#onFault(`Failed to send ${words[0]} to systemd: ${(error as Error).message}`);
       });
     return this.#told;
   }
@@ -92,7 +92,7 @@ function send(words: readonly string[], env: NodeJS.ProcessEnv): Promise<void> {
       .once("error", reject)
       .once("exit", (code, signal) => {
         if (code === 0) resolve();
-        else reject(new Error(`systemd-notify ended with ${code ?? signal}`));
+        else reject(new Error(`systemd-notify exited with ${code ?? signal}`));
       });
   });
 }

@@ -7,15 +7,15 @@ export function startAdvice({ cause, field }: AgentError, config: AgentConfig): 
   const code = (cause as { readonly code?: unknown } | undefined)?.code;
   const isSocketFile = field === "rpcAddress" && config.rpcAddress.startsWith("unix:");
   if (code === "no-private-address") {
-    return ". Name one with -bind=ADDRESS. For members on this machine only, use -bind=127.0.0.1";
+    return ". Specify an address with -bind=ADDRESS. If all members run on this machine, use -bind=127.0.0.1";
   }
   if (code === "EACCES" || code === "EROFS") {
     if (field === "snapshotPath") return placeAdvice("file", process.env);
     if (isSocketFile) return placeAdvice("socket", process.env);
   }
-  if (code === "EADDRINUSE" && isSocketFile) return ". Give this agent a path of its own";
+  if (code === "EADDRINUSE" && isSocketFile) return ". Use a different path for this agent";
   if (code === "EADDRINUSE" && (field === "bind" || field === "rpcAddress")) {
-    return ". If another agent uses it, give this one ports of its own, as in -bind=127.0.0.1:7947 -rpc-addr=127.0.0.1:7374";
+    return ". If another agent uses this port, choose different ports, for example -bind=127.0.0.1:7947 -rpc-addr=127.0.0.1:7374";
   }
   if (code === "EADDRNOTAVAIL" && (field === "bind" || field === "rpcAddress")) {
     return ". This machine does not have this address";

@@ -53,7 +53,7 @@ describe("ServiceNotifier", () => {
     await notifier.tell("stopping");
 
     expect(onFault.mock.calls).toEqual([
-      ["systemd was not told READY=1: systemd-notify ended with 3"],
+      ["Failed to send READY=1 to systemd: systemd-notify exited with 3"],
     ]);
     expect(said()).toEqual(["STOPPING=1"]);
   });

@@ -19,7 +19,7 @@ export function agentCommand(load: () => AgentApp | Promise<AgentApp>): Command 
   const command: Command = {
     name: "agent",
     usageWords: "[options]",
-    description: "Runs a full node until it is told to stop.",
+    description: "Runs a Serf agent in the foreground until it is stopped.",
     flags: agentFlags,
     takesRawWords: true,
     async run({ words }) {

@@ -11,7 +11,7 @@ const agentEntry: CommandEntry = {
 
 const validateEntry: CommandEntry = {
   name: "validate",
-  synopsis: "Checks the flags and files of an agent without starting it",
+  synopsis: "Validates an agent's configuration without starting it",
   load: async () => (await import("./agent-flag-commands.ts")).validateCommand,
 };
 

@@ -8,16 +8,19 @@ export const validateCommand: Command = {
   name: "validate",
   usageWords: "[options]",
   description:
-    "Takes the flags of `serf agent`, names every fault of that configuration, and starts nothing. " +
-    "It reads the agent's files, so run it on that machine and as that user. Exits with 0 if there " +
-    "is no fault, otherwise 1. HashiCorp's agent refuses the keys that only this program has.",
+    "Accepts the same flags as `serf agent` and reports every configuration error without " +
+    "starting an agent. It reads the agent's files, so run it on the agent's machine and as " +
+    "the agent's user. Exits with 0 if the configuration is valid, and with 1 otherwise. " +
+    "Note that HashiCorp Serf rejects the settings that this implementation adds.",
   flags: agentFlags,
   async run({ words, positional: [extra], terminal }) {
     hideSecrets();
     const say = (text: string): void => terminal.writeOut(`${harmless(text)}\n`);
     if (extra !== undefined) {
       // The agent ignores such a word and all flags after it, so nothing of them would be checked.
-      say(`${JSON.stringify(extra)} is not a flag. Name files with -config-file or -config-dir.`);
+      say(
+        `${JSON.stringify(extra)} is not a flag. Specify files with -config-file or -config-dir.`,
+      );
       return 1;
     }
     const { validateConfig } = await import("@x/agent-app");

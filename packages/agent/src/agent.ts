@@ -353,7 +353,10 @@ export class Agent {
    */
   async reload(next: AgentConfig, onWarning?: (text: string) => void): Promise<void> {
     const { log, onReloaded } = this.#parts;
-    if ("config" in Object(next)) throw new TypeError("reload takes config itself, not { config }");
+    if ("config" in Object(next))
+      throw new TypeError(
+        "reload expects the configuration itself: call reload(config), not reload({ config })",
+      );
     const config = reloadedConfig(this.#config, next);
     const { restartKeys } = configChanges(this.#config, startConfig(next));
     const level = config.logLevel === this.#config.logLevel ? undefined : levelOf(config);
@@ -367,7 +370,7 @@ export class Agent {
     for (const text of [...warnings, ...unapplied]) onWarning?.(text);
     // The reload has succeeded, also if the cluster is slow to hear of it.
     await this.#own.announce().catch((error: unknown) => {
-      log.log("WARN", "agent", `Announcing the new tags: ${(error as Error).message}`);
+      log.log("WARN", "agent", `Failed to announce the new tags: ${(error as Error).message}`);
     });
     if (level !== undefined) log.setLevel(level);
     await onReloaded?.(config);

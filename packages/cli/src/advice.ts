@@ -30,6 +30,6 @@ export function readTags(
     return Object.fromEntries((flags.lists.get(flag) ?? []).map(parseTag));
   } catch (error) {
     if (!(error instanceof TagError)) throw error;
-    return `Error: ${error.message}${terminal.isInteractive ? `. Write -${flag} key=${value}` : ""}`;
+    return `Error: ${error.message}${terminal.isInteractive ? `. Use -${flag} key=${value}` : ""}`;
   }
 }

@@ -16,16 +16,16 @@ export const connectionFlags: readonly FlagSpec[] = [
     "text",
     "rpc-addr",
     "addr",
-    "Address of the agent's RPC server; SERF_RPC_ADDR sets it too.",
+    "RPC address of the agent. Can also be set with SERF_RPC_ADDR.",
     { shownDefault: DEFAULT_RPC_ADDRESS },
   ),
   valueFlag(
     "text",
     "rpc-auth",
     "token",
-    "Token of the RPC server. SERF_RPC_AUTH and -rpc-auth-file keep it out of process lists.",
+    "RPC auth token. Use SERF_RPC_AUTH or -rpc-auth-file instead to keep the token out of process lists.",
   ),
-  valueFlag("text", "rpc-auth-file", "path", "File that holds the token of the RPC server."),
+  valueFlag("text", "rpc-auth-file", "path", "File that contains the RPC auth token."),
 ];
 
 /**
@@ -112,14 +112,19 @@ function connectionAdvice(error: unknown, address: string): string {
   };
   const isSocketFile = address.startsWith("unix:");
   if (name === "AddressError") {
-    return isSocketFile ? "" : `\nWrite the address as HOST:PORT, such as ${DEFAULT_RPC_ADDRESS}.`;
+    return isSocketFile
+      ? ""
+      : `\nSpecify the address as HOST:PORT, such as ${DEFAULT_RPC_ADDRESS}.`;
   }
   if (isSocketFile && code === "EACCES") {
-    return "\nThis account may not open the socket. Use the agent's account, or its group if its address ends in ,mode=0660.";
+    return (
+      "\nThis user has no permission to open the socket. Run the command as the agent's user, " +
+      "or as a member of the agent's group if the RPC address ends in ,mode=0660."
+    );
   }
   // A socket file does not exist before its agent has started.
   if (error.code !== "dial-failed" || (code !== "ECONNREFUSED" && code !== "ENOENT")) return "";
-  return "\nNo agent is running there. Start one with `serf agent`, or name another address with -rpc-addr or SERF_RPC_ADDR.";
+  return "\nNo agent is running there. Start one with `serf agent`, or specify another address with -rpc-addr or SERF_RPC_ADDR.";
 }
 
 /** The token from the flag, else from the file, else from the environment. */

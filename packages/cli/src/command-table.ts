@@ -9,7 +9,7 @@ import type { CommandEntry } from "./command.ts";
 export const commandTable: readonly CommandEntry[] = [
   {
     name: "check",
-    synopsis: "Checks services beside an agent that cannot do it itself",
+    synopsis: "Runs health checks for an agent that has no built-in checks",
     load: async () => (await import("./commands/check.ts")).checkCommand,
   },
   {
@@ -19,7 +19,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: "deregister",
-    synopsis: "Removes a registered instance of a service",
+    synopsis: "Removes a registered service instance",
     load: async () => (await import("./commands/deregister.ts")).deregisterCommand,
   },
   {
@@ -29,7 +29,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: "doctor",
-    synopsis: "Finds problems of the cluster, and says how to fix them",
+    synopsis: "Diagnoses cluster problems and suggests fixes",
     load: async () => (await import("./commands/doctor.ts")).doctorCommand,
   },
   {
@@ -49,7 +49,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: "heartbeat",
-    synopsis: "Reports to the ttl check of an instance",
+    synopsis: "Sends a heartbeat to the TTL check of a service instance",
     load: async () => (await import("./commands/heartbeat.ts")).heartbeatCommand,
   },
   {
@@ -99,17 +99,17 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: "register",
-    synopsis: "Adds instances of services to the running agent",
+    synopsis: "Registers service instances with a running agent",
     load: async () => (await import("./commands/register.ts")).registerCommand,
   },
   {
     name: "reload",
-    synopsis: "Makes the agent read its configuration again",
+    synopsis: "Reloads the agent's configuration",
     load: async () => (await import("./commands/reload.ts")).reloadCommand,
   },
   {
     name: "render",
-    synopsis: "Writes configuration files, and updates them when members change",
+    synopsis: "Renders configuration files and keeps them up to date",
     load: async () => (await import("./commands/render.ts")).renderCommand,
   },
   {
@@ -119,7 +119,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: "services",
-    synopsis: "Lists services, and why an instance is not usable",
+    synopsis: "Lists services and the health of their instances",
     load: async () => (await import("./commands/services.ts")).servicesCommand,
   },
   {
@@ -129,7 +129,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: "top",
-    synopsis: "Shows the cluster in a terminal, and updates it",
+    synopsis: "Shows a live view of the cluster in the terminal",
     load: async () => (await import("./commands/top.ts")).topCommand,
   },
   {
@@ -144,7 +144,7 @@ export const commandTable: readonly CommandEntry[] = [
   },
   {
     name: "versions",
-    synopsis: "Shows the program and version of each member",
+    synopsis: "Shows the implementation and version of each member",
     load: async () => (await import("./commands/versions.ts")).versionsCommand,
   },
 ];

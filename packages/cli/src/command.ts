@@ -47,13 +47,10 @@ export const exitFailure = 1;
 export const exitNoCommand = 127;
 
 /** The flag of all commands with output for people and programs. */
-export const formatFlag: FlagSpec = valueFlag(
-  "text",
-  "format",
-  "format",
-  "Output for people or programs.",
-  { shownDefault: "text", choices: ["text", "json"] },
-);
+export const formatFlag: FlagSpec = valueFlag("text", "format", "format", "Output format.", {
+  shownDefault: "text",
+  choices: ["text", "json"],
+});
 
 /** The value of a text flag; empty if it is absent. */
 export function textFlag(flags: ParsedFlags, name: string): string {

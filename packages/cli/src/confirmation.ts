@@ -34,10 +34,11 @@ const QUERY_BYTES = 800;
 /** More members than this are asked by their tag, with one query. */
 const NAMED_LIMIT = 32;
 
-const NO_ANSWER = "no answer from";
+const NO_ANSWER = "no response from";
 const SILENCE_ADVICE =
-  " A balancer may still send traffic while its agent is down. If the machine is gone for good, stop" +
-  " naming it, and if a tag matches it, have an operator run 'serf force-leave NAME'.";
+  " A load balancer may still send traffic while its agent is down. If the machine is " +
+  "permanently gone, remove it from -confirm-node. If it matches -confirm-tag, have an " +
+  "operator run 'serf force-leave NAME'.";
 
 /** Members to ask, and the tag by which they were chosen. */
 export interface AskedGroup {
@@ -117,8 +118,8 @@ function isSilent({ answer, ackCount }: Heard): boolean {
 
 /** Why an answer is no confirmation, as the start of a sentence that ends with names. */
 function objection({ hasList, showsDrain, emptyServices }: ConfirmAnswer): string | undefined {
-  if (!hasList) return "the list of services is unknown, so files stay as they are, on";
-  if (!showsDrain) return "the drain is not shown on";
+  if (!hasList) return "files are not updated, because the service list is unknown on";
+  if (!showsDrain) return "the drain is not applied on";
   if (emptyServices.length === 0) return undefined;
   return `no usable instance of ${emptyServices.map(wordOf).join(", ")} is left on`;
 }

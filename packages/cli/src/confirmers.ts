@@ -20,7 +20,7 @@ export function readConfirmers({ lists }: ParsedFlags): Confirmers | undefined {
   const names = lists.get("confirm-node") ?? [];
   const tags = (lists.get("confirm-tag") ?? []).map(parseTag);
   // An empty variable in a script would ask the members without that tag.
-  if (names.includes("")) throw new RangeError("-confirm-node is empty");
+  if (names.includes("")) throw new RangeError("-confirm-node must not be empty");
   for (const [key, expression] of tags) {
     if (expression === "") throw new RangeError(`-confirm-tag=${key}= has no expression`);
     tagFilter(key, expression);
@@ -44,7 +44,7 @@ export function chooseMembers(
   }));
   const faults = tagged
     .filter((group) => group.names.length === 0)
-    .map(({ tag }) => `no member that this agent knows matches -confirm-tag=${tag.join("=")}.`);
+    .map(({ tag }) => `no known member matches -confirm-tag=${tag.join("=")}.`);
   return { asked: [...tagged, { names }], faults };
 }
 
@@ -54,9 +54,9 @@ export function misspelt({ names }: Confirmers, catalogue: CatalogueView): strin
   return names.flatMap((name) => {
     if (known.includes(name)) return [];
     const advice = name.includes(",")
-      ? " Give -confirm-node once for each."
+      ? " Repeat -confirm-node for each member."
       : didYouMean(name, known);
-    return advice === "" ? [] : `no member is called ${name}.${advice}`;
+    return advice === "" ? [] : `no member is named ${name}.${advice}`;
   });
 }
 

@@ -9,7 +9,7 @@ export const datacenterFlag: FlagSpec = valueFlag(
   "text",
   "consul-datacenter",
   "name",
-  "Name of the datacenter, for tools that read Consul.",
+  "Datacenter name to report to Consul clients.",
   { shownDefault: "dc1" },
 );
 

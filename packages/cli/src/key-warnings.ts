@@ -13,10 +13,11 @@ export async function keyringWarnings(client: RpcClient): Promise<string[]> {
   const silent = names.filter((name) => !programs.has(name));
   const forgetful = names.filter((name) => (programs.get(name)?.keys ?? "file") !== "file");
   return [
-    silent.length > 0 && `no answer has come from ${namesText(silent)}.`,
+    silent.length > 0 && `no response from ${namesText(silent)}.`,
     forgetful.length > 0 &&
-      `there is no keyring file on ${namesText(forgetful)}. A restart goes back to encrypt_key, ` +
-        "which locks the member out once the cluster uses another key. Set keyring_file instead.",
+      `there is no keyring file on ${namesText(forgetful)}. After a restart, such a member ` +
+        "reverts to encrypt_key and is locked out if the cluster uses another key. Set " +
+        "keyring_file instead.",
   ].filter((text) => text !== false);
 }
 

@@ -15,7 +15,7 @@ export const payloadFlag: FlagSpec = valueFlag(
   "text",
   "payload-file",
   "path",
-  "Send the bytes of this file as the payload; - is standard input.",
+  "Read the payload from this file; use - for standard input.",
 );
 
 /** Agents accept much less. This limit only detects a wrong file early. */
@@ -46,7 +46,7 @@ export async function readNamedPayload(
   const path = textFlag(flags, payloadFlag.name);
   if (path === "") return word === undefined ? { name } : { name, payload: encodeText(word) };
   if (word !== undefined) {
-    return withUsage("Give the payload as an argument or with -payload-file, not both.");
+    return withUsage("Pass the payload as an argument or with -payload-file, not both.");
   }
   try {
     return { name, payload: await readInput(terminal, path, PAYLOAD_LIMIT_BYTES) };

@@ -6,5 +6,5 @@ export const serviceFlag: FlagSpec = valueFlag(
   "list",
   "service",
   "name:port[:/path]",
-  "Service to check with a TCP connection, or an HTTP GET of the path. May be repeated.",
+  "Service to health-check with a TCP connection, or with an HTTP GET if a path is given. May be repeated.",
 );

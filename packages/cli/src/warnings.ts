@@ -44,7 +44,7 @@ export async function findUnreached(client: RpcClient): Promise<string | undefin
     ...(readiness?.missingMembers ?? []).map(({ name }) => [name, "missing"] as const),
   ]);
   if (states.size > 0) return namesText([...states].map(([name, state]) => `${name} (${state})`));
-  return readiness?.isInDoubt === true ? "the cluster that it was told to join" : undefined;
+  return readiness?.isInDoubt === true ? "the cluster that it is configured to join" : undefined;
 }
 
 /**
@@ -59,5 +59,5 @@ export async function findUnreachedQuickly(client: RpcClient): Promise<string | 
 /** The warning for a change that these members have not heard of; none if all are reached. */
 export function unheardWarnings(unreached: string | undefined, change: string): string[] {
   if (unreached === undefined) return [];
-  return [`the agent does not reach ${unreached}, so ${change} may not be known there.`];
+  return [`the agent cannot reach ${unreached}, so ${change} may not have propagated there.`];
 }

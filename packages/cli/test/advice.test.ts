@@ -69,7 +69,7 @@ describe("a status no member can have", () => {
       exitCode: 0,
       stdout: "\n",
       stderr:
-        'Warning: no member can have the status "faild": write alive, leaving, left or failed. Did you mean "failed"?\n',
+        'Warning: no member can have the status "faild": use alive, leaving, left or failed. Did you mean "failed"?\n',
     });
   });
 

@@ -51,7 +51,7 @@ describe("the connection of a command (CLI specification §3)", () => {
     ["", "dial tcp: missing address"],
     [
       "127.0.0.1",
-      "dial tcp: address 127.0.0.1: missing port in address\nWrite the address as HOST:PORT, such as 127.0.0.1:7373.",
+      "dial tcp: address 127.0.0.1: missing port in address\nSpecify the address as HOST:PORT, such as 127.0.0.1:7373.",
     ],
   ])("says what is wrong with the address %j", async (address, why) => {
     const terminal = new FakeTerminal();
@@ -92,8 +92,10 @@ describe("the connection of a command (CLI specification §3)", () => {
     expect(await runCli(["info", `-rpc-addr=127.0.0.1:${port}`], terminal)).toBe(1);
 
     expect(terminal.stdout).toBe(
-      `Error connecting to Serf agent: dial tcp 127.0.0.1:${port}: connect: connection refused\n` +
-        "No agent is running there. Start one with `serf agent`, or name another address with -rpc-addr or SERF_RPC_ADDR.\n",
+      `Error connecting to Serf agent: dial tcp 127.0.0.1:${port}: connect: connection ` +
+        "refused\n" +
+        "No agent is running there. Start one with `serf agent`, or specify another address with " +
+        "-rpc-addr or SERF_RPC_ADDR.\n",
     );
     expect(terminal.stderr).toBe("");
   });

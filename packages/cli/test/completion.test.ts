@@ -112,13 +112,13 @@ describe("serf completion", () => {
     const fish = await script("fish");
 
     expect(zsh).toContain(
-      "'-status=-[Only statuses that match.]:regexp:(alive leaving left failed)'",
+      "'-status=-[Show only members whose status matches.]:regexp:(alive leaving left failed)'",
     );
     expect(zsh).toContain(
       "'force-leave:Forces a member of the cluster to enter the \"left\" state'",
     );
     expect(fish).toContain(
-      "complete -c serf -n '__fish_seen_subcommand_from members' -o status -r -f -a 'alive leaving left failed' -d 'Only statuses that match.'",
+      "complete -c serf -n '__fish_seen_subcommand_from members' -o status -r -f -a 'alive leaving left failed' -d 'Show only members whose status matches.'",
     );
   });
 
@@ -137,6 +137,6 @@ describe("serf completion", () => {
 
     expect(await runCli(["completion", "csh"], terminal)).toBe(1);
 
-    expect(terminal.stdout).toBe("Name a shell: bash, zsh or fish\n");
+    expect(terminal.stdout).toBe("Specify a shell: bash, zsh or fish\n");
   });
 });

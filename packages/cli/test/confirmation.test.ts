@@ -63,8 +63,8 @@ describe("asking members to confirm a drain", () => {
   });
 
   it.each([
-    [{ showsDrain: false }, "the drain is not shown on b."],
-    [{ hasList: false }, "the list of services is unknown, so files stay as they are, on b."],
+    [{ showsDrain: false }, "the drain is not applied on b."],
+    [{ hasList: false }, "files are not updated, because the service list is unknown on b."],
     [{ emptyServices: ["web"] }, "no usable instance of web is left on b."],
   ])("fails for the answer %j", async (change, fault) => {
     const outcome = await ask({ a: () => SHOWN, b: () => ({ ...SHOWN, ...change }) });
@@ -76,7 +76,7 @@ describe("asking members to confirm a drain", () => {
   it("names a silent member with its status, and asks the others only once", async () => {
     const { faults, tookMs, queries } = await ask({ a: () => SHOWN, dead: () => "silent" });
 
-    expect(faults).toEqual([expect.stringMatching(/^no answer from dead \(failed\)\. /)]);
+    expect(faults).toEqual([expect.stringMatching(/^no response from dead \(failed\)\. /)]);
     expect(tookMs).toBeLessThan(20_000);
     expect(queries.filter(({ filterNodes }) => filterNodes?.includes("a"))).toHaveLength(1);
   });
@@ -94,7 +94,7 @@ describe("asking members to confirm a drain", () => {
 
     expect(await ask({ lossy })).toMatchObject({
       acknowledged: [],
-      faults: ["the drain is not shown on lossy."],
+      faults: ["the drain is not applied on lossy."],
     });
   });
 

@@ -24,7 +24,7 @@ describe("a session", () => {
 
     expect(said.replaceAll(address, "127.0.0.1:21073")).toBe(
       // Our program adds what to do to the last line, which says that nobody listens any more.
-      `${transcript}No agent is running there. Start one with \`serf agent\`, or name another address with -rpc-addr or SERF_RPC_ADDR.\n`,
+      `${transcript}No agent is running there. Start one with \`serf agent\`, or specify another address with -rpc-addr or SERF_RPC_ADDR.\n`,
     );
   });
 });

@@ -23,14 +23,14 @@ describe("a command that changes something while a member has failed", () => {
     const { exitCode, stdout, stderr } = await agent.serf(words);
 
     expect(exitCode).toBe(0);
-    expect(stderr).toMatch(/^Warning: the agent does not reach lb.*2J \(failed\)/m);
+    expect(stderr).toMatch(/^Warning: the agent cannot reach lb.*2J \(failed\)/m);
     expect(stdout + stderr).not.toContain("\u001b");
   });
 
   it("fails with -strict, and does not wait", async () => {
     const { exitCode, stdout } = await agent.serf(["drain", "-strict", "-wait=1h"]);
 
-    expect([exitCode, stdout]).toEqual([1, expect.stringContaining("The drain goes on")]);
+    expect([exitCode, stdout]).toEqual([1, expect.stringContaining("The drain stays active")]);
   });
 
   it("changes no key with -strict", async () => {
@@ -49,7 +49,7 @@ describe("a command that changes something while a member has failed", () => {
   it("says it only once for a drain that waits", async () => {
     const { stderr } = await agent.serf(["drain", "-wait=1ms"]);
 
-    expect(stderr.match(/does not reach/g)).toHaveLength(1);
+    expect(stderr.match(/cannot reach/g)).toHaveLength(1);
   });
 });
 
@@ -62,7 +62,7 @@ describe("serf drain", () => {
     await agent.close();
 
     expect(await draining).toBe(0);
-    expect(terminal.stderr).toContain("the agent no longer says whom it reaches");
+    expect(terminal.stderr).toContain("cannot check which members the agent can reach");
   });
 });
 
@@ -72,7 +72,7 @@ describe("serf join", () => {
 
     expect(await agent.serf(["join", "10.0.0.1", "[fd00::2]:7946"])).toMatchObject({
       exitCode: 0,
-      stderr: "Warning: only 1 of the 2 addresses have answered.\n",
+      stderr: "Warning: only 1 of the 2 addresses responded.\n",
     });
   });
 });

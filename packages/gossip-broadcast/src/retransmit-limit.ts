@@ -22,10 +22,10 @@
  */
 export function retransmitLimit(multiplier: number, memberCount: number): number {
   if (!Number.isSafeInteger(multiplier) || multiplier < 0) {
-    throw new RangeError(`multiplier must be a whole number >= 0, got ${multiplier}`);
+    throw new RangeError(`multiplier must be an integer >= 0, got ${multiplier}`);
   }
   if (!(memberCount >= 0 && memberCount <= Number.MAX_SAFE_INTEGER)) {
-    throw new RangeError(`memberCount must lie within 0 and 2^53 - 1, got ${memberCount}`);
+    throw new RangeError(`memberCount must be between 0 and 2^53 - 1, got ${memberCount}`);
   }
   let digits = 0;
   for (let power = 1; power < memberCount + 1; power *= 10) digits += 1;

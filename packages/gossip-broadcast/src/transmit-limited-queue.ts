@@ -387,7 +387,7 @@ export class TransmitLimitedQueue {
 
 function checkWhole(name: string, value: number, least: number): void {
   if (Number.isSafeInteger(value) && value >= least) return;
-  throw new RangeError(`${name} must be a whole number >= ${least}, got ${value}`);
+  throw new RangeError(`${name} must be an integer >= ${least}, got ${value}`);
 }
 
 const NOTHING: readonly QueuedBroadcast[] = Object.freeze([]);

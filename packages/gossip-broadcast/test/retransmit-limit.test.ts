@@ -55,9 +55,9 @@ describe("retransmitLimit", () => {
   });
 
   it("names the argument that makes no sense", () => {
-    expect(() => retransmitLimit(-1, 3)).toThrow("multiplier must be a whole number >= 0, got -1");
+    expect(() => retransmitLimit(-1, 3)).toThrow("multiplier must be an integer >= 0, got -1");
     expect(() => retransmitLimit(1.5, 3)).toThrow(RangeError);
-    expect(() => retransmitLimit(4, -1)).toThrow("memberCount must lie within 0 and 2^53 - 1");
+    expect(() => retransmitLimit(4, -1)).toThrow("memberCount must be between 0 and 2^53 - 1");
     expect(() => retransmitLimit(4, Number.NaN)).toThrow(RangeError);
     expect(() => retransmitLimit(4, Infinity)).toThrow(RangeError);
   });

@@ -330,7 +330,7 @@ describe("TransmitLimitedQueue.enqueue (broadcast queue specification §4.1)", (
       new TransmitLimitedQueue({ retransmitMultiplier: 1, memberCount: () => 1, ...option });
 
     expect(withOption({ retransmitMultiplier: -1 })).toThrow("retransmitMultiplier must be");
-    expect(withOption({ retransmitMultiplier: 0.5 })).toThrow("whole number >= 0, got 0.5");
+    expect(withOption({ retransmitMultiplier: 0.5 })).toThrow("integer >= 0, got 0.5");
     expect(withOption({ limit: 0 })).toThrow("limit must be >= 1, got 0");
     expect(withOption({ maxPayloadBytes: -1 })).toThrow("maxPayloadBytes must be >= 0, got -1");
   });

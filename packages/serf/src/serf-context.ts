@@ -258,7 +258,7 @@ export class SerfContext {
       }
       return true;
     }
-    const message = `Lamport time ${lamportTime} is too far ahead of the ${clock} clock to be true`;
+    const message = `Lamport time ${lamportTime} is implausibly far ahead of the ${clock} clock`;
     this.report({ kind: "message-rejected", code: "clock-jump", message });
     return false;
   }

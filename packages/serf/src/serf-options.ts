@@ -317,11 +317,13 @@ function checkBounds(settings: Settings): void {
   for (const [option, [, least, greatest]] of Object.entries(NUMBERS)) {
     const value = settings[option as keyof typeof NUMBERS];
     if (typeof value === "number" && value >= least && value <= greatest) continue;
-    throw new RangeError(`${option} is ${String(value)}: choose ${least} to ${greatest}`);
+    throw new RangeError(
+      `${option} must be between ${least} and ${greatest}, got ${String(value)}`,
+    );
   }
-  if (!Array.isArray(settings.reaskAt)) throw new TypeError("reaskAt: give an array of numbers");
+  if (!Array.isArray(settings.reaskAt)) throw new TypeError("reaskAt must be an array of numbers");
   for (const part of settings.reaskAt) {
     if (part > 0 && part < 1) continue;
-    throw new RangeError(`reaskAt holds ${part}: choose parts above 0 and below 1`);
+    throw new RangeError(`reaskAt must contain fractions above 0 and below 1, got ${part}`);
   }
 }

@@ -196,7 +196,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   setTags(tags: TagsInput, nowMs: number, settled: AnnouncementSettled): void {
     const { options, state } = this.#enter(nowMs);
     if (state === "shutdown") {
-      throw new SerfError("not-alive", "tags set after shutdown: start a new member");
+      throw new SerfError("not-alive", "cannot set tags after shutdown: start a new member");
     }
     const meta = checkedTags(tags, options.protocolVersion);
     this.#swim.updateMeta(meta, { timeoutMs: options.broadcastTimeoutMs }, nowMs, settled);

@@ -650,7 +650,7 @@ describe("Departure (Serf specification §5.4, §6.3)", () => {
       );
 
     expect(force).toThrow(
-      new SerfError("not-alive", "force-leave after shutdown: start a new member"),
+      new SerfError("not-alive", "cannot force-leave after shutdown: start a new member"),
     );
   });
 

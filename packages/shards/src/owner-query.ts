@@ -142,7 +142,7 @@ export class OwnerQuery<Question, Answer> {
       if (hasFollowed || reply.owner === null) {
         throw new SerfError(
           "no-owner",
-          `${shownValue(owner)} does not own ${shownValue(key)}: the members disagree, so ask again later`,
+          `${shownValue(owner)} does not own ${shownValue(key)}: membership has not converged yet, so retry later`,
         );
       }
       hasFollowed = true;
@@ -163,7 +163,7 @@ export class OwnerQuery<Question, Answer> {
     if (owner !== undefined) return owner;
     throw new SerfError(
       "no-owner",
-      `nobody owns ${shownValue(key)}: no selected member is usable, too few are alive, or this one is not ready or closed`,
+      `no member owns ${shownValue(key)}: no selected member is usable, too few are alive, or this member is not ready or closed`,
     );
   }
 
@@ -189,7 +189,7 @@ function trusted<Value>(value: unknown): Value {
 
 function readCall<Question>(value: unknown, parse: Parse<Question>): readonly [string, Question] {
   if (Array.isArray(value) && typeof value[0] === "string") return [value[0], parse(value[1])];
-  throw new TypeError("it is not a key with a question");
+  throw new TypeError("the payload must contain a key and a request");
 }
 
 function readReply<Answer>(reply: unknown, parse: Parse<Answer>): Reply<Answer> {
@@ -197,5 +197,5 @@ function readReply<Answer>(reply: unknown, parse: Parse<Answer>): Reply<Answer> 
     if ("value" in reply) return { value: parse(reply.value) };
     if ("owner" in reply) return { owner: typeof reply.owner === "string" ? reply.owner : null };
   }
-  throw new TypeError("it has neither a value nor an owner");
+  throw new TypeError("the response contains neither a value nor an owner");
 }

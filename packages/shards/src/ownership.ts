@@ -55,7 +55,7 @@ export class Ownership {
    */
   owners(key: string, count: number): string[] {
     if (!(count >= 0 && Math.floor(count) === count)) {
-      throw new RangeError(`count is ${shownValue(count)}: give a whole number from 0 up`);
+      throw new RangeError(`count must be an integer >= 0, got ${shownValue(count)}`);
     }
     const hash = hashKey(key);
     const names: string[] = [];

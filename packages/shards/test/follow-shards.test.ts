@@ -128,7 +128,9 @@ describe("followShards with SWIM", () => {
 
     expect(shards.members).toEqual(["web-2"]);
     expect(() => followShards(first, { tags: { role: "worker" } })).toThrow("have no tags");
-    expect(() => followShards(first, { minMembers: -1 })).toThrow("minMembers is -1");
+    expect(() => followShards(first, { minMembers: -1 })).toThrow(
+      "minMembers must be >= 0, got -1",
+    );
     expect(() => followShards({ serf: first } as never)).toThrow("node.serf");
   });
 });

@@ -88,7 +88,7 @@ it.each(seeds)(
         .filter(({ fromMs, untilMs }) => fromMs <= call.untilMs && call.fromMs <= untilMs)
         .map(({ name }) => name);
       const mayRunTwice = names.some((name) => faulty.includes(name));
-      const mayDisagree = faulty.length > 0 && call.answer.includes("the members disagree");
+      const mayDisagree = faulty.length > 0 && call.answer.includes("membership has not converged");
       const isRight =
         (names.length <= 1 || mayRunTwice) && (names.includes(call.answer) || mayDisagree);
       return isRight ? [] : [{ ...call, names }];

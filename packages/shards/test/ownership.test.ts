@@ -70,8 +70,10 @@ describe("Ownership", () => {
   });
 
   it("names a wrong argument", () => {
-    expect(() => new Ownership("web-1")).toThrow('names is "web-1": give an array of texts');
-    expect(() => new Ownership(["a"]).owner(42 as never)).toThrow("key is 42: give text");
-    expect(() => new Ownership(["a"]).owners("k", 1.5)).toThrow("count is 1.5");
+    expect(() => new Ownership("web-1")).toThrow('names must be an array of strings, got "web-1"');
+    expect(() => new Ownership(["a"]).owner(42 as never)).toThrow("key must be a string, got 42");
+    expect(() => new Ownership(["a"]).owners("k", 1.5)).toThrow(
+      "count must be an integer >= 0, got 1.5",
+    );
   });
 });

@@ -73,7 +73,9 @@ export function createContext(
 ): CoreContext {
   const { aead, crc32, records = new MemberRecordPool() } = environment;
   if (options.keyring !== undefined && aead === undefined) {
-    throw new TypeError("a keyring is given but no aead: give the environment one, as in ./node");
+    throw new TypeError(
+      "a keyring requires an aead implementation in the environment, such as the one in ./node",
+    );
   }
   const settings: PacketSettings = {
     label: encodeName(options.label),

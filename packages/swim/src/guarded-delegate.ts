@@ -19,8 +19,8 @@ interface Answer {
 }
 
 const NOTHING: Answer = { expected: "nothing", accepts: () => true };
-const AT_ONCE: Answer = { expected: "the answer at once", accepts: (one) => !isPromise(one) };
-const VETO: Answer = { ...AT_ONCE, fallback: "the check of this member has failed" };
+const AT_ONCE: Answer = { expected: "a synchronous result", accepts: (one) => !isPromise(one) };
+const VETO: Answer = { ...AT_ONCE, fallback: "the hook that validates this member failed" };
 const BYTES: Answer = {
   expected: "a Uint8Array",
   accepts: (result) => result === undefined || result === null || isBytes(result),
@@ -84,7 +84,7 @@ function guardedHook(delegate: SwimDelegate, hook: HookName, outbox: Outbox): un
       const result = (delegate[hook] as (...given: unknown[]) => unknown).apply(delegate, given);
       if (isPromise(result)) result.then(undefined, report);
       if (answer.accepts(result)) return result;
-      throw new TypeError(`its result is ${shownValue(result)}: return ${answer.expected}`);
+      throw new TypeError(`the hook must return ${answer.expected}, got ${shownValue(result)}`);
     } catch (error) {
       report(error);
       return answer.fallback;

@@ -57,7 +57,7 @@ export class Keyring {
       if (keys.length > 0) {
         throw new KeyringError(
           "primary-missing",
-          `${keys.length} keys were given but no primary key: name the one to encrypt with`,
+          `${keys.length} keys were given but no primary key: specify the key to encrypt with`,
         );
       }
       return keyring;
@@ -112,7 +112,7 @@ export class Keyring {
     if (index === 0) {
       throw new KeyringError(
         "key-is-primary",
-        "the primary key cannot be removed: use another one first",
+        "the primary key cannot be removed: make another key primary first",
       );
     }
     if (index > 0) this.#keys = this.#keys.filter((_, i) => i !== index);
@@ -127,6 +127,6 @@ export class Keyring {
 
 function checkKeySize(key: Uint8Array): void {
   if (key.length !== 16 && key.length !== 24 && key.length !== 32) {
-    throw new KeyringError("key-size", `a key has 16, 24 or 32 bytes, not ${key.length}`);
+    throw new KeyringError("key-size", `a key must be 16, 24 or 32 bytes, got ${key.length}`);
   }
 }

@@ -36,15 +36,18 @@ function parseNetwork(text: string): Network {
   try {
     bytes = canonicalAddress(addressBytes(address));
   } catch (cause) {
-    throw new TypeError(`${JSON.stringify(text)} is no network: write 10.0.0.0/8 or fd00::/8`, {
-      cause,
-    });
+    throw new TypeError(
+      `${JSON.stringify(text)} is not a valid network: use CIDR notation, such as 10.0.0.0/8 or fd00::/8`,
+      {
+        cause,
+      },
+    );
   }
   const prefixBits =
     prefix !== undefined && /^[0-9]{1,3}$/.test(prefix) ? Number(prefix) : Number.NaN;
   if (rest.length > 0 || !(prefixBits <= 8 * bytes.length)) {
     throw new TypeError(
-      `${JSON.stringify(text)} is no network: the prefix is 0 to ${8 * bytes.length}`,
+      `${JSON.stringify(text)} is not a valid network: the prefix length must be between 0 and ${8 * bytes.length}`,
     );
   }
   return { bytes, prefixBits };

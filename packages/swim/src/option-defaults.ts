@@ -148,7 +148,7 @@ function defaultOf(name: NumericOption, profile: SwimProfile): number {
   const [defaults] = NUMBERS[name];
   const value = typeof defaults === "number" ? defaults : defaults[PROFILES.indexOf(profile)];
   if (value !== undefined) return value;
-  throw new TypeError(`profile is ${JSON.stringify(profile)}: choose "lan", "wan" or "local"`);
+  throw new TypeError(`profile must be "lan", "wan" or "local", got ${JSON.stringify(profile)}`);
 }
 
 function checkNumbers(options: ResolvedSwimOptions): void {
@@ -156,30 +156,34 @@ function checkNumbers(options: ResolvedSwimOptions): void {
     const value = options[name as NumericOption] ?? Number.NaN;
     const hasFractions = name.endsWith("Ms") || name === "userBroadcastShare";
     if (!hasFractions && !Number.isInteger(value)) {
-      throw new RangeError(`${name} is ${value}: give a whole number`);
+      throw new RangeError(`${name} must be an integer, got ${value}`);
     }
     // Written so that NaN fails as well.
     if (!(value >= least && value <= greatest)) {
-      throw new RangeError(`${name} is ${value}: give ${least} to ${greatest}`);
+      throw new RangeError(`${name} must be between ${least} and ${greatest}, got ${value}`);
     }
   }
   const { delegateProtocolMin: least, delegateProtocolMax: greatest } = options;
   const spoken = options.delegateProtocolVersion;
   if (spoken < least || spoken > greatest) {
-    throw new RangeError(`delegateProtocolVersion is ${spoken}: give ${least} to ${greatest}`);
+    throw new RangeError(
+      `delegateProtocolVersion must be between ${least} and ${greatest}, got ${spoken}`,
+    );
   }
   for (const [name, limit] of Object.entries(options.wireLimits)) {
-    if (!(limit >= 1)) throw new RangeError(`wireLimits.${name} is ${limit}: give 1 or more`);
+    if (!(limit >= 1)) throw new RangeError(`wireLimits.${name} must be at least 1, got ${limit}`);
   }
 }
 
 function checkTexts(options: SwimOptions): void {
   if (options.meta.length > META_LIMIT_BYTES) {
-    throw new RangeError(`meta is ${options.meta.length} bytes: at most ${META_LIMIT_BYTES} fit`);
+    throw new RangeError(
+      `meta must be at most ${META_LIMIT_BYTES} bytes, got ${options.meta.length}`,
+    );
   }
   const labelBytes = encodeName(options.label).length;
   if (labelBytes > LABEL_LIMIT_BYTES) {
-    throw new RangeError(`label is ${labelBytes} bytes: at most ${LABEL_LIMIT_BYTES} fit`);
+    throw new RangeError(`label must be at most ${LABEL_LIMIT_BYTES} bytes, got ${labelBytes}`);
   }
 }
 
@@ -188,11 +192,11 @@ function checkIdentity(options: SwimOptions): void {
   const nameError = (text: string): RangeError =>
     new RangeError(`name is ${text}`, { cause: { option: "name" } });
   if (nameBytes === 0 || nameBytes > options.nameBytesLimit) {
-    throw nameError(`${nameBytes} bytes long: give 1 to ${options.nameBytesLimit} bytes`);
+    throw nameError(`${nameBytes} bytes long: it must be 1 to ${options.nameBytesLimit} bytes`);
   }
   // Other members with this option would refuse this member.
   if (options.refuseControlCharacters && hasControlCharacter(options.name)) {
-    throw nameError(`${JSON.stringify(options.name)}: leave control characters out`);
+    throw nameError(`${JSON.stringify(options.name)}: it must not contain control characters`);
   }
   const { address, port } = options.advertiseEndpoint;
   let bytes: Uint8Array;
@@ -200,22 +204,24 @@ function checkIdentity(options: SwimOptions): void {
     bytes = addressBytes(address);
   } catch (cause) {
     throw new TypeError(
-      `advertiseEndpoint.address is ${JSON.stringify(address)}: give an IP address`,
+      `advertiseEndpoint.address must be an IP address, got ${JSON.stringify(address)}`,
       {
         cause,
       },
     );
   }
   if (!isMemberAddress(bytes)) {
-    throw new RangeError(`advertiseEndpoint.address is ${address}: no member can be reached there`);
+    throw new RangeError(
+      `advertiseEndpoint.address must be reachable by other members, got ${address}`,
+    );
   }
   if (!Number.isInteger(port) || port < 1 || port > 65_535) {
-    throw new RangeError(`advertiseEndpoint.port is ${port}: give 1 to 65535`);
+    throw new RangeError(`advertiseEndpoint.port must be between 1 and 65535, got ${port}`);
   }
   // Deviation: the reference starts, but is missing from its own member table, and some calls crash.
   if (!new NetworkList(options.allowedNetworks).allows(bytes)) {
     throw new RangeError(
-      `advertiseEndpoint.address is ${address}: it is in none of allowedNetworks`,
+      `advertiseEndpoint.address must be within allowedNetworks, got ${address}`,
     );
   }
 }

@@ -100,7 +100,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   /** Adds this member to its own table and starts the timers. @throws {SwimError} `not-started` if it did. */
   start(nowMs: number): void {
     if (this.#phase !== "new")
-      throw new SwimError("not-started", "a core starts once: make another");
+      throw new SwimError("not-started", "a core can only be started once: create a new core");
     this.#phase = "running";
     this.#membership.announceSelf(this.#context.options.meta, nowMs);
     this.#prober.start(nowMs);
@@ -142,7 +142,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   ): void {
     this.#requireRunning();
     if (meta.length > META_LIMIT_BYTES) {
-      throw new RangeError(`meta is ${meta.length} bytes: at most ${META_LIMIT_BYTES} fit`);
+      throw new RangeError(`meta must be at most ${META_LIMIT_BYTES} bytes, got ${meta.length}`);
     }
     this.#own.updateMeta(meta, options.timeoutMs, nowMs, settled);
   }
@@ -335,6 +335,6 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
   #requireRunning(): void {
     if (this.#phase === "running") return;
     if (this.#phase === "new") throw new SwimError("not-started", "start the core first");
-    throw new SwimError("shut-down", "this member has been shut down: make another");
+    throw new SwimError("shut-down", "this member has been shut down: create a new member");
   }
 }

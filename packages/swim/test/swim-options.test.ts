@@ -55,42 +55,42 @@ describe("resolveSwimOptions", () => {
   });
 
   it.each<[string, Partial<SwimOptionsInput>]>([
-    ["protocolVersion is 6: give 1 to 5", { protocolVersion: 6 }],
-    ["protocolVersion is 0: give 1 to 5", { protocolVersion: 0 }],
-    ["probeTimeoutMs is 0: give 1 to 86400000", { probeTimeoutMs: 0 }],
-    ["gossipIntervalMs is NaN: give 0 to 86400000", { gossipIntervalMs: Number.NaN }],
-    ["datagramBytes is 511: give 512 to 65507", { datagramBytes: 511 }],
-    ["gossipFanout is 1.5: give a whole number", { gossipFanout: 1.5 }],
-    ["memberLimit is 1: give 2 to 1048576", { memberLimit: 1 }],
-    ["userBroadcastShare is 0.6: give 0 to 0.5", { userBroadcastShare: 0.6 }],
-    ["meta is 513 bytes: at most 512 fit", { meta: new Uint8Array(513) }],
-    ["label is 256 bytes: at most 255 fit", { label: "x".repeat(256) }],
-    ["name is 0 bytes long: give 1 to 255 bytes", { name: "" }],
-    ["name is 256 bytes long: give 1 to 255 bytes", { name: "x".repeat(256) }],
+    ["protocolVersion must be between 1 and 5, got 6", { protocolVersion: 6 }],
+    ["protocolVersion must be between 1 and 5, got 0", { protocolVersion: 0 }],
+    ["probeTimeoutMs must be between 1 and 86400000, got 0", { probeTimeoutMs: 0 }],
+    ["gossipIntervalMs must be between 0 and 86400000, got NaN", { gossipIntervalMs: Number.NaN }],
+    ["datagramBytes must be between 512 and 65507, got 511", { datagramBytes: 511 }],
+    ["gossipFanout must be an integer, got 1.5", { gossipFanout: 1.5 }],
+    ["memberLimit must be between 2 and 1048576, got 1", { memberLimit: 1 }],
+    ["userBroadcastShare must be between 0 and 0.5, got 0.6", { userBroadcastShare: 0.6 }],
+    ["meta must be at most 512 bytes, got 513", { meta: new Uint8Array(513) }],
+    ["label must be at most 255 bytes, got 256", { label: "x".repeat(256) }],
+    ["name is 0 bytes long: it must be 1 to 255 bytes", { name: "" }],
+    ["name is 256 bytes long: it must be 1 to 255 bytes", { name: "x".repeat(256) }],
     [
-      'name is "a\\nb": leave control characters out',
+      'name is "a\\nb": it must not contain control characters',
       { name: "a\nb", refuseControlCharacters: true },
     ],
-    ["wireLimits.nestingDepth is 0: give 1 or more", { wireLimits: { nestingDepth: 0 } }],
-    ["wireLimits.metaBytes is NaN: give 1 or more", { wireLimits: { metaBytes: Number.NaN } }],
+    ["wireLimits.nestingDepth must be at least 1, got 0", { wireLimits: { nestingDepth: 0 } }],
+    ["wireLimits.metaBytes must be at least 1, got NaN", { wireLimits: { metaBytes: Number.NaN } }],
     [
-      "delegateProtocolVersion is 4: give 0 to 3",
+      "delegateProtocolVersion must be between 0 and 3, got 4",
       { delegateProtocolMax: 3, delegateProtocolVersion: 4 },
     ],
     [
-      "advertiseEndpoint.port is 0: give 1 to 65535",
+      "advertiseEndpoint.port must be between 1 and 65535, got 0",
       { advertiseEndpoint: { address: "10.0.0.1", port: 0 }, bindPort: 1 },
     ],
     [
-      'advertiseEndpoint.address is "nowhere": give an IP address',
+      'advertiseEndpoint.address must be an IP address, got "nowhere"',
       { advertiseEndpoint: { address: "nowhere", port: 1 } },
     ],
     [
-      "advertiseEndpoint.address is 0.0.0.0: no member can be reached there",
+      "advertiseEndpoint.address must be reachable by other members, got 0.0.0.0",
       { advertiseEndpoint: { address: "0.0.0.0", port: 7_946 } },
     ],
     [
-      "advertiseEndpoint.address is 10.0.0.1: it is in none of allowedNetworks",
+      "advertiseEndpoint.address must be within allowedNetworks, got 10.0.0.1",
       { allowedNetworks: ["127.0.0.0/8"] },
     ],
   ])("says %s", (message, input) => {
@@ -100,6 +100,8 @@ describe("resolveSwimOptions", () => {
   it("names a profile that does not exist", () => {
     const input = { ...MINIMUM, profile: "moon" } as unknown as SwimOptionsInput;
 
-    expect(() => resolveSwimOptions(input)).toThrow('profile is "moon"');
+    expect(() => resolveSwimOptions(input)).toThrow(
+      'profile must be "lan", "wan" or "local", got "moon"',
+    );
   });
 });

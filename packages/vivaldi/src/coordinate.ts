@@ -55,8 +55,9 @@ export function rawDistanceSeconds(a: Coordinate, b: Coordinate): number {
   if (!areCompatible(a, b)) {
     throw new RangeError(
       isList(a?.vector) && isList(b?.vector)
-        ? `coordinates of ${a.vector.length} and ${b.vector.length} dimensions have no distance: compare members of one cluster`
-        : "a value without a vector is no coordinate: parse a peer's JSON, and ask isCoordinate",
+        ? `cannot compute the distance between coordinates of ${a.vector.length} and ` +
+            `${b.vector.length} dimensions: all members must use the same dimensionality`
+        : "a coordinate must have a vector: parse the peer's JSON and validate it with isCoordinate",
     );
   }
   return euclideanDistance(a.vector, b.vector) + a.height + b.height;

@@ -168,12 +168,12 @@ function checkRefinement(refinement: RefinementOptions): void {
 
 function requireWhole(name: string, value: number, min: number, max: number): void {
   if (Number.isSafeInteger(value) && value >= min && value <= max) return;
-  throw new RangeError(`${name} is ${value}: choose a whole number from ${min} to ${max}`);
+  throw new RangeError(`${name} must be an integer from ${min} to ${max}, got ${value}`);
 }
 
 function requireWithin(name: string, value: number, min: number, max: number): void {
   // Written so that NaN fails.
   if (value >= min && value <= max) return;
-  const least = min === Number.MIN_VALUE ? "above 0" : `from ${min}`;
-  throw new RangeError(`${name} is ${value}: choose a number ${least} to ${max}`);
+  const least = min === Number.MIN_VALUE ? "> 0" : `>= ${min}`;
+  throw new RangeError(`${name} must be a number ${least} and <= ${max}, got ${value}`);
 }

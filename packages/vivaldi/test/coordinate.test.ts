@@ -62,7 +62,7 @@ describe("The distance of two coordinates", () => {
     expect(areCompatible(near, far)).toBe(true);
     expect(() => estimatedRttSeconds(near, flat)).toThrow(
       new RangeError(
-        "coordinates of 3 and 2 dimensions have no distance: compare members of one cluster",
+        "cannot compute the distance between coordinates of 3 and 2 dimensions: all members must use the same dimensionality",
       ),
     );
   });

@@ -53,7 +53,7 @@ it("a distance to JSON that was not parsed names that mistake", () => {
   const client = new CoordinateClient();
 
   expect(() => client.distanceTo(JSON.stringify(client.coordinate) as never)).toThrow(
-    "is no coordinate: parse",
+    "must have a vector: parse",
   );
 });
 

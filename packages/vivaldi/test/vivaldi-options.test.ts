@@ -78,19 +78,19 @@ describe("VivaldiOptions", () => {
   });
 
   it.each([
-    [{ dimensionality: 0 }, "dimensionality is 0: choose a whole number from 1 to 64"],
-    [{ dimensionality: 2.5 }, "dimensionality is 2.5: choose a whole number from 1 to 64"],
-    [{ errorGain: 0 }, "errorGain is 0: choose a number above 0 to 1"],
-    [{ positionGain: NaN }, "positionGain is NaN: choose a number above 0 to 1"],
+    [{ dimensionality: 0 }, "dimensionality must be an integer from 1 to 64, got 0"],
+    [{ dimensionality: 2.5 }, "dimensionality must be an integer from 1 to 64, got 2.5"],
+    [{ errorGain: 0 }, "errorGain must be a number > 0 and <= 1, got 0"],
+    [{ positionGain: NaN }, "positionGain must be a number > 0 and <= 1, got NaN"],
     [
       { adjustmentWindowSize: -1 },
-      "adjustmentWindowSize is -1: choose a whole number from 0 to 65536",
+      "adjustmentWindowSize must be an integer from 0 to 65536, got -1",
     ],
-    [{ heightMinSeconds: -1 }, "heightMinSeconds is -1: choose a number from 0 to 1"],
-    [{ latencyFilterSize: 0 }, "latencyFilterSize is 0: choose a whole number from 1 to 64"],
+    [{ heightMinSeconds: -1 }, "heightMinSeconds must be a number >= 0 and <= 1, got -1"],
+    [{ latencyFilterSize: 0 }, "latencyFilterSize must be an integer from 1 to 64, got 0"],
     [
       { trackedMembersLimit: 0 },
-      "trackedMembersLimit is 0: choose a whole number from 1 to 16777216",
+      "trackedMembersLimit must be an integer from 1 to 16777216, got 0",
     ],
   ])("that cannot work are named: %o", (change, message) => {
     const create = (): unknown =>
@@ -109,11 +109,11 @@ describe("VivaldiOptions", () => {
 
       expect(create(isOpen ? Number.MIN_VALUE : least)).not.toThrow();
       expect(create(most)).not.toThrow();
-      expect(create(below)).toThrow(`${path} is ${below}: choose a`);
+      expect(create(below)).toThrow(new RegExp(`^${path} must be an? .*, got ${below}$`));
       if (most < Number.MAX_VALUE) {
-        expect(create(most + 1)).toThrow(`${path} is ${most + 1}: choose a`);
+        expect(create(most + 1)).toThrow(new RegExp(`^${path} must be an? .*, got ${most + 1}$`));
       } else {
-        expect(create(Infinity)).toThrow(`${path} is Infinity: choose a`);
+        expect(create(Infinity)).toThrow(new RegExp(`^${path} must be an? .*, got Infinity$`));
       }
     },
   );
@@ -128,10 +128,10 @@ describe("VivaldiOptions", () => {
     };
 
     expect(() => new CoordinateClient(withErrorMin, random)).toThrow(
-      new RangeError("defence.errorMin is 0: choose a number above 0 to 1.5"),
+      new RangeError("defence.errorMin must be a number > 0 and <= 1.5, got 0"),
     );
     expect(() => new CoordinateClient(withMemory, random)).toThrow(
-      new RangeError("refinement.memorySize is 0: choose a whole number from 1 to 65536"),
+      new RangeError("refinement.memorySize must be an integer from 1 to 65536, got 0"),
     );
   });
 

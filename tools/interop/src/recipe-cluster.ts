@@ -55,7 +55,7 @@ export async function startMember(
     const { executable, words } = ourProgram();
     const check = new RunningProgram(executable, [...words, "check", ...services], env);
     agent.companions.push(check);
-    await check.sees("Checking for the member");
+    await check.sees("Running health checks for member");
   }
   return agent;
 }

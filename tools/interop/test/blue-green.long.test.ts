@@ -112,7 +112,7 @@ describe.skipIf(!(await canRunPods()))(
 
       const said = await site.run(site.web, EXAMPLE);
 
-      expect(said).toMatch(new RegExp(`Error: no answer from ${BALANCER}.*\n.*\nexit 1\n$`));
+      expect(said).toMatch(new RegExp(`Error: no response from ${BALANCER}.*\n.*\nexit 1\n$`));
       expect(await site.run(site.web, "serf services web")).toContain("blue");
       await until("it has failed", async () =>
         (await site.run(site.web, "serf members")).includes("failed"),

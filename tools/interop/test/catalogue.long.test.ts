@@ -203,7 +203,7 @@ it("an agent that has not met its cluster lists its own instances", async () => 
 
   expect(await agent.command(ours, ["services", "web"])).toMatchObject({
     stdout: `${HOST}  blue  127.0.0.1:8001  passing\n`,
-    stderr: expect.stringContaining("this list is not complete"),
+    stderr: expect.stringContaining("this list is incomplete"),
   });
 });
 
@@ -222,7 +222,9 @@ it("a program keeps its list while its agent restarts, and then follows again", 
   })();
 
   await agent.kill();
-  await expect.poll(() => warnings, soon).toEqual([expect.stringContaining("the agent is away")]);
+  await expect
+    .poll(() => warnings, soon)
+    .toEqual([expect.stringContaining("The agent is unreachable")]);
   expect(await services.nearest("web")).toMatchObject([{ port: 8001 }]);
   const ports = { bindPort: agent.bindPort, rpcPort: agent.rpcPort };
   const again = await start(ours, "app", ["-tag=service.web=8002:passing"], ports);

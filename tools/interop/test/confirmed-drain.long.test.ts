@@ -79,15 +79,13 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
     });
     expect(await site.drain("-id=blue", "-confirm-tag=role=lb", "-strict")).toMatchObject({
       exitCode: 1,
-      stderr: expect.stringContaining("does not reach worker (failed)"),
+      stderr: expect.stringContaining("cannot reach worker (failed)"),
     });
     expect(
       await site.drain("-id=blue", "-confirm-tag=role=lb", "-confirm-tag=role=dns"),
     ).toMatchObject({
       exitCode: 1,
-      stdout: expect.stringContaining(
-        "no member that this agent knows matches -confirm-tag=role=dns.",
-      ),
+      stdout: expect.stringContaining("no known member matches -confirm-tag=role=dns."),
     });
     expect(await site.drain("-id=green", "-confirm-node=lb-1")).toMatchObject({
       exitCode: 1,
@@ -108,7 +106,7 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
 
     await site.drain("-id=green");
 
-    await first.sees("Error: the service web has no usable instance left.\nThe drain goes on");
+    await first.sees("Error: the service web has no usable instance left.\nThe drain stays active");
     expect(await first.ends()).toBe(1);
   });
 
@@ -124,7 +122,7 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
     ).toMatchObject({
       exitCode: 1,
       stdout: expect.stringMatching(
-        /by lb-1\nError: no answer from lb-2 \(left\).*\nError: no member is called lb1. Did you mean "lb-1"\?\nThe drain goes on/,
+        /by lb-1\nError: no response from lb-2 \(left\).*\nError: no member is named lb1. Did you mean "lb-1"\?\nThe drain stays active/,
       ),
     });
   });
@@ -140,7 +138,7 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
 
     expect(await site.drain("-id=blue", "-confirm-tag=role=lb")).toMatchObject({
       exitCode: 1,
-      stdout: expect.stringContaining("Error: no answer from lb-1 (missing)."),
+      stdout: expect.stringContaining("Error: no response from lb-1 (missing)."),
     });
   });
 
@@ -166,7 +164,9 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
       const { exitCode, stdout } = await site.drain("-id=blue", "-confirm-tag=role=lb");
 
       expect(stdout).toContain("Confirmed by earlier-with-render, reference-with-render\n");
-      expect(stdout).toContain("Acknowledged by earlier-alone, reference-alone, which cannot say");
+      expect(stdout).toContain(
+        "Acknowledged by earlier-alone, reference-alone, which cannot confirm",
+      );
       expect(exitCode).toBe(0);
     },
   );

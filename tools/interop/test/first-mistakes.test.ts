@@ -52,7 +52,7 @@ describe("the last line after a mistake", () => {
     const words = ["agent", `${flag}=127.0.0.1:${taken}`, `${others}=127.0.0.1:${free}`];
 
     expect(await lastLine(words)).toMatch(
-      /address already in use .* give this one ports of its own, as in -bind=\S+ -rpc-addr=\S+$/,
+      /address already in use .* choose different ports, for example -bind=\S+ -rpc-addr=\S+$/,
     );
   });
 });

@@ -55,7 +55,7 @@ describe.concurrent("events that wait for a handler", { timeout: 60_000 }, () =>
 
     await agent.kill("SIGTERM");
 
-    test.expect(agent.output).toContain("does not get 4 waiting events");
+    test.expect(agent.output).toContain("will miss 4 queued events");
   });
 
   it("do not hold up an agent that gets a second signal", async (test) => {
@@ -64,7 +64,7 @@ describe.concurrent("events that wait for a handler", { timeout: 60_000 }, () =>
     await agent.sees("Waiting up to 10s");
 
     agent.signal("SIGTERM");
-    await agent.sees("does not get 4 waiting events");
+    await agent.sees("will miss 4 queued events");
     release();
 
     await exited;

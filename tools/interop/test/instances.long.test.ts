@@ -96,7 +96,7 @@ describe("our agent, with a key and a token", () => {
     const service = { name: "Web", id: "green", port: green.port, tags: [RULE], check };
 
     expect(await serf(agent, "register", `-service=web:${blue.port}:/health`, "-id=blue")).toMatch(
-      /^0 Registered blue\nblue is passing\nWarning: a restart of the agent will forget this/,
+      /^0 Registered blue\nblue is passing\nWarning: this change will be lost if the agent restarts/,
     );
     expect(await serf(agent, "register", fileWith("green.json", { service }))).toMatch(/^0 Reg/);
     await sees(`blue ${atBlue} passing`, `green ${atGreen} passing`);
@@ -122,7 +122,7 @@ describe("our agent, with a key and a token", () => {
     expect([await put("service=wbe"), await put("id=blue"), await put("id=green&for=1h")]).toEqual([
       404, 404, 204,
     ]);
-    expect(await serf(old, "heartbeat", "job")).toMatch(/^1 .*needs this program's agent/);
+    expect(await serf(old, "heartbeat", "job")).toMatch(/^1 .*is not supported by this agent/);
     expect(await serf(old, "drain", "-wait=0s")).toMatch(/^0 Draining this member/);
   });
 
@@ -213,7 +213,7 @@ describe.skipIf(!canMakeNetworks())("a name server that is silent for some names
     for (const name of ["localhost", "listed", "known"]) {
       expect(await agent.sees(new RegExp(`Service ${name} is (\\w+)`))).toBe("passing");
     }
-    await agent.sees(/Service h is critical: .*(timed out|no name server answers)/);
+    await agent.sees(/Service h is critical: .*(timed out|no name server responded)/);
   });
 });
 
@@ -229,7 +229,7 @@ describe.skipIf(reference === undefined)("serf check beside the reference's agen
       const words = ["check", `-rpc-addr=${agent.rpc}`, `-rpc-auth=${TOKEN}`, file];
       const running = RunningProgram.serf(ours, words);
       agent.companions.push(running);
-      await running.sees("Checking for the member");
+      await running.sees("Running health checks for member");
       return running;
     };
     const tags = Array.from({ length: 50 }, (_, n) => `${RULE}${n}`);
@@ -247,7 +247,7 @@ describe.skipIf(reference === undefined)("serf check beside the reference's agen
     await sees("db 127.0.0.1:5432 standby", `my_shop ${at} draining`);
     await serf(agent, "drain", "-service=my_shop", "-off");
     expect(await serf(agent, "drain", "-service=my_shpo")).toMatch(/^1 .*has no service/);
-    expect(await serf(agent, "drain", "-id=db")).toMatch(/^1 .*needs this program's agent/);
+    expect(await serf(agent, "drain", "-id=db")).toMatch(/^1 .*is not supported by this agent/);
 
     await first.kill();
     web.status = 200;

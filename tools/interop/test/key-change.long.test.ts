@@ -54,7 +54,7 @@ describe.skipIf(reference === undefined)("a change of the key", () => {
     for (const agent of [lb, theirs]) {
       expect(await runSteps(agent)).toEqual({
         isDone: false,
-        stderr: expect.stringContaining(`does not reach ${WEB} (failed)`) as string,
+        stderr: expect.stringContaining(`cannot reach ${WEB} (failed)`) as string,
       });
     }
     expect(keysOf("lb")).toEqual([OLD]);

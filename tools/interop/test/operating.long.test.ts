@@ -73,7 +73,7 @@ describe("an operator", () => {
 
     expect(alone).toMatchObject({
       exitCode: 0,
-      stdout: expect.stringMatching(/^The checks that could be made [^]* is alone/) as string,
+      stdout: expect.stringMatching(/^All checks that could run [^]* is alone/) as string,
     });
     expect(await agent.command(ours, ["doctor"])).toMatchObject({
       exitCode: 0,

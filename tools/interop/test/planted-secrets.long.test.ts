@@ -129,7 +129,7 @@ describe("a secret in a setting", () => {
     expect(texts.filter((text) => text.includes(MARK))).toEqual([]);
     expect(texts.join()).toContain('"CheckID":"service:mail"');
     expect(texts.join()).toContain('"member-join:": "(hidden)"');
-    expect(texts.join()).toContain("has not met another member yet (exec:(hidden)");
+    expect(texts.join()).toContain("has not found another member yet (exec:(hidden)");
   });
 
   it("is in no answer over RPC to the token for services", async () => {
@@ -152,7 +152,7 @@ describe("a secret in a setting", () => {
 
     expect(texts.filter((text) => text.includes(MARK))).toEqual([]);
     expect(texts.join()).toContain('"member-join:":"(hidden)"');
-    expect(texts.join()).toContain("has not met another member yet (exec:(hidden)");
+    expect(texts.join()).toContain("has not found another member yet (exec:(hidden)");
     expect(texts.filter((text) => text.includes("does not allow"))).toHaveLength(5);
   });
 

@@ -76,7 +76,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
     // A descriptor that a side job held just then is free afterwards, so more callers keep coming.
     const latecomers = setInterval(() => crowd.push(call()), 50);
     onTestFinished(() => clearInterval(latecomers));
-    await agent.sees("Failed to measure the process: too many open files");
+    await agent.sees("Failed to collect process metrics: too many open files");
     await agent.sees(/mDNS over ipv4: .*uv_interface_addresses/);
     agent.signal("SIGUSR1");
     await client.userEvent("deploy", "", { coalesce: false });
@@ -91,7 +91,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
         () => false,
       ),
     );
-    expect(agent.output).not.toContain("A side job has failed");
+    expect(agent.output).not.toContain("A background task failed");
   });
 
   it("logs an error that a side job throws or rejects with, and goes on", async () => {
@@ -109,8 +109,8 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
 
     agent.signal("SIGUSR2");
 
-    await agent.sees(/\[ERR\] agent: A side job has failed.*Error: thrown/);
-    await agent.sees(/\[ERR\] agent: A side job has failed.*Error: rejected/);
+    await agent.sees(/\[ERR\] agent: A background task failed.*Error: thrown/);
+    await agent.sees(/\[ERR\] agent: A background task failed.*Error: rejected/);
     expect(await agent.members()).toEqual(new Map([["a", "alive"]]));
   });
 
@@ -139,7 +139,7 @@ describe.runIf(process.platform === "linux" && process.getuid?.() === 0)("an age
 
     it.each([
       ["-snapshot=", "Move the file to /var/lib/serf"],
-      ["-rpc-addr=unix:", "This service may use unix:/run/serf/serf.sock"],
+      ["-rpc-addr=unix:", "This service can use unix:/run/serf/serf.sock"],
     ])("says where %s may lead", async (flag, advice) => {
       const flags = [`${flag}${folder}/file`];
 

@@ -67,7 +67,7 @@ describe("an object with more keys than a call knows", () => {
     await (await startSerf(misspelt)).close();
 
     expect(warnings).toEqual([
-      `${name} is no option of startSerf and is ignored: did you mean ${meant}?`,
+      `${name} is not an option of startSerf and is ignored: did you mean ${meant}?`,
     ]);
   });
 
@@ -80,9 +80,9 @@ describe("an object with more keys than a call knows", () => {
     serf.query("load", "", filtered).close();
 
     expect(warnings).toEqual([
-      "tags is no option of startSwim and is ignored: did you mean meta?",
-      "swim is no option of startSwim and is ignored: did you mean the options in it?",
-      "nodes is no option of query and is ignored: did you mean filterNodes?",
+      "tags is not an option of startSwim and is ignored: did you mean meta?",
+      "swim is not an option of startSwim and is ignored: did you mean its options at the top level?",
+      "nodes is not an option of query and is ignored: did you mean filterNodes?",
     ]);
   });
 
@@ -102,7 +102,7 @@ describe("an object with more keys than a call knows", () => {
       await (await start({ ...settings, ...stray })).close();
       await (await start({ ...settings, ...stray })).close();
 
-      const text = `${name} is no option of ${call} and is ignored, so this member runs unencrypted: did you mean encryptKey?`;
+      const text = `${name} is not an option of ${call} and is ignored, so this member runs unencrypted: did you mean encryptKey?`;
       expect(warnings).toEqual([text, text]);
     });
 

@@ -133,7 +133,7 @@ describe("an agent on Windows, in a cluster with one on Linux", { timeout: 240_0
     await onLinux("event", "-coalesce=false", "hang");
     await onLinux("event", "-coalesce=false", "deploy");
 
-    await agent.sees(/taskkill .* may still run/);
+    await agent.sees(/taskkill .* may still be running/);
     await eventually(() => read("event.txt")).toContain("deploy");
   });
 

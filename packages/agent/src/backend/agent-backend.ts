@@ -283,7 +283,7 @@ export class AgentBackend implements RpcBackend {
     const prefix = "agent.ipc: ";
     if (!text.startsWith(prefix)) return this.#log(level, text);
     const mayShow = this.#clientLines.allows(level, performance.now(), (count) => {
-      this.#log(level, `${count} more lines about clients`, "agent.ipc");
+      this.#log(level, `Suppressed ${count} more lines about clients`, "agent.ipc");
     });
     if (mayShow) this.#log(level, text.slice(prefix.length), "agent.ipc");
   }
@@ -307,7 +307,7 @@ export class AgentBackend implements RpcBackend {
  */
 function adviceFor(failure: string): string {
   return failure.endsWith("the stream ended before a message began")
-    ? " (the other member hung up: do both have the same label and encryption key?)"
+    ? " (the other member closed the connection: check that both members have the same label and encryption key)"
     : "";
 }
 

@@ -21,7 +21,10 @@ export function operatorCommands(agent: ExaminedAgent, parts: AgentParts): Opera
   return {
     async reload() {
       if (parts.onReloadRequest !== undefined) return parts.onReloadRequest();
-      throw new AgentError("refused", "the program that runs this agent has no reload");
+      throw new AgentError(
+        "refused",
+        "the application that embeds this agent does not support reloading",
+      );
     },
     config: () => shownConfig(agent.config),
     async diagnose(rpcAddress) {

@@ -109,7 +109,7 @@ export function readServices(entries: readonly unknown[]): readonly DeclaredServ
       ]);
     if (said(same) === said(definition) && port !== 0) return service;
     const error = new RangeError(
-      `Invalid service "${name}": give only name, port and a plain check`,
+      `Invalid service "${name}": only a name, a port and a basic check are supported`,
     );
     throw new AggregateError([error], error.message);
   });

@@ -32,14 +32,14 @@ export const agentFlags: readonly FlagSpec[] = [
     "list",
     "config-file",
     "path",
-    "JSON file to read options from. May be repeated.",
+    "JSON configuration file to load. May be repeated.",
     CONFIG_LIST,
   ),
   valueFlag(
     "list",
     "config-dir",
     "path",
-    "Directory whose *.json files are read, and the services of its *.hcl files. May be repeated.",
+    "Directory to load *.json configuration files and *.hcl service definitions from. May be repeated.",
     CONFIG_LIST,
   ),
   ...fieldKeys.flatMap((setting) => flagOf(setting) ?? []),
@@ -109,7 +109,7 @@ function readTags(texts: readonly string[], faults: string[]): Readonly<Record<s
       tags.push(parseTag(text));
     } catch (error) {
       if (!(error instanceof TagError)) throw error;
-      faults.push(`Error: ${error.message} (flag -tag: write key=value)`);
+      faults.push(`Error: ${error.message} (flag -tag: expected key=value)`);
     }
   }
   return Object.fromEntries(tags);

@@ -87,7 +87,7 @@ async function resolve(field: "bind" | "advertise", text: string): Promise<Resol
 async function resolveAdvertised(text: string): Promise<ResolvedAddress> {
   const found = await resolve("advertise", text);
   if (!isWildcard(found.address)) return found;
-  const advice = "give the address at which other members reach this machine";
+  const advice = "specify the address at which other members can reach this machine";
   throw new NetworkError(`Invalid advertise address "${text}": ${advice}`, { field: "advertise" });
 }
 

@@ -13,14 +13,17 @@ const FIELDS = Object.fromEntries(fieldKeys.map(({ field }) => [field, argumentK
  */
 export function completeConfig(config: AgentConfig): CompleteAgentConfig {
   if (typeof config !== "object" || config === null) {
-    throw new TypeError(`config is ${shownValue(config)}: begin with { ...defaultAgentConfig }`);
+    throw new TypeError(
+      `config must be an object such as { ...defaultAgentConfig }, got ${shownValue(config)}`,
+    );
   }
   checkOptions("a configuration", config, FIELDS);
   const complete: Record<string, unknown> = {};
-  for (const { field, usual } of fieldKeys) {
+  for (const { field, usual, isSecret } of fieldKeys) {
     const value: unknown = config[field] === undefined ? usual : config[field];
     if (kindOf(value) !== kindOf(usual)) {
-      throw new TypeError(`config.${field} is ${shownValue(value)}: give ${kindOf(usual)}`);
+      const shown = isSecret ? kindOf(value) : shownValue(value);
+      throw new TypeError(`config.${field} must be ${kindOf(usual)}, got ${shown}`);
     }
     complete[field] = value;
   }
@@ -28,9 +31,9 @@ export function completeConfig(config: AgentConfig): CompleteAgentConfig {
 }
 
 function kindOf(value: unknown): string {
-  if (Array.isArray(value)) return "an array of texts";
+  if (Array.isArray(value)) return "an array of strings";
   const kinds: Readonly<Record<string, string>> = {
-    string: "text",
+    string: "a string",
     number: "a number",
     boolean: "true or false",
     object: "an object",

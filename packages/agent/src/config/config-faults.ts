@@ -72,7 +72,7 @@ export function findFaults(config: CompleteAgentConfig, origins: ValueOrigins): 
   }
   const keyFault = parserFault(() => decodeBase64(config.encryptKey), Base64Error);
   if (keyFault !== undefined) {
-    add("encryptKey", `Invalid encryption key: ${keyFault}. 'serf keygen' makes a valid one`);
+    add("encryptKey", `Invalid encryption key: ${keyFault}. 'serf keygen' generates a valid key`);
   }
   checkChoice("profile", "Unknown", "profile");
   if (settings.profile.choices?.includes(config.profile) === true) {

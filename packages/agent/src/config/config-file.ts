@@ -5,7 +5,13 @@
  */
 import { readdirSync, statSync } from "node:fs";
 import { join } from "node:path";
-import { errnoText, type JsonValue, readFirstJson, readTextFile } from "@x/serf/node/internal";
+import {
+  errnoText,
+  JsonError,
+  type JsonValue,
+  readFirstJson,
+  readTextFile,
+} from "@x/serf/node/internal";
 import type { DecodedText } from "@x/swim/internal";
 import { shownName } from "../log/log-line.ts";
 import { ConfigDecodeError, decodeConfig } from "./config-decode.ts";
@@ -52,7 +58,7 @@ export function readConfigFiles(
     for (const file of filesAt(path, faults)) {
       const isOptional = HCL_FILE.test(file) && file !== path;
       const report = (fault: string): void => {
-        if (isOptional) notices.push(`Warning: ${fault}. The agent leaves this file out`);
+        if (isOptional) notices.push(`Warning: ${fault}. The agent skips this file`);
         else faults.push(fault);
       };
       let decoded: DecodedText;
@@ -109,11 +115,15 @@ const NAMED_KEY_LIMIT = 10;
 
 /** Deviation: the reference says nothing of a key that stands twice, though its first value is lost. */
 function readValue(file: string, text: string, notices: string[]): JsonValue {
+  if (text.trim() === "") {
+    // HashiCorp Serf prints only "EOF".
+    throw new JsonError("EOF: the file is empty. It must contain a JSON object, such as {}");
+  }
   const repeated = new Set<string>();
   const value = readFirstJson(text, (key) => repeated.add(key));
   for (const key of [...repeated].slice(0, NAMED_KEY_LIMIT)) {
     notices.push(
-      `Warning: the key '${shownName(key)}' stands twice in one object of '${file}', and only its last value counts`,
+      `Warning: duplicate key '${shownName(key)}' in '${file}': only the last value is used`,
     );
   }
   return value;
@@ -121,14 +131,14 @@ function readValue(file: string, text: string, notices: string[]): JsonValue {
 
 /** For a file with bytes that are neither UTF-8 nor UTF-16. */
 export function invalidTextNotice(file: string, line: number): string {
-  return `${file}, line ${line}: some characters are not UTF-8 and cannot be read. Save the file as UTF-8`;
+  return `${file}, line ${line}: some characters are not valid UTF-8 and cannot be read. Save the file as UTF-8`;
 }
 
 function foreignFileAdvice(error: unknown, directory: string): string {
   if (!(error instanceof ConfigDecodeError) || !error.isForeign) return "";
   return (
-    `\nThis file is no agent configuration, but every *.json file in '${directory}' is read as one. ` +
-    "Move it to another directory"
+    `\nThis file is not an agent configuration, but every *.json file in '${directory}' is ` +
+    "loaded as configuration. Move it to another directory"
   );
 }
 

@@ -7,18 +7,20 @@ const AGENT_KEYS: Readonly<Record<string, string>> = {
   addresses: "use 'consul_addr' and 'dns_addr'",
   advertise_addr: "use 'advertise'",
   bind_addr: "use 'bind'",
-  bootstrap: "leave it out, as there are no servers",
-  bootstrap_expect: "leave it out, as there are no servers",
+  bootstrap: "remove it, because Serf has no servers",
+  bootstrap_expect: "remove it, because Serf has no servers",
   client_addr: "use 'consul_addr' and 'dns_addr'",
-  data_dir: "use 'snapshot_path', which names a file",
+  data_dir: "use 'snapshot_path', which is the path of a file",
   datacenter: "use 'consul_datacenter'",
   domain: "use 'dns_domain'",
-  enable_local_script_checks: "leave it out, as the scripts of these files always run",
-  enable_script_checks: "leave it out, as the scripts of these files always run",
+  enable_local_script_checks:
+    "remove it, because script checks in configuration files are always enabled",
+  enable_script_checks:
+    "remove it, because script checks in configuration files are always enabled",
   encrypt: "use 'encrypt_key'",
   node_meta: "use 'tags'",
-  ports: "write each port in 'bind', 'consul_addr' and 'dns_addr'",
-  server: "leave it out, as there are no servers",
+  ports: "specify the ports in 'bind', 'consul_addr' and 'dns_addr'",
+  server: "remove it, because Serf has no servers",
   ui: "use 'http_addr'",
   ui_config: "use 'http_addr'",
 };
@@ -27,7 +29,7 @@ const AGENT_KEYS: Readonly<Record<string, string>> = {
 export function consulKeyAdvice(key: string): string | undefined {
   const name = key.toLowerCase();
   if (!Object.hasOwn(AGENT_KEYS, name)) return undefined;
-  return ` '${name}' is a key of Consul's agent: ${AGENT_KEYS[name]}.`;
+  return ` '${name}' is a Consul agent setting: ${AGENT_KEYS[name]}.`;
 }
 
 /**

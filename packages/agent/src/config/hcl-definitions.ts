@@ -49,7 +49,7 @@ export interface BrokenFile {
 
 /** For a start, which goes on. */
 export function brokenFileText({ fault }: BrokenFile): string {
-  return `${fault}. That is left out, so a service may pass without its check`;
+  return `${fault}. The definition is skipped, so a service may be reported as passing without its health check`;
 }
 
 /** Whether a text that cannot be parsed seems to have a block `service` or `check`, outside of comments. */
@@ -82,8 +82,9 @@ export function readHclEntries(
   if (others.length > 0) {
     const named = others.slice(0, NAMED_KEY_LIMIT);
     notices.push(
-      `Warning: of '${file}' only services and checks are read, and not ${named.map(shownName).join(", ")}. ` +
-        `Write settings in a *.json file.${named.map((key) => consulKeyAdvice(key) ?? "").join("")}`,
+      `Warning: only services and checks are loaded from '${file}', ignoring ` +
+        `${named.map(shownName).join(", ")}. Move settings to a *.json ` +
+        `file.${named.map((key) => consulKeyAdvice(key) ?? "").join("")}`,
     );
   }
   // The agent checks every entry.
@@ -116,7 +117,10 @@ export function refusedEntries(
     );
     const hasTtl =
       state !== undefined && checksOf(state).some(({ definition }) => definition.kind === "ttl");
-    if (refusesTtl && hasTtl) return ["only this program's agent can take reports for a ttl check"];
+    if (refusesTtl && hasTtl)
+      return [
+        "TTL checks must be defined on a TypeScript Serf agent, which receives the heartbeats",
+      ];
     return faults.map(({ message }) => message);
   };
   const entriesOf = (group: readonly OptionalEntry[]): ServiceEntry[] =>
@@ -133,7 +137,7 @@ export function refusedEntries(
     const [check] = group.every(isCheck) ? group : [];
     for (const why of faults) {
       if (check === undefined)
-        found.notices.push(`Warning: the agent leaves out ${what} ${files}: ${why}`);
+        found.notices.push(`Warning: the agent skips ${what} ${files}: ${why}`);
       else
         found.brokenFiles.push({ file: check.file, fault: `Error in a check of ${files}: ${why}` });
     }

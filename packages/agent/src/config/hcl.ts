@@ -47,7 +47,7 @@ const HEREDOC = /<<-?\w+[ \t]*\n/y;
  * @throws {HclError}
  */
 export function readHcl(text: string): Readonly<Block> {
-  if (text.length > HCL_LENGTH_LIMIT) throw new HclError("an HCL file may have 1 MiB");
+  if (text.length > HCL_LENGTH_LIMIT) throw new HclError("an HCL file must not exceed 1 MiB");
   return new HclReader(text.replaceAll(/\r\n?/g, "\n")).file();
 }
 
@@ -77,7 +77,7 @@ class HclReader {
       const target = (label === undefined ? undefined : labelled.get(key)) ?? values;
       if (!add(target, label ?? key, value) || (values.has(key) && labelled.has(key))) {
         this.#at = start;
-        this.#fail(`the key ${JSON.stringify(key.slice(0, 60))} stands twice`);
+        this.#fail(`duplicate key ${JSON.stringify(key.slice(0, 60))}`);
       }
       this.#take(",");
     }
@@ -91,7 +91,7 @@ class HclReader {
 
   #value(depth: number): JsonValue {
     if (depth >= HCL_DEPTH_LIMIT)
-      this.#fail(`more than ${HCL_DEPTH_LIMIT} levels of blocks and lists`);
+      this.#fail(`blocks and lists are nested more than ${HCL_DEPTH_LIMIT} levels deep`);
     if (this.#take('"')) return this.#quoted();
     if (this.#take("{")) return this.#block(depth + 1, () => this.#take("}"));
     if (this.#take("[")) return this.#list(depth + 1);
@@ -100,7 +100,7 @@ class HclReader {
     const plain = this.#match(NUMBER) ?? this.#match(BOOLEAN);
     if (plain !== undefined) return JSON.parse(plain) as JsonValue;
     return this.#fail(
-      "expected a text in double quotes, a decimal number, true, false, a list or a block",
+      "expected a double-quoted string, a decimal number, true, false, a list or a block",
     );
   }
 
@@ -127,11 +127,11 @@ class HclReader {
     const escape = this.#match(ESCAPE)?.slice(1);
     if (escape === undefined) {
       if (this.#text[this.#at] === "\\")
-        this.#fail("this escape is not read: write a backslash as \\\\");
+        this.#fail("unsupported escape sequence: write a backslash as \\\\");
       this.#fail(
         this.#text[this.#at] === "$"
-          ? "${ needs a } in its line, and no further {"
-          : "the text has no closing quote",
+          ? "${ must be closed by } on the same line, with no nested {"
+          : "unterminated string",
       );
     }
     if (escape.length === 1) return ESCAPED[escape] ?? escape;
@@ -145,7 +145,7 @@ class HclReader {
     end.lastIndex = this.#at;
     const found = end.exec(this.#text);
     if (found === null)
-      return this.#fail(`no line has only ${anchor.slice(0, 60)}, to end the text`);
+      return this.#fail(`unterminated heredoc: expected a line with only ${anchor.slice(0, 60)}`);
     const text = this.#text.slice(this.#at, found.index);
     this.#at = end.lastIndex;
     const indent = opening.includes("-") ? (found[1] ?? "") : "";
@@ -157,7 +157,7 @@ class HclReader {
   /** The next character that is no space and no comment. */
   #next(): string | undefined {
     while (this.#match(SPACE) !== undefined);
-    if (this.#text.startsWith("/*", this.#at)) this.#fail("the comment has no end");
+    if (this.#text.startsWith("/*", this.#at)) this.#fail("unterminated comment");
     return this.#text[this.#at];
   }
 

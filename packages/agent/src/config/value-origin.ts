@@ -49,7 +49,7 @@ export class ValueOrigins {
       const earlier = this.of(field);
       if (earlier === "" && typeof value !== "number") return [];
       const kept = earlier === "" ? "the default" : `the earlier value${earlier}`;
-      return `Warning: ${JSON.stringify(value)}${this.#lastOf(field, says)} counts as not set, so ${kept} stays`;
+      return `Warning: ${JSON.stringify(value)}${this.#lastOf(field, says)} is treated as unset, so ${kept} applies`;
     });
   }
 

@@ -42,7 +42,7 @@ export async function writeFault(
       place = dirname(path);
       stats = await statIfThere(locate(place));
       if (stats?.isDirectory() !== true) {
-        return { kind: "no-folder", place, text: `there is no folder ${place}` };
+        return { kind: "no-folder", place, text: `directory ${place} does not exist` };
       }
     }
     await access(locate(place), WRITE_ACCESS);

@@ -94,7 +94,7 @@ export class MdnsDiscovery {
       for (const { socket } of askers) socket.destroy();
       throw new Error(`No multicast listeners could be started (${failures.join("; ")})`);
     }
-    for (const reason of failures) options.log("WARN", `No mDNS over ${reason}`);
+    for (const reason of failures) options.log("WARN", `mDNS is unavailable over ${reason}`);
     return new MdnsDiscovery(options, listeners, askers);
   }
 

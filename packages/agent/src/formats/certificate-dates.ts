@@ -25,7 +25,7 @@ export function certificateDates(pem: string): CertificateDates {
  */
 export function certificateFault(pem: string, nowMs: number): string | undefined {
   const { startMs, endMs } = certificateDates(pem);
-  if (nowMs > endMs) return `has expired on ${timeText(endMs)}`;
+  if (nowMs > endMs) return `expired on ${timeText(endMs)}`;
   return nowMs < startMs ? `is not valid before ${timeText(startMs)}` : undefined;
 }
 

@@ -73,7 +73,7 @@ function bracketAdvice(text: string): string {
     ...(isIPv6(host) ? [`[${host}]:${port}`] : []),
     ...(isIPv6(text) ? [`[${text}]`] : []),
   ];
-  return forms.length === 0 ? "" : `: write ${forms.join(" or ")}`;
+  return forms.length === 0 ? "" : `: use ${forms.join(" or ")}`;
 }
 
 /**

@@ -17,7 +17,7 @@ export async function readInputFile(path: string, limitBytes: number): Promise<U
     byteCount += chunk.length;
     if (byteCount > limitBytes) {
       const name = path === "-" ? "standard input" : path;
-      throw new Error(`${name} has more than ${limitBytes} bytes`);
+      throw new Error(`${name} exceeds the limit of ${limitBytes} bytes`);
     }
     chunks.push(chunk);
   }
@@ -49,8 +49,8 @@ export async function readSecret(
   const { decodeText } = await import("@x/swim/text/internal");
   const { text, invalidLine } = decodeText(bytes);
   if (invalidLine !== undefined) {
-    throw new Error(`${source}, line ${invalidLine}, is not UTF-8 text`);
+    throw new Error(`${source}, line ${invalidLine}, is not valid UTF-8`);
   }
-  if (text.trim() === "") throw new Error(`${source} holds no ${what}`);
+  if (text.trim() === "") throw new Error(`${source} contains no ${what}`);
   return text.trim();
 }

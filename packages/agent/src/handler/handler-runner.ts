@@ -119,7 +119,7 @@ export class HandlerRunner {
     this.#closed = true;
     for (const [script, waiting] of this.#queues) {
       if (waiting.length === 0) continue;
-      const text = `Script '${script}' does not get ${waiting.length} waiting events: the agent stops`;
+      const text = `Script '${script}' will miss ${waiting.length} queued events: the agent is shutting down`;
       this.#options.log("WARN", text);
     }
     this.#queues.clear();
@@ -177,7 +177,7 @@ export class HandlerRunner {
     if (outcome.heldOutputs.length > 0) {
       log(
         "WARN",
-        `Script '${script}' has ended, but a process it started still holds its output: redirect the output of that process`,
+        `Script '${script}' has exited, but a process it started still holds its output open: redirect the output of that process`,
       );
     }
     const kind = event.kind;

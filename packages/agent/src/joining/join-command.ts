@@ -20,7 +20,7 @@ export async function commandOutput(command: string, limits: CommandLimits): Pro
     whenFull: "stop",
     stopWaitMs: 0,
     leftovers: "wait",
-    timeoutText: `ended after ${limits.timeoutMs / 1_000} s`,
+    timeoutText: `timed out after ${limits.timeoutMs / 1_000} s`,
     abortText: "no longer needed",
     exitText: ({ exitCode }, stderr) =>
       `exit status ${exitCode ?? "unknown"}: ${shortened(oneLine(stderr.trim()), SHOWN_LIMIT)}`,

@@ -78,7 +78,7 @@ async function readEntry(entry: string, options: JoinSourceOptions): Promise<Joi
     if (words.length === 0) throw new Error("no addresses");
     // Each error about an address quotes it several times, at every attempt.
     const addresses = words.filter((word) => word.length <= LONGEST_ADDRESS);
-    const fault = `a word of more than ${LONGEST_ADDRESS} characters is no address`;
+    const fault = `an entry of more than ${LONGEST_ADDRESS} characters is not a valid address`;
     return {
       addresses: some(addresses, options.random ?? Math.random),
       unresolved: addresses.length < words.length ? [unresolvedOutcome(entry, fault)] : [],

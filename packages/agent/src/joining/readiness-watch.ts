@@ -22,13 +22,13 @@ export const OUTCOME_LIMIT = 256;
 const NAMED_LIMIT = 3;
 
 const OUTCOME_WORDS: Readonly<Record<AddressOutcome["kind"], string>> = {
-  joined: "has answered",
+  joined: "responded",
   "only-itself": "is this agent itself",
-  unresolved: "leads to no address",
-  unanswered: "does not answer",
+  unresolved: "does not resolve to an address",
+  unanswered: "does not respond",
   refused: "refuses the connection",
-  "wrong-key": "has another encryption key",
-  "other-label": "hangs up, probably because it has another label",
+  "wrong-key": "uses a different encryption key",
+  "other-label": "closes the connection, probably because it uses a different label",
   failed: "cannot be joined",
 };
 
@@ -243,12 +243,12 @@ export class ReadinessWatch {
       ...this.#joinAddresses()
         .toSorted((a, b) => Number(hasAnswered(a)) - Number(hasAnswered(b)))
         .map(outcomeText),
-      ...this.#missing.map(({ address }) => `${address} of the snapshot has not answered`),
+      ...this.#missing.map(({ address }) => `${address} from the snapshot has not responded`),
     ];
     const moreCount = facts.length - NAMED_LIMIT;
     const named = [...facts.slice(0, NAMED_LIMIT), ...(moreCount > 0 ? [`${moreCount} more`] : [])];
     const why = named.length === 0 ? "" : ` (${named.join("; ")})`;
-    return `the agent was told where to join, but has not met another member yet${why}`;
+    return `the agent is configured to join a cluster, but has not found another member yet${why}`;
   }
 }
 

@@ -52,7 +52,7 @@ export function attemptLine(step: AttemptStep, isReplaying: boolean): [LogLevel,
       return ["INFO", `Join completed. Synced with ${step.count} initial agents`];
     case "only-itself": {
       const why = "the join reached only this agent itself";
-      const again = `looking again in ${durationText(step.waitMs)}`;
+      const again = `retrying in ${durationText(step.waitMs)}`;
       return ["INFO", `No other member found yet: ${why}, ${again}`];
     }
     case "failed": {

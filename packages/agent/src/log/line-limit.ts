@@ -98,7 +98,7 @@ export function limitLines(subject: string, write: WriteLine): WriteLine {
   const limit = new LineLimit(LINE_LIMIT, LINE_WINDOW_MS);
   return (level, text) => {
     const reportHidden = (count: number): void =>
-      write(level, `${count} more lines about ${subject}`);
+      write(level, `Suppressed ${count} more lines about ${subject}`);
     if (limit.allows(level, performance.now(), reportHidden)) write(level, text);
   };
 }

@@ -22,7 +22,7 @@ export class LogRing {
 
   constructor(limit: number = LOG_RING_LIMIT) {
     if (!Number.isSafeInteger(limit) || limit < 1) {
-      throw new RangeError(`log ring limit ${limit}: must be a whole number of at least 1`);
+      throw new RangeError(`log ring limit must be an integer >= 1, got ${limit}`);
     }
     this.#entries = new BoundedQueue({ count: limit });
   }

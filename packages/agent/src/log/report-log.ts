@@ -116,7 +116,7 @@ export class ReportLog {
     if (!this.#limits.allows(report.kind, nowMs, reportHidden)) return;
     const text =
       report.kind === "stream-refused"
-        ? `Refused a stream from=${joinHostPort(report.remote.address, report.remote.port)} (${report.reason})`
+        ? `Rejected a stream from=${joinHostPort(report.remote.address, report.remote.port)} (${report.reason})`
         : report.message;
     this.#write("WARN", "memberlist", text);
   }
@@ -130,7 +130,8 @@ export class ReportLog {
   }
 
   #hiddenLine(level: LogLevel, component: LogComponent, kind: string): (count: number) => void {
-    return (count) => this.#write(level, component, `${count} more lines of this kind: ${kind}`);
+    return (count) =>
+      this.#write(level, component, `Suppressed ${count} more lines of this kind: ${kind}`);
   }
 
   /** Both layers report name conflicts, each with its own text. */

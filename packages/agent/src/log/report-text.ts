@@ -69,11 +69,11 @@ const SWIM_TEXTS: Texts<SwimReport> = {
       ? `Refuting an ${report.claim} message`
       : `Refuting a ${report.claim} message (from: ${report.from})`,
   "incarnation-exhausted": () =>
-    "The own incarnation has reached its end: restart this member under another name",
+    "The local incarnation number has reached its maximum: restart this member under a different name",
   "health-changed": (report) =>
     `Local health score went from ${report.previous} to ${report.score}`,
   "nacks-missing": (report) =>
-    `${report.missingCount} relays did not answer while probing ${report.name}`,
+    `${report.missingCount} relays did not respond to an indirect probe of ${report.name}`,
   "push-pull-started": (report) =>
     `Initiating push/pull sync with: ${report.name} ${at(report.endpoint)}`,
   "push-pull-failed": (report) =>
@@ -85,7 +85,7 @@ const SWIM_TEXTS: Texts<SwimReport> = {
   "version-mismatch": (report) =>
     `Protocol versions of ${report.name} from ${at(report.endpoint)} do not fit: ${report.message}`,
   "members-refused": (report) =>
-    `Left ${report.count} impossible members out of the state from ${at(report.endpoint)}`,
+    `Ignored ${report.count} invalid members in the push/pull state from ${at(report.endpoint)}`,
   "merge-vetoed": (report) =>
     `Cluster merge with ${at(report.endpoint)} cancelled: ${report.reason}`,
   "stream-accepted": (report) => `Stream connection from=${at(report.remote)}`,
@@ -97,25 +97,28 @@ const SWIM_TEXTS: Texts<SwimReport> = {
   "ping-misaddressed": (report) =>
     `Got ping for unexpected node '${report.name}' from=${at(report.source)}`,
   "answer-unexpected": (report) =>
-    `Got an answer nobody waits for from=${at(report.source)} (${report.reason})`,
-  "answer-withheld": (report) => `Did not answer from=${at(report.source)} (${report.reason})`,
+    `Got an unexpected response from=${at(report.source)} (${report.reason})`,
+  "answer-withheld": (report) =>
+    `Did not respond to a request from=${at(report.source)} (${report.reason})`,
   "inbound-queue-full": (report) =>
     `Handler queue full, dropping message (${report.messageKind}) from=${at(report.source)}`,
-  "claim-refused": (report) => `Refused a claim about ${report.name}: ${report.message}`,
+  "claim-refused": (report) =>
+    `Rejected a membership update about ${report.name}: ${report.message}`,
   "name-conflict": (report) =>
     `Conflicting address for ${report.name}. Mine: ${at(report.existing)} Theirs: ${at(report.other)} Old state: ${STATE_NUMBERS[report.state]}`,
   "address-changed": (report) =>
     `Updating address for left or failed node ${report.name} from ${at(report.previous)} to ${at(report.current)}`,
   "broadcast-too-large": (report) =>
-    `Dropped a broadcast of ${report.bytes} bytes where ${report.limitBytes} were left`,
+    `Dropped a broadcast of ${report.bytes} bytes: only ${report.limitBytes} bytes were available in the packet`,
   "broadcast-queue-full": (report) =>
-    `Broadcast queue full, dropped ${report.droppedCount} of the most transmitted`,
-  "member-reaped": (report) => `Forgot ${report.name}`,
-  "lost-member-tried": (report) => `Trying lost member ${report.name} at ${at(report.endpoint)}`,
-  "reports-suppressed": (report) => `Held back ${report.count} more reports of ${report.of}`,
+    `Broadcast queue full, dropped the ${report.droppedCount} most transmitted broadcasts`,
+  "member-reaped": (report) => `Reaped member ${report.name}`,
+  "lost-member-tried": (report) =>
+    `Trying to reconnect to lost member ${report.name} at ${at(report.endpoint)}`,
+  "reports-suppressed": (report) => `Suppressed ${report.count} more reports of ${report.of}`,
   "datagram-failed": (report) =>
     `Failed to send UDP message to ${at(report.target)}: ${report.message}`,
-  "hook-failed": (report) => `The hook ${report.hook} has failed: ${report.message}`,
+  "hook-failed": (report) => `The ${report.hook} hook failed: ${report.message}`,
   "user-stream-failed": (report) =>
     `Failed to send user message to ${at(report.endpoint)}: ${report.message}`,
 };
@@ -129,20 +132,22 @@ const SERF_TEXTS: Texts<SerfReport> = {
     return hasAddress ? `${word}: ${name} ${endpoint.address}` : `${word}: ${name}`;
   },
   "member-flapped": (report) =>
-    `${report.member.name} is back soon after it failed: its network may be unstable`,
+    `${report.member.name} is flapping (it rejoined soon after it failed): its network may be unstable`,
   "flap-held": (report) =>
-    `${report.member.name} has failed ${report.failureCount === 1 ? "after several suspicions" : `${report.failureCount} times in a row`}: it counts as failed until it has been well for ${Math.round(report.stableMs / 1000)}s`,
+    `${report.member.name} has failed ${report.failureCount === 1 ? "after several suspicions" : `${report.failureCount} times in a row`}: it counts as failed until it has been stable for ${Math.round(report.stableMs / 1000)}s`,
   "partition-detected": (report) =>
-    `${report.members.length} members failed together, ${report.presentCount} are left: the network may be split`,
+    `${report.members.length} members failed together, ${report.presentCount} remain: possible network partition`,
   "partition-healed": (report) =>
     `The partition has healed after ${Math.round(report.lastedMs / 1000)}s: ${report.members.length} back, ${report.missingCount} still missing`,
   "clusters-merged": (report) =>
     `Two clusters have become one: ${someNames(report.names)} joined the ${report.ownCount} members here`,
   "address-misleads": ({ endpoint, name }) =>
-    `${name} announces ${at(endpoint)}, which leads to this machine. If it runs on another one, give each agent an address that the others reach, with -advertise or -iface`,
+    `${name} advertises ${at(endpoint)}, which is an address of this machine. If that member ` +
+    "runs on another machine, use -advertise or -iface to give each agent an address that " +
+    "other members can reach",
   "member-suspected": (report) =>
-    `${report.member.name} does not answer, and has time to say that it is alive`,
-  "suspicion-refuted": (report) => `${report.member.name} has said that it is alive`,
+    `${report.member.name} is suspected of having failed: waiting for it to refute the suspicion`,
+  "suspicion-refuted": (report) => `${report.member.name} has refuted the suspicion and is alive`,
   "message-received": (report) =>
     `message${RECEIVED_WORDS[report.messageKind]}Type: ${report.subject}`,
   "message-rejected": (report) => `Dropped a message (${report.code}): ${report.message}`,
@@ -153,9 +158,9 @@ const SERF_TEXTS: Texts<SerfReport> = {
   "state-exchanged": () => "Merged the state of another member for the first time",
   "stranger-left": ({ name }) => `Unknown member has left: ${name}`,
   "leave-refuted": () => "Refuting an older leave intent",
-  "leaving-recovered": (report) => `${report.member.name} did not leave and counts as alive again`,
+  "leaving-recovered": (report) => `${report.member.name} did not leave and is marked alive again`,
   "intent-buffer-full": (report) =>
-    `Too many intents of unknown members, dropped one of ${report.name}`,
+    `Too many buffered intents for unknown members, dropped an intent for ${report.name}`,
   "reconnect-attempted": (report) =>
     `attempting reconnect to ${report.name} ${at(report.endpoint)}`,
   reconnected: (report) => `Reconnected to ${report.name} ${at(report.endpoint)}`,
@@ -171,42 +176,44 @@ const SERF_TEXTS: Texts<SerfReport> = {
       ? `Node name conflicts with another node at ${at(report.other)}. Names must be unique! (Resolution enabled: ${report.isPutToVote})`
       : `Name conflict for '${report.name}' both ${at(report.existing)} and ${at(report.other)} are claiming`,
   "name-rival-silent": (report) =>
-    `Others know this member's name at ${at(report.other)}, which does not answer. They will accept the new address when the old one has failed`,
+    `The cluster still knows this member's name at ${at(report.other)}, which does not ` +
+    "respond. Other members will accept the new address once the old one is marked failed",
   "name-conflict-voted": (report) =>
     report.hasWon
       ? `majority in name conflict resolution [${report.agreeingCount} / ${report.voteCount}]`
       : `minority in name conflict resolution, quitting [${report.agreeingCount} / ${report.voteCount}]`,
   "clock-jumped": ({ clock, from, to }) =>
-    `The ${clock} clock jumped from ${from} to ${to}: a member has sent a faulty Lamport time`,
+    `The ${clock} clock jumped from ${from} to ${to}: a member sent an invalid Lamport time`,
   "event-numbers-jumped": ({ from, to }) =>
-    `The numbers of a sender's events jumped from ${from} to ${to}: a member has probably sent a faulty one`,
+    `A sender's event sequence number jumped from ${from} to ${to}: a member probably sent an invalid number`,
   "events-lost": ({ cause, count, mayBeMore }) =>
     cause === "missed"
       ? `Lost user events: ${mayBeMore ? "an unknown number" : count} did not arrive, and other members no longer have them`
-      : `Lost user events: no other member had confirmed ${count} when this member stopped`,
+      : `Lost user events: ${count} had not been acknowledged by any other member when this member stopped`,
   "state-events-dropped": ({ droppedCount }) =>
-    `Ignored the oldest ${droppedCount} user events of a push/pull: too many bytes of them wait to be merged`,
+    `Ignored the oldest ${droppedCount} user events of a push/pull: the merge queue is full`,
   "queue-deep": (report) => `${QUEUE_WORDS[report.queue]} queue depth: ${report.depth}`,
   "queue-pruned": (report) =>
     `${QUEUE_WORDS[report.queue]} queue full, dropped ${report.droppedCount} messages`,
   "broadcast-too-large": (report) =>
-    `${QUEUE_WORDS[report.queue]} of ${report.bytes} bytes fits no packet and was dropped`,
+    `${QUEUE_WORDS[report.queue]} of ${report.bytes} bytes does not fit into a packet and was dropped`,
   "response-dropped": (report) =>
-    `Dropped a response of ${report.from} to query ${report.lamportTime} (${report.reason})`,
+    `Dropped a response from ${report.from} to query ${report.lamportTime} (${report.reason})`,
   "query-reasked": (report) =>
-    `Asking ${report.memberCount} members again for an answer to '${report.name}'`,
-  "answer-repeated": (report) => `Answered query ${report.id} again`,
+    `Retrying query '${report.name}' for ${report.memberCount} members that have not responded`,
+  "answer-repeated": (report) => `Retransmitted the response to query ${report.id}`,
   "answer-failed": ({ asker, message, query }) =>
     query === "" && asker !== undefined
-      ? `Failed to answer a query from ${at(asker)}: ${message}`
-      : `Failed to answer query '${query}': ${message}`,
+      ? `Failed to respond to a query from ${at(asker)}: ${message}`
+      : `Failed to respond to query '${query}': ${message}`,
   "relay-refused": (report) => `Refused to relay a message (${report.reason})`,
   "internal-query-unknown": (report) => `Unhandled internal query '${report.name}'`,
   "conflict-query-received": (report) => `Got conflict resolution query for '${report.name}'`,
   "key-query-received": (report) =>
     `Received ${report.operation}-key${report.operation === "list" ? "s" : ""} query`,
   "key-operation"(report) {
-    if (report.failure === undefined) return `Succeeded to ${KEY_WORDS[report.operation]}`;
+    if (report.failure === undefined)
+      return `Key operation succeeded: ${KEY_WORDS[report.operation]}`;
     return report.hasNoKeyring === true
       ? report.failure
       : `Failed to ${KEY_WORDS[report.operation]}: ${report.failure}`;

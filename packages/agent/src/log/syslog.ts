@@ -59,7 +59,7 @@ export function formatSyslogLine(record: LogRecord, facility: number, pid: numbe
 }
 
 function lossRecord(count: number): LogRecord {
-  const text = `Syslog did not take ${count} earlier lines`;
+  const text = `Dropped ${count} earlier lines that syslog did not accept`;
   return { time: new Date(), level: "WARN", component: "agent", text };
 }
 

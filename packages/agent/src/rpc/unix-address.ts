@@ -46,15 +46,19 @@ export function parseUnixAddress(
   const [, path = "", modeText] = /^(.*?)(?:,mode=(.*))?$/s.exec(text.slice(PREFIX.length)) ?? [];
   if (platform === "win32") return pipeAddress(text, path, modeText);
   if (path === "")
-    throw new AddressError(`address ${text}: missing path: write unix:/run/serf/serf.sock`);
+    throw new AddressError(
+      `address ${text}: missing path: expected an address such as unix:/run/serf/serf.sock`,
+    );
   if (Buffer.byteLength(path) > PATH_BYTES_LIMIT) {
     throw new AddressError(
-      `address ${text}: path too long: that of a socket may have ${PATH_BYTES_LIMIT} bytes`,
+      `address ${text}: path too long: a socket path is limited to ${PATH_BYTES_LIMIT} bytes`,
     );
   }
   if (modeText === undefined) return { path, mode: DEFAULT_SOCKET_MODE };
   if (!/^0?[0-7]{3}$/.test(modeText)) {
-    throw new AddressError(`address ${text}: invalid mode: write three octal digits, as in 0660`);
+    throw new AddressError(
+      `address ${text}: invalid mode: expected three octal digits, such as 0660`,
+    );
   }
   return { path, mode: Number.parseInt(modeText, 8) };
 }
@@ -66,6 +70,6 @@ function pipeAddress(text: string, path: string, modeText: string | undefined): 
     );
   }
   if (modeText !== undefined)
-    throw new AddressError(`address ${text}: a named pipe has no mode: leave it out`);
+    throw new AddressError(`address ${text}: named pipes do not support a mode: remove it`);
   return { path, mode: DEFAULT_SOCKET_MODE };
 }

@@ -248,7 +248,9 @@ export function killShell(
       // `kill` fails if the shell has ended meanwhile.
       if (error === null || !child.kill(signal)) return;
       const why = error.message.trim().replaceAll(/\s+/g, " ");
-      process.emitWarning(`taskkill has failed, so what the command started may still run: ${why}`);
+      process.emitWarning(
+        `taskkill failed, so the command's child processes may still be running: ${why}`,
+      );
     });
     return;
   }

@@ -122,7 +122,7 @@ function keyringFault(path: string, { code, message, cause }: KeyringFileError):
       return `Failed to read keyring file: open ${path}: ${errnoText(cause)}`;
     }
     case "not-a-keyring": {
-      const why = cause instanceof Error ? cause.message : "not a list of texts";
+      const why = cause instanceof Error ? cause.message : "expected an array of strings";
       return `Failed to decode keyring file: ${why} in ${path}`;
     }
     case "empty":

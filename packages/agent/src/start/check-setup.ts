@@ -82,7 +82,7 @@ function checkKey(text: string): void {
   } catch (error) {
     // That is a fault of the configuration itself.
     if (error instanceof Base64Error) return;
-    const message = "key size must be 16, 24 or 32 bytes. 'serf keygen' makes a valid one";
+    const message = "key size must be 16, 24 or 32 bytes. 'serf keygen' generates a valid key";
     throw new Error(`Invalid encryption key: ${message}`, { cause: error });
   }
 }

@@ -82,7 +82,7 @@ export class LeftOut {
 function warn(fields: readonly Field[], remedy: string): void {
   if (fields.length === 0) return;
   process.emitWarning(
-    `Agent.start leaves out ${fields.join(", ")}: ${remedy}start a full node with startNode of @x/gateway/node`,
+    `Agent.start ignores ${fields.join(", ")}: ${remedy}start a full node with startNode from @x/gateway/node`,
     { code: "SETTINGS_LEFT_OUT" },
   );
 }

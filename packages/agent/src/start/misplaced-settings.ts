@@ -42,7 +42,7 @@ export function checkPlaces(
     const place = PLACES.get(name) ?? "";
     if (key !== undefined || !value || !KEY_PLACES.includes(place)) continue;
     throw new TypeError(
-      `${call} ignores ${name} there, so this member would run unencrypted: give ${place}`,
+      `${call} ignores ${name} in this position, so this member would run unencrypted: use ${place}`,
     );
   }
   warnOfMisplacing(call, beside, PLACES);
@@ -60,6 +60,6 @@ export function checkPlaces(
   warnOfMisplacing(
     `the config of ${call}`,
     config,
-    new Map([...OTHER_NAMES, ["log", "log beside config"]]),
+    new Map([...OTHER_NAMES, ["log", "log next to config"]]),
   );
 }

@@ -27,7 +27,7 @@ function isLogger(value: unknown): value is Logger {
 
 /** The option `log`. */
 export const logKind: ArgumentKind = {
-  expected: "an AgentLog, or a logger with debug, info, warn and error, such as console",
+  expected: "an AgentLog or a console-like logger with debug, info, warn and error methods",
   accepts: (value) => isLogger(value) || (has(value, "log") && has(value, "addSink")),
 };
 
@@ -35,7 +35,9 @@ export const logKind: ArgumentKind = {
 export function levelOf({ logLevel }: Pick<AgentConfig, "logLevel">): LogLevel {
   const level = logLevel.toUpperCase();
   if (isLogLevel(level)) return level;
-  throw new TypeError(`config.logLevel is ${shownValue(logLevel)}: give ${logLevels.join(", ")}`);
+  throw new TypeError(
+    `config.logLevel must be one of ${logLevels.join(", ")}, got ${shownValue(logLevel)}`,
+  );
 }
 
 /** @returns an `AgentLog` as it is. @throws {TypeError} for a level that does not exist. */

@@ -36,7 +36,7 @@ export function rpcWarnings(exposure: Exposure): readonly string[] {
   }
   if (!isEncrypted) return [];
   return [
-    `The RPC port has no token: every account of this machine can read the encryption keys. ${advice}`,
+    `The RPC port has no token: every user on this machine can read the encryption keys. ${advice}`,
   ];
 }
 
@@ -67,7 +67,7 @@ export function warnOfPlainGossip(
     log.log(
       "WARN",
       "agent",
-      "Messages that are not encrypted are accepted (encrypt_verify_incoming)",
+      "Unencrypted messages are accepted (encrypt_verify_incoming is false)",
     );
   }
 }

@@ -53,7 +53,7 @@ export function startFault(
     return { text };
   }
   if ((error as Error).name === "KeyringError") {
-    const text = `${MEMBERLIST}key size must be 16, 24 or 32 bytes. 'serf keygen' makes a valid one`;
+    const text = `${MEMBERLIST}key size must be 16, 24 or 32 bytes. 'serf keygen' generates a valid key`;
     return { text, field: "encryptKey" };
   }
   const { cause } = error as { readonly cause?: { readonly option?: string } };

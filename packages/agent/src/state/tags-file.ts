@@ -56,12 +56,12 @@ export function parseTags(text: string): Record<string, string> {
   const value = readJson(text);
   if (value === null) return {};
   if (typeof value !== "object" || Array.isArray(value)) {
-    throw new TagsFileError("not an object of texts");
+    throw new TagsFileError("expected an object with string values");
   }
   const tags = new Map<string, string>();
   for (const [name, item] of Object.entries(value)) {
     if (item !== null && typeof item !== "string") {
-      throw new TagsFileError(`tag '${name}' is not a text`);
+      throw new TagsFileError(`tag '${name}' must be a string`);
     }
     tags.set(name, item ?? "");
   }

@@ -82,7 +82,7 @@ class Outage {
   constructor(daemon: string, { onFault }: SinkOptions) {
     // If a name has several addresses and all fail, the error has only a code.
     this.#tell = ({ message, code }) =>
-      onFault?.(`Metrics do not reach ${daemon}: ${message || code}`);
+      onFault?.(`Failed to send metrics to ${daemon}: ${message || code}`);
   }
 
   begin(error: Error): void {

@@ -59,7 +59,7 @@ export function answersVersionQuery(event: AgentEvent, parts: AnsweringParts): b
     event.respond(JSON.stringify(answer));
   } catch (error) {
     // Others choose the deadline of a query, so this must not fill the log.
-    log.log("DEBUG", "agent", `Failed to answer ${VERSION_QUERY}: ${(error as Error).message}`);
+    log.log("DEBUG", "agent", `Failed to respond to ${VERSION_QUERY}: ${(error as Error).message}`);
   }
   return true;
 }

@@ -90,15 +90,15 @@ describe("AgentBackend (agent specification §4)", () => {
     for (let count = 0; count < CLIENT_LINE_LIMIT + 9; count += 1) {
       backend.log("INFO", "agent.ipc: Accepted client: 10.0.0.1:1");
     }
-    backend.log("WARN", "agent.ipc: Refusing clients");
+    backend.log("WARN", "agent.ipc: Rejecting new clients: the limit of");
     clock.mockReturnValue(10_000);
     backend.log("INFO", "agent.ipc: Accepted client: 10.0.0.1:2");
     clock.mockRestore();
 
     expect(lines).toHaveLength(CLIENT_LINE_LIMIT + 3);
     expect(lines.slice(-3)).toEqual([
-      "[WARN] agent.ipc: Refusing clients",
-      "[INFO] agent.ipc: 9 more lines about clients",
+      "[WARN] agent.ipc: Rejecting new clients: the limit of",
+      "[INFO] agent.ipc: Suppressed 9 more lines about clients",
       "[INFO] agent.ipc: Accepted client: 10.0.0.1:2",
     ]);
   });

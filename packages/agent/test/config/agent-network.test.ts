@@ -36,11 +36,11 @@ describe("resolveNetwork (agent specification §1, §2)", () => {
 
   it.each([
     ["bind", "nosuch.invalid", "Invalid bind address: lookup nosuch.invalid: no such host"],
-    ["bind", "::1", "Invalid bind address: address ::1: too many colons in address: write [::1]"],
+    ["bind", "::1", "Invalid bind address: address ::1: too many colons in address: use [::1]"],
     [
       "advertise",
       "fd00::1:7946",
-      "Invalid advertise address: address fd00::1:7946: too many colons in address: write [fd00::1]:7946 or [fd00::1:7946]",
+      "Invalid advertise address: address fd00::1:7946: too many colons in address: use [fd00::1]:7946 or [fd00::1:7946]",
     ],
     [
       "bind",

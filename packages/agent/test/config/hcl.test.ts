@@ -28,19 +28,19 @@ describe("HCL", () => {
   });
 
   it.each([
-    ["a = web", "expected a text in double quotes"],
-    ["a = 'web'", "expected a text in double quotes"],
+    ["a = web", "expected a double-quoted string"],
+    ["a = 'web'", "expected a double-quoted string"],
     ["a = 010", "a decimal number"],
     ["a = 10s", "a decimal number"],
     ["a: 1", "expected = or {"],
-    ['a = "x\n"', "no closing quote"],
+    ['a = "x\n"', "unterminated string"],
     ['a = "C:\\dir"', "write a backslash as"],
-    ['a = "${"', "${ needs a }"],
+    ['a = "${"', "${ must be closed by }"],
     ["a = [1 2]", "expected a comma"],
     ["a { b = 1", "expected a key or }"],
-    ["a = 1, a = 2", '"a" stands twice'],
-    ["/* a = 1", "the comment has no end"],
-    ["a = <<END\n", "no line has only END"],
+    ["a = 1, a = 2", 'duplicate key "a"'],
+    ["/* a = 1", "unterminated comment"],
+    ["a = <<END\n", "expected a line with only END"],
     [`a = ${"[".repeat(100_000)}`, `more than ${HCL_DEPTH_LIMIT} levels`],
   ])("refuses a mistake with its line (%#)", (text, why) => {
     expect(() => readHcl(`# first\n${text}`)).toThrow(
@@ -136,7 +136,7 @@ describe("an .hcl file", () => {
       faults: [],
       brokenFiles: [],
       notices: expect.stringMatching(
-        /a\.hcl' only services and checks are read, and not bind_addr.*use 'bind'/,
+        /only services and checks are loaded from .*a\.hcl', ignoring bind_addr.*use 'bind'/,
       ) as string,
     });
   });
@@ -200,7 +200,7 @@ describe("a Consul agent's own file", () => {
     });
 
     expect(faults.join()).toMatch(
-      /'bind_addr' is a key of Consul's agent: use 'bind'\..*'snapshot_path'.*no servers/,
+      /'bind_addr' is a Consul agent setting: use 'bind'\..*'snapshot_path'.*no servers/,
     );
     expect(faults.join()).not.toContain("Did you mean");
   });

@@ -232,9 +232,9 @@ describe("loadConfig (agent specification §1, §2)", () => {
     const noticesOf = (...words: string[]) => loadConfig(words, () => "h").notices.toSorted();
 
     expect(noticesOf(...files, "-syslog=false", "-retry-interval=0s")).toEqual([
-      `Warning: "" (key 'http_addr' in '${host}') counts as not set, so the earlier value (key 'http_addr' in '${site}') stays`,
-      "Warning: 0 (flag -retry-interval) counts as not set, so the default stays",
-      `Warning: false (flag -syslog) counts as not set, so the earlier value (key 'enable_syslog' in '${site}') stays`,
+      `Warning: "" (key 'http_addr' in '${host}') is treated as unset, so the earlier value (key 'http_addr' in '${site}') applies`,
+      "Warning: 0 (flag -retry-interval) is treated as unset, so the default applies",
+      `Warning: false (flag -syslog) is treated as unset, so the earlier value (key 'enable_syslog' in '${site}') applies`,
     ]);
     expect(noticesOf(...files, "-http-addr=:9000")).toEqual([]);
   });
@@ -260,7 +260,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
     [["-bind=127.0.0.1:foo"], "Invalid bind address: lookup tcp/foo: unknown port"],
     [["-bind=127.0.0.1:99999"], "Invalid bind address: address 99999: invalid port"],
     [["-bind=[::1"], "Invalid bind address: address [::1: missing ']' in address"],
-    [["-bind=::1"], "Invalid bind address: address ::1: too many colons in address: write [::1]"],
+    [["-bind=::1"], "Invalid bind address: address ::1: too many colons in address: use [::1]"],
     [["-encrypt=*"], "Invalid encryption key: illegal base64 data at input byte 0"],
     [["-profile=bogus"], "Unknown profile: bogus"],
   ])("refuses %j in the reference's words, and names the flag", (words, fault) => {
@@ -293,12 +293,12 @@ describe("loadConfig (agent specification §1, §2)", () => {
       const path = file("other.json", content);
 
       expect(faultsOf(`-config-dir=${folder}`).at(-1)).toContain(
-        `This file is no agent configuration, but every *.json file in '${folder}' is read as one.`,
+        `This file is not an agent configuration, but every *.json file in '${folder}' is loaded as configuration.`,
       );
-      expect(faultsOf(`-config-file=${path}`).join()).not.toContain("read as one");
+      expect(faultsOf(`-config-file=${path}`).join()).not.toContain("loaded as configuration");
     }
     file("other.json", { bind: "127.0.0.1", bogus: 1 });
-    expect(faultsOf(`-config-dir=${folder}`).join()).not.toContain("read as one");
+    expect(faultsOf(`-config-dir=${folder}`).join()).not.toContain("loaded as configuration");
   });
 
   it("reads UTF-16, and names the line of a file that is no text", () => {
@@ -308,7 +308,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
 
     writeFileSync(path, Buffer.from('{\n"node_name": "caf\xe9"}', "latin1"));
     expect(loadConfig([`-config-file=${path}`], () => "h").notices).toEqual([
-      `Warning: ${path}, line 2: some characters are not UTF-8 and cannot be read. Save the file as UTF-8`,
+      `Warning: ${path}, line 2: some characters are not valid UTF-8 and cannot be read. Save the file as UTF-8`,
     ]);
   });
 
@@ -323,7 +323,8 @@ describe("loadConfig (agent specification §1, §2)", () => {
     ],
     ["[]", "'' expected a map, got 'slice'"],
     ['{"a": ', "unexpected EOF"],
-    ["", "EOF"],
+    ["", "EOF: the file is empty. It must contain a JSON object, such as {}"],
+    [" \n", "EOF: the file is empty. It must contain a JSON object, such as {}"],
     ['{"retry_interval": "foo"}', "time: invalid duration \"foo\" (key 'retry_interval')"],
     ['{"tags": []}', "1 error(s) decoding:\n\n* 'tags' expected a map, got 'slice'"],
     [
@@ -371,8 +372,8 @@ describe("loadConfig (agent specification §1, §2)", () => {
     );
 
     expect(faults).toEqual([
-      "Error: Invalid tag: 'y' (flag -tag: write key=value)",
-      "Error: Invalid tag: 'z' (flag -tag: write key=value)",
+      "Error: Invalid tag: 'y' (flag -tag: expected key=value)",
+      "Error: Invalid tag: 'z' (flag -tag: expected key=value)",
       'Error: time: invalid duration "w" (flag -retry-interval)',
       `Error decoding '${bad}': 1 error(s) decoding:\n\n* '' has invalid keys: bogus`,
       `Error decoding '${bad}': time: invalid duration "x" (key 'retry_interval')`,
@@ -380,7 +381,7 @@ describe("loadConfig (agent specification §1, §2)", () => {
       `Error reading '${missing}': open ${missing}: no such file or directory`,
       `Invalid event script: Event 'a' invoking 'b' (key 'event_handlers' in '${good}')`,
       `Invalid log level: LOUD. Valid log levels are: [TRACE DEBUG INFO WARN ERR] (key 'log_level' in '${good}')`,
-      `Invalid bind address: address ::1: too many colons in address: write [::1] (key 'bind' in '${good}')`,
+      `Invalid bind address: address ::1: too many colons in address: use [::1] (key 'bind' in '${good}')`,
       "Unknown profile: x. Valid profiles are: [lan wan local] (flag -profile)",
     ]);
   });

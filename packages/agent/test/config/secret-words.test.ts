@@ -30,7 +30,7 @@ describe("readSecret", () => {
   it("refuses an empty file, with which an agent would not encrypt", async () => {
     const nothing = () => Promise.resolve(new Uint8Array());
 
-    await expect(readSecret("-", nothing)).rejects.toThrow("standard input holds no key");
+    await expect(readSecret("-", nothing)).rejects.toThrow("standard input contains no key");
     await expect(readSecret("@/nosuch")).rejects.toThrow("/nosuch");
   });
 
@@ -39,7 +39,9 @@ describe("readSecret", () => {
     const latin1 = () => Promise.resolve(Buffer.from("caf\u00e9", "latin1"));
 
     expect(await readSecret("@key.txt", utf16)).toBe("c2VjcmV0");
-    await expect(readSecret("@key.txt", latin1)).rejects.toThrow("key.txt, line 1, is not UTF-8");
+    await expect(readSecret("@key.txt", latin1)).rejects.toThrow(
+      "key.txt, line 1, is not valid UTF-8",
+    );
   });
 });
 

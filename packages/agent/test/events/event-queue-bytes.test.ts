@@ -22,7 +22,7 @@ it("a script that is slow gets at most 8 MiB of waiting events", () => {
 
   expect(lines).toEqual([
     "Script 'true' is too slow, dropping events for it (128 are waiting)",
-    "Script 'true' does not get 128 waiting events: the agent stops",
+    "Script 'true' will miss 128 queued events: the agent is shutting down",
   ]);
 });
 

@@ -200,7 +200,7 @@ describe("HandlerRunner (agent specification §6)", () => {
     }
     expect([...first, ...second]).toEqual(["started\n", "started\n"]);
     expect(lines).toContain(
-      `[WARN] Script '${script}' has ended, but a process it started still holds its output: redirect the output of that process`,
+      `[WARN] Script '${script}' has exited, but a process it started still holds its output open: redirect the output of that process`,
     );
   });
 
@@ -272,7 +272,9 @@ describe("HandlerRunner (agent specification §6)", () => {
 
     runner.close();
 
-    expect(lines).toEqual(["[WARN] Script 'true' does not get 3 waiting events: the agent stops"]);
+    expect(lines).toEqual([
+      "[WARN] Script 'true' will miss 3 queued events: the agent is shutting down",
+    ]);
   });
 
   it("survives a script whose input nobody reads", async () => {

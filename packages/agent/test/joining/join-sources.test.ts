@@ -60,7 +60,7 @@ describe("readJoinList", () => {
 
     expect(await read([`file:${path}`])).toMatchObject({
       addresses: ["10.0.0.1"],
-      unresolved: [{ message: "a word of more than 515 characters is no address" }],
+      unresolved: [{ message: "an entry of more than 515 characters is not a valid address" }],
     });
   });
 
@@ -99,7 +99,7 @@ describe("readJoinList", () => {
 
     expect(lists.map(({ unresolved }) => unresolved[0]?.message)).toEqual([
       "is a device, not a regular file",
-      `${folder}/large has more than 1048576 bytes`,
+      `${folder}/large exceeds the limit of 1048576 bytes`,
       "printed more than 1048576 bytes",
     ]);
   });

@@ -49,7 +49,7 @@ describe("ReadinessWatch", () => {
     }
 
     expect(readiness.readiness.joinAddresses).toHaveLength(OUTCOME_LIMIT);
-    expect(readiness.readiness.reason).toContain("10.0.0.1:3 does not answer; 253 more)");
+    expect(readiness.readiness.reason).toContain("10.0.0.1:3 does not respond; 253 more)");
     readiness.close();
   });
 });

@@ -44,7 +44,9 @@ describe("ReportLog", () => {
     log.handle(provoked, 1_000 + PROVOKED_WINDOW_MS);
 
     expect(lines.slice(20)).toEqual([
-      expect.stringContaining("memberlist: 7 more lines of this kind: ping-misaddressed"),
+      expect.stringContaining(
+        "memberlist: Suppressed 7 more lines of this kind: ping-misaddressed",
+      ),
       expect.stringContaining("memberlist: Got ping for unexpected node 'x' from=10.0.0.1:1"),
     ]);
   });
@@ -61,7 +63,7 @@ describe("ReportLog", () => {
 
     expect(lines).toHaveLength(PROVOKED_LINE_LIMIT);
     expect(lines[0]).toBe(
-      "[WARN] memberlist: Refused a stream from=10.0.0.1:1 (inbound-stream-limit)",
+      "[WARN] memberlist: Rejected a stream from=10.0.0.1:1 (inbound-stream-limit)",
     );
   });
 
@@ -75,7 +77,7 @@ describe("ReportLog", () => {
 
     expect(lines.slice(UPDATE_LINE_LIMIT)).toEqual([
       expect.stringContaining("EventMemberFailed: web-1"),
-      "[INFO] serf: 900 more lines of this kind: member-update",
+      "[INFO] serf: Suppressed 900 more lines of this kind: member-update",
       expect.stringContaining("Got ping"),
     ]);
   });

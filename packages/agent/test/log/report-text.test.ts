@@ -35,7 +35,7 @@ const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport
   ],
   "incarnation-exhausted": [
     { kind: "incarnation-exhausted" },
-    "The own incarnation has reached its end: restart this member under another name",
+    "The local incarnation number has reached its maximum: restart this member under a different name",
   ],
   "health-changed": [
     { kind: "health-changed", score: 2, previous: 1 },
@@ -43,7 +43,7 @@ const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport
   ],
   "nacks-missing": [
     { kind: "nacks-missing", name: "bar", missingCount: 2 },
-    "2 relays did not answer while probing bar",
+    "2 relays did not respond to an indirect probe of bar",
   ],
   "push-pull-started": [
     { kind: "push-pull-started", name: "bar", endpoint: bar, isJoin: false },
@@ -70,7 +70,7 @@ const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport
   ],
   "members-refused": [
     { kind: "members-refused", endpoint: bar, count: 2 },
-    "Left 2 impossible members out of the state from 127.0.0.1:21001",
+    "Ignored 2 invalid members in the push/pull state from 127.0.0.1:21001",
   ],
   "merge-vetoed": [
     { kind: "merge-vetoed", endpoint: bar, reason: "no" },
@@ -94,11 +94,11 @@ const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport
   ],
   "answer-unexpected": [
     { kind: "answer-unexpected", source: bar, reason: "unknown" },
-    "Got an answer nobody waits for from=127.0.0.1:21001 (unknown)",
+    "Got an unexpected response from=127.0.0.1:21001 (unknown)",
   ],
   "answer-withheld": [
     { kind: "answer-withheld", source: bar, reason: "rate-limited" },
-    "Did not answer from=127.0.0.1:21001 (rate-limited)",
+    "Did not respond to a request from=127.0.0.1:21001 (rate-limited)",
   ],
   "inbound-queue-full": [
     { kind: "inbound-queue-full", source: bar, messageKind: "suspect" },
@@ -106,7 +106,7 @@ const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport
   ],
   "claim-refused": [
     { kind: "claim-refused", name: "x", source: bar, reason: "invalid-name", message: "bad name" },
-    "Refused a claim about x: bad name",
+    "Rejected a membership update about x: bad name",
   ],
   "name-conflict": [
     { kind: "name-conflict", name: "x", existing: bar, other, state: "alive" },
@@ -118,20 +118,20 @@ const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport
   ],
   "broadcast-too-large": [
     { kind: "broadcast-too-large", bytes: 9, limitBytes: 5 },
-    "Dropped a broadcast of 9 bytes where 5 were left",
+    "Dropped a broadcast of 9 bytes: only 5 bytes were available in the packet",
   ],
   "broadcast-queue-full": [
     { kind: "broadcast-queue-full", droppedCount: 4 },
-    "Broadcast queue full, dropped 4 of the most transmitted",
+    "Broadcast queue full, dropped the 4 most transmitted broadcasts",
   ],
-  "member-reaped": [{ kind: "member-reaped", name: "x" }, "Forgot x"],
+  "member-reaped": [{ kind: "member-reaped", name: "x" }, "Reaped member x"],
   "lost-member-tried": [
     { kind: "lost-member-tried", name: "x", endpoint: bar },
-    "Trying lost member x at 127.0.0.1:21001",
+    "Trying to reconnect to lost member x at 127.0.0.1:21001",
   ],
   "reports-suppressed": [
     { kind: "reports-suppressed", of: "packet-rejected", count: 7 },
-    "Held back 7 more reports of packet-rejected",
+    "Suppressed 7 more reports of packet-rejected",
   ],
   "datagram-failed": [
     { kind: "datagram-failed", target: bar, message: "EPERM" },
@@ -139,7 +139,7 @@ const swimReports: { readonly [Kind in SwimReport["kind"]]: readonly [SwimReport
   ],
   "hook-failed": [
     { kind: "hook-failed", hook: "vetoAlive", message: "no JSON", error: undefined },
-    "The hook vetoAlive has failed: no JSON",
+    "The vetoAlive hook failed: no JSON",
   ],
   "user-stream-failed": [
     { kind: "user-stream-failed", endpoint: bar, code: "refused", message: "refused" },
@@ -156,15 +156,15 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
   ],
   "member-flapped": [
     { kind: "member-flapped", member: barMember },
-    "bar is back soon after it failed: its network may be unstable",
+    "bar is flapping (it rejoined soon after it failed): its network may be unstable",
   ],
   "flap-held": [
     { kind: "flap-held", member: barMember, failureCount: 3, stableMs: 30_000 },
-    "bar has failed 3 times in a row: it counts as failed until it has been well for 30s",
+    "bar has failed 3 times in a row: it counts as failed until it has been stable for 30s",
   ],
   "partition-detected": [
     { kind: "partition-detected", members: [barMember, barMember], presentCount: 3 },
-    "2 members failed together, 3 are left: the network may be split",
+    "2 members failed together, 3 remain: possible network partition",
   ],
   "partition-healed": [
     { kind: "partition-healed", members: [barMember], missingCount: 1, lastedMs: 61_000 },
@@ -176,15 +176,15 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
   ],
   "address-misleads": [
     { kind: "address-misleads", name: "bar", endpoint: { address: "::1", port: 7_946 } },
-    "bar announces [::1]:7946, which leads to this machine. If it runs on another one, give each agent an address that the others reach, with -advertise or -iface",
+    "bar advertises [::1]:7946, which is an address of this machine. If that member runs on another machine, use -advertise or -iface to give each agent an address that other members can reach",
   ],
   "member-suspected": [
     { kind: "member-suspected", member: barMember },
-    "bar does not answer, and has time to say that it is alive",
+    "bar is suspected of having failed: waiting for it to refute the suspicion",
   ],
   "suspicion-refuted": [
     { kind: "suspicion-refuted", member: barMember },
-    "bar has said that it is alive",
+    "bar has refuted the suspicion and is alive",
   ],
   "message-received": [
     { kind: "message-received", messageKind: "join", subject: "baz" },
@@ -206,19 +206,19 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
   "leave-refuted": [{ kind: "leave-refuted", lamportTime: 3n }, "Refuting an older leave intent"],
   "event-numbers-jumped": [
     { kind: "event-numbers-jumped", from: 2, to: 4_294_967_295 },
-    "The numbers of a sender's events jumped from 2 to 4294967295: a member has probably sent a faulty one",
+    "A sender's event sequence number jumped from 2 to 4294967295: a member probably sent an invalid number",
   ],
   "clock-jumped": [
     { kind: "clock-jumped", clock: "event", from: 12n, to: 200_000_000_000_000n },
-    "The event clock jumped from 12 to 200000000000000: a member has sent a faulty Lamport time",
+    "The event clock jumped from 12 to 200000000000000: a member sent an invalid Lamport time",
   ],
   "leaving-recovered": [
     { kind: "leaving-recovered", member: barMember },
-    "bar did not leave and counts as alive again",
+    "bar did not leave and is marked alive again",
   ],
   "intent-buffer-full": [
     { kind: "intent-buffer-full", name: "x" },
-    "Too many intents of unknown members, dropped one of x",
+    "Too many buffered intents for unknown members, dropped an intent for x",
   ],
   "reconnect-attempted": [
     { kind: "reconnect-attempted", name: "bar", endpoint: bar },
@@ -251,7 +251,7 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
   ],
   "name-rival-silent": [
     { kind: "name-rival-silent", other: { address: "fd00::2", port: 7946 } },
-    "Others know this member's name at [fd00::2]:7946, which does not answer. They will accept the new address when the old one has failed",
+    "The cluster still knows this member's name at [fd00::2]:7946, which does not respond. Other members will accept the new address once the old one is marked failed",
   ],
   "name-conflict-voted": [
     { kind: "name-conflict-voted", agreeingCount: 0, voteCount: 2, hasWon: false },
@@ -263,7 +263,7 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
   ],
   "state-events-dropped": [
     { kind: "state-events-dropped", droppedCount: 9 },
-    "Ignored the oldest 9 user events of a push/pull: too many bytes of them wait to be merged",
+    "Ignored the oldest 9 user events of a push/pull: the merge queue is full",
   ],
   "queue-deep": [{ kind: "queue-deep", queue: "intent", depth: 200 }, "Intent queue depth: 200"],
   "queue-pruned": [
@@ -272,20 +272,20 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
   ],
   "broadcast-too-large": [
     { kind: "broadcast-too-large", queue: "query", bytes: 2000 },
-    "Query of 2000 bytes fits no packet and was dropped",
+    "Query of 2000 bytes does not fit into a packet and was dropped",
   ],
   "response-dropped": [
     { kind: "response-dropped", from: "bar", lamportTime: 3n, reason: "duplicate-ack" },
-    "Dropped a response of bar to query 3 (duplicate-ack)",
+    "Dropped a response from bar to query 3 (duplicate-ack)",
   ],
   "query-reasked": [
     { kind: "query-reasked", name: "load", memberCount: 2 },
-    "Asking 2 members again for an answer to 'load'",
+    "Retrying query 'load' for 2 members that have not responded",
   ],
-  "answer-repeated": [{ kind: "answer-repeated", id: 5 }, "Answered query 5 again"],
+  "answer-repeated": [{ kind: "answer-repeated", id: 5 }, "Retransmitted the response to query 5"],
   "answer-failed": [
     { kind: "answer-failed", query: "load", asker: bar, message: "late" },
-    "Failed to answer query 'load': late",
+    "Failed to respond to query 'load': late",
   ],
   "relay-refused": [
     { kind: "relay-refused", reason: "unknown-member" },

@@ -128,7 +128,9 @@ describe("openSyslog", () => {
     say(sink, "after");
 
     await until("the last line", () => daemon?.received.includes("after") === true);
-    expect(daemon.received).toContain("agent: Syslog did not take 5 earlier lines\n");
+    expect(daemon.received).toContain(
+      "agent: Dropped 5 earlier lines that syslog did not accept\n",
+    );
   });
 
   it("keeps the logger program running when the agent's process group gets a signal", async () => {

@@ -22,7 +22,9 @@ it("starts with a part of a configuration, logs to standard error, and stops whe
 it("names a log level that does not exist", async () => {
   const start = Agent.start({ config: { bind: "127.0.0.1:0", logLevel: "loud" } });
 
-  await expect(start).rejects.toThrow('config.logLevel is "loud": give ');
+  await expect(start).rejects.toThrow(
+    'config.logLevel must be one of TRACE, DEBUG, INFO, WARN, ERR, got "loud"',
+  );
 });
 
 it("warns of the settings that nothing uses, and not of those that a later call has started", async () => {
@@ -48,8 +50,8 @@ it("warns of the settings that nothing uses, and not of those that a later call 
       timeout: 30_000,
     })
     .toEqual([
-      "Agent.start leaves out httpAddress, dnsAddress: ",
-      "Agent.start leaves out rpcAuth: pass the token to startRpc(), or ",
-      "Agent.start leaves out startJoin: call startJoin(), or ",
+      "Agent.start ignores httpAddress, dnsAddress: ",
+      "Agent.start ignores rpcAuth: pass the token to startRpc(), or ",
+      "Agent.start ignores startJoin: call startJoin(), or ",
     ]);
 });

@@ -110,7 +110,7 @@ describe("Agent", () => {
     };
 
     expect(await warned({ encryptKey }, "")).toEqual([
-      "[WARN] agent: The RPC port has no token: every account of this machine can read the encryption keys. Set rpc_auth_file",
+      "[WARN] agent: The RPC port has no token: every user on this machine can read the encryption keys. Set rpc_auth_file",
     ]);
     expect(await warned({}, "")).toEqual([]);
     expect(await warned({ encryptKey }, "secret")).toEqual([]);
@@ -121,7 +121,7 @@ describe("Agent", () => {
 
     expect(agent.config.label).toBe("");
     await expect(start({ startJoin: "a:1" } as object)).rejects.toThrow(
-      'config.startJoin is "a:1": give an array of texts',
+      'config.startJoin must be an array of strings, got "a:1"',
     );
   });
 
@@ -281,7 +281,7 @@ describe("Agent", () => {
     [{ keyringFile: "/nonexistent" }, "stat /nonexistent: no such file or directory"],
     [
       { encryptKey: "AAAA" },
-      "Failed to create memberlist: key size must be 16, 24 or 32 bytes. 'serf keygen' makes a valid one",
+      "Failed to create memberlist: key size must be 16, 24 or 32 bytes. 'serf keygen' generates a valid key",
     ],
     [{ protocol: 9 }, "Protocol version '9' too high. Must be in range: [2, 5]"],
     [

@@ -79,7 +79,7 @@ describe("docs/encryption.md", () => {
     const red = await start("red", { label: "red" });
     const sky = await start("sky", { label: "blue" });
 
-    await expect(join(red, blue)).rejects.toThrow("do both have the same label");
+    await expect(join(red, blue)).rejects.toThrow("check that both members have the same label");
     expect(await join(sky, blue)).toBe(1);
     expect([aliveCount(red), aliveCount(sky)]).toEqual([1, 2]);
   });

@@ -46,7 +46,7 @@ describe("retry_join", () => {
       await until("the join", () => late.alive().length === 2);
 
       expect(late.log()).toContain("Still looking up members to join: exec:sleep 300");
-      expect(late.log()).not.toContain("ended after 30 s");
+      expect(late.log()).not.toContain("timed out after 30 s");
     },
   );
 
@@ -81,7 +81,7 @@ describe("retry_join", () => {
     seedFile("looking", added);
 
     await until("the new seed", () => once.alive().includes("added"));
-    await until("the log", () => looking.log().includes(`${added.address} has answered`));
+    await until("the log", () => looking.log().includes(`${added.address} responded`));
     expect(other.alive()).toEqual(["other"]);
     expect(looking.agent.readiness.joinAddresses).toMatchObject([
       { address: added.address, kind: "joined" },

@@ -308,7 +308,7 @@ describe("connectRpc", () => {
     ["127.0.0.1", "dial tcp: address 127.0.0.1: missing port in address"],
     [
       "::1:7373",
-      "dial tcp: address ::1:7373: too many colons in address: write [::1]:7373 or [::1:7373]",
+      "dial tcp: address ::1:7373: too many colons in address: use [::1]:7373 or [::1:7373]",
     ],
     ["127.0.0.1:nope", "dial tcp: lookup tcp/nope: unknown port"],
     ["127.0.0.1:70000", "dial tcp: address 70000: invalid port"],

@@ -144,8 +144,8 @@ describe("RpcServer", () => {
 
     for (let tries = 0; tries < 3; tries += 1) await (await connect()).closed();
     expect(server.counters).toMatchObject({ acceptedCount: 2, refusedCount: 3 });
-    expect(backend.logged.filter((line) => line.includes("Refusing"))).toEqual([
-      "[WARN] agent.ipc: Refusing clients: 2 are connected",
+    expect(backend.logged.filter((line) => line.includes("Rejecting"))).toEqual([
+      "[WARN] agent.ipc: Rejecting new clients: the limit of 2 connections is reached",
     ]);
 
     first?.end();
@@ -196,7 +196,7 @@ describe("RpcServer", () => {
 
     const values = await good.receive(3);
     expect(values.at(-1)?.["Members"]).toHaveLength(5000);
-    expect(backend.logged.at(-1)).toMatch(/Closing client: .*: it does not read$/);
+    expect(backend.logged.at(-1)).toMatch(/Closing client: .*: the client is not reading$/);
   });
 
   it("keeps a client that reads slowly but does", async () => {

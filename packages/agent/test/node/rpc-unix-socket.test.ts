@@ -69,8 +69,8 @@ describe("RPC on a socket file", () => {
   });
 
   it.each([
-    ["missing/serf.sock", "bind: no such file or directory (there is no folder "],
-    ["notes", "notes exists and is no socket"],
+    ["missing/serf.sock", "bind: no such file or directory (directory "],
+    ["notes", "notes exists and is not a socket"],
     ["notes/serf.sock", "bind: not a directory"],
     ["x".repeat(110), "path too long"],
   ])("names the cause why it cannot listen at %s", async (path, cause) => {

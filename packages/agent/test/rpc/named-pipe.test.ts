@@ -19,6 +19,8 @@ describe("an address with unix: on Windows", () => {
   );
 
   it("may not have a mode, which would have no effect", () => {
-    expect(() => parseUnixAddress("unix:\\\\.\\pipe\\serf,mode=0660", "win32")).toThrow("no mode");
+    expect(() => parseUnixAddress("unix:\\\\.\\pipe\\serf,mode=0660", "win32")).toThrow(
+      "do not support a mode",
+    );
   });
 });

@@ -40,9 +40,9 @@ it("gives back the members that had not left, as failed", async () => {
 });
 
 it.each([
-  ["cut short", (text: string) => text.slice(0, -5), "damaged"],
-  ["changed", (text: string) => text.replace("7946", "7947"), "damaged"],
-  ["empty", () => "", "damaged"],
+  ["cut short", (text: string) => text.slice(0, -5), "corrupt"],
+  ["changed", (text: string) => text.replace("7946", "7947"), "corrupt"],
+  ["empty", () => "", "corrupt"],
   ["of a later version", (text: string) => text.replace('"version":1', '"version":2'), "version 1"],
 ])("a file that is %s is no memory, and the log says so", async (_, change, reason) => {
   await writeFile(path, change(await readFile(path, "utf8")));

@@ -64,14 +64,14 @@ describe("a folder of Consul's files", () => {
     expect(readServiceFiles([folder])).toEqual(["db:5432"]);
     expect(readDefinitionFiles([folder], [], { refusesTtl: true })).toMatchObject({
       definitions: [{ fields: { id: "db" } }],
-      notices: [expect.stringMatching(/b\.hcl.*ttl check/)],
+      notices: [expect.stringMatching(/b\.hcl.*TTL check/)],
     });
   });
 
   it("is told how to write a service that has no key around it", () => {
     const folder = folderWith({ "a.json": { Name: "api", Port: 9000 } });
 
-    expect(() => readDefinitionFiles([folder], [])).toThrow('Write {"service": {"name"');
+    expect(() => readDefinitionFiles([folder], [])).toThrow('Use {"service": {"name"');
   });
 
   it("has each fault named with its file", () => {
@@ -132,7 +132,9 @@ describe("the released entry @x/agent/checks", () => {
       "warning: exit status 1",
     );
     expect(() => checkRoom(services, { a: "x".repeat(460) })).toThrow("do not fit");
-    expect(() => readServices([{ name: "web", port: 1, tags: ["a"] }])).toThrow("give only name");
+    expect(() => readServices([{ name: "web", port: 1, tags: ["a"] }])).toThrow(
+      "only a name, a port and a basic check",
+    );
     checks.close();
   });
 });

@@ -116,8 +116,8 @@ describe("an HTTP check", () => {
       "HTTP/1.1 101 Switching Protocols\r\nUpgrade: x\r\nConnection: upgrade\r\n\r\n",
       /^critical.*101/,
     ],
-    ["SSH-2.0-OpenSSH_9.2\r\n", /^critical: .*: the answer is not HTTP$/],
-    [`HTTP/1.1 200 OK\r\nX: ${"x".repeat(300_000)}`, /^critical: .*more than 256 KiB$/],
+    ["SSH-2.0-OpenSSH_9.2\r\n", /^critical: .*: the response is not HTTP$/],
+    [`HTTP/1.1 200 OK\r\nX: ${"x".repeat(300_000)}`, /^critical: .*exceed 256 KiB$/],
   ])("ends although the server keeps the connection open (%#)", async (bytes, result) => {
     expect(await firstResult({ http: await serveBytes(bytes, { staysOpen: true }) })).toMatch(
       result,
@@ -210,7 +210,7 @@ describe("a gRPC check", () => {
       (stream) => stream.respond({ ":status": 200 }, { endStream: true }),
       "not gRPC: HTTP status 200",
     ],
-    ["resets the call", (stream) => stream.close(2), "HTTP/2's error 2"],
+    ["resets the call", (stream) => stream.close(2), "HTTP/2 error 2"],
     [
       "says OK without a message",
       (stream) => stream.respond({ "grpc-status": "0" }, { endStream: true }),
@@ -219,7 +219,7 @@ describe("a gRPC check", () => {
     [
       "sends without an end",
       (stream) => void stream.write(Buffer.alloc(100_000)),
-      "more than 60 KiB",
+      "exceeds 60 KiB",
     ],
   ])("is critical if the server %s", async (_, answer, output) => {
     expect(await firstResult({ grpc: await serveStreams(answer) })).toMatch(
@@ -244,9 +244,9 @@ describe("a gRPC check", () => {
   });
 
   it.each([
-    ["closes at once", "", "closed without an answer"],
+    ["closes at once", "", "closed without a response"],
     ["ends its headers within a field", "\0\0\x02\x01\x05\0\0\0\x01\0\x09", "not valid HTTP/2"],
-    ["sends frames without an end", "\0\0\0\x7f\0\0\0\0\0".repeat(7_000), "more than 60 KiB"],
+    ["sends frames without an end", "\0\0\0\x7f\0\0\0\0\0".repeat(7_000), "exceeds 60 KiB"],
   ])("is critical at once if the server %s", async (_, bytes, output) => {
     expect(await firstResult({ grpc: new URL(await serveBytes(bytes)).host })).toMatch(
       new RegExp(`^critical: gRPC .*${output}`),

@@ -73,6 +73,6 @@ describe("killShell", () => {
     killShell(child, "SIGKILL", system);
     const [[warning]] = await Promise.all([once(process, "warning"), once(child, "close")]);
 
-    expect(String(warning)).toMatch(/may still run: .* Access is denied\.$/);
+    expect(String(warning)).toMatch(/may still be running: .* Access is denied\.$/);
   });
 });

@@ -55,8 +55,8 @@ describe("tags file (agent specification §8)", () => {
   });
 
   it.each([
-    ["[]", "Failed to decode tags file: not an object of texts"],
-    ['{"a": 1}', "Failed to decode tags file: tag 'a' is not a text"],
+    ["[]", "Failed to decode tags file: expected an object with string values"],
+    ['{"a": 1}', "Failed to decode tags file: tag 'a' must be a string"],
     ["{", "Failed to decode tags file: unexpected end of JSON input"],
     [
       '{"a":"1"} {"b":"2"}',

@@ -245,8 +245,8 @@ describe("Metrics (agent specification §12)", () => {
     await until("both faults", () => faults.length >= 2);
     for (const sink of sinks) sink.close();
     expect(faults.toSorted()).toEqual([
-      "Metrics do not reach statsd at statsd.example.com:8125: no such host",
-      `Metrics do not reach statsite at ${address}: connect ECONNREFUSED ${address}`,
+      "Failed to send metrics to statsd at statsd.example.com:8125: no such host",
+      `Failed to send metrics to statsite at ${address}: connect ECONNREFUSED ${address}`,
     ]);
   });
 

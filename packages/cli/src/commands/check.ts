@@ -13,19 +13,26 @@ export const checkCommand: Command = {
   name: "check",
   usageWords: "-service=NAME:PORT[:/PATH] ... [options]",
   description:
-    "Checks services and announces their states in the tags of an agent that cannot do this itself, " +
-    "such as HashiCorp's. SIGHUP reads the files again. When it is stopped it sets every service " +
-    "critical; if it is killed, the last states stay.",
+    "Runs health checks and publishes the results in the tags of an agent that has no " +
+    "built-in checks, such as HashiCorp Serf. SIGHUP reloads the files. On a graceful " +
+    "shutdown, every service is marked critical. If the process is killed, the last results " +
+    "remain published.",
   flags: [
     serviceFlag,
-    valueFlag("list", "config-file", "path", "JSON file with the key services. May be repeated.", {
-      sharedList: CONFIG_LIST,
-    }),
+    valueFlag(
+      "list",
+      "config-file",
+      "path",
+      'JSON file with a "services" setting. May be repeated.',
+      {
+        sharedList: CONFIG_LIST,
+      },
+    ),
     valueFlag(
       "list",
       "config-dir",
       "path",
-      "Directory of such *.json or *.hcl files. May be repeated.",
+      "Directory of *.json or *.hcl service definitions. May be repeated.",
       {
         sharedList: CONFIG_LIST,
       },

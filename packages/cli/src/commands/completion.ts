@@ -17,16 +17,16 @@ export function completionCommand(entries: readonly CommandEntry[]): Command {
     name: "completion",
     usageWords: "[options] bash|zsh|fish|members",
     description:
-      "Prints a completion script. For bash: source <(serf completion bash); for zsh: source " +
-      "<(serf completion zsh); for fish: serf completion fish | source. The scripts call serf " +
-      "completion members for the names of members, one per line.",
+      "Prints a shell completion script. For bash: source <(serf completion bash); for zsh: " +
+      "source <(serf completion zsh); for fish: serf completion fish | source. The scripts " +
+      "call serf completion members to list member names, one per line.",
     flags: connectionFlags,
     async run(invocation) {
       const { terminal, positional } = invocation;
       const [shell = ""] = positional;
       if (shell === "members") return printNames(invocation);
       const make = { bash: bashCompletion, zsh: zshCompletion, fish: fishCompletion }[shell];
-      if (make === undefined) return fail(terminal, "Name a shell: bash, zsh or fish");
+      if (make === undefined) return fail(terminal, "Specify a shell: bash, zsh or fish");
       const commands: CompletedCommand[] = [];
       for (const { name, synopsis, load } of entries) {
         if (synopsis === undefined) continue;

@@ -10,10 +10,10 @@ export const configCommand: Command = {
   name: "config",
   usageWords: "[options]",
   description:
-    "Prints the configuration that the agent runs with, in the form of a configuration file, " +
-    "without keys and tokens. HashiCorp's agent cannot tell it.",
+    "Prints the effective configuration of a running agent as a configuration file, without " +
+    "encryption keys and tokens. Not supported by HashiCorp Serf agents.",
   flags: [
-    { ...formatFlag, help: "Both print the JSON of a configuration file." },
+    { ...formatFlag, help: "Output format. Both formats print a JSON configuration file." },
     ...connectionFlags,
   ],
   run: (invocation) =>
@@ -24,8 +24,8 @@ export const configCommand: Command = {
         if (config === undefined) {
           return fail(
             terminal,
-            "Error reading the configuration: this agent cannot tell it, since it is HashiCorp's or an older release.\n" +
-              "`serf info` shows its name, tags and handlers.",
+            "Error reading the configuration: this agent does not support this command, because it " +
+              "is HashiCorp Serf or an older release.\n`serf info` shows its name, tags and handlers.",
           );
         }
         terminal.writeOut(`${shownJson(terminal, unicodeJson(config, 2))}\n`);

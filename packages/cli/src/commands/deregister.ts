@@ -12,14 +12,17 @@ export const deregisterCommand: Command = {
   name: "deregister",
   usageWords: "id [options]",
   description:
-    "Removes an instance that was registered. Drain it first, so that requests that are under way " +
-    "can end.",
+    "Removes a registered service instance. Drain the instance first, so that in-flight " +
+    "requests can finish.",
   flags: connectionFlags,
   run: withLateFlags(async (invocation) => {
     const { terminal, positional } = invocation;
     const [id] = positional;
     if (!id || positional.length > 1) {
-      return fail(terminal, `One id must be specified.\n\n${usage(deregisterCommand)}`);
+      return fail(
+        terminal,
+        `Exactly one instance ID must be specified.\n\n${usage(deregisterCommand)}`,
+      );
     }
     return withAgent(invocation, "Error deregistering", async (client) => {
       const unreached = await findUnreached(client);

@@ -11,21 +11,29 @@ export const dnsCommand: Command = {
   name: "dns",
   usageWords: "[options]",
   description:
-    "Answers DNS queries about the members that a running agent knows, over UDP and TCP: " +
-    "NAME.node.serf, [TAG.]SERVICE.service.serf, VALUE.KEY.tag.serf, and their addresses.",
+    "Serves DNS over UDP and TCP for the cluster of a running agent. Resolves " +
+    "NAME.node.serf, [TAG.]SERVICE.service.serf and VALUE.KEY.tag.serf, and answers reverse " +
+    "lookups.",
   flags: [
     valueFlag("text", "dns-addr", "addr", "Address to listen on.", {
       shownDefault: `127.0.0.1:${DEFAULT_PORT}`,
     }),
-    valueFlag("text", "dns-domain", "domain", "Domain of the names.", { shownDefault: "serf." }),
-    valueFlag("duration", "dns-ttl", "duration", "How long resolvers may keep an answer.", {
-      shownDefault: "0s",
-    }),
+    valueFlag("text", "dns-domain", "domain", "DNS domain to serve.", { shownDefault: "serf." }),
+    valueFlag(
+      "duration",
+      "dns-ttl",
+      "duration",
+      "TTL of DNS records: how long resolvers may cache them.",
+      {
+        shownDefault: "0s",
+      },
+    ),
     valueFlag(
       "text",
       "dns-prefer",
       "key",
-      "Answer with the instances whose member has the agent's value of this tag, while one is usable.",
+      "Prefer instances whose member shares this tag's value with the agent, for example zone. " +
+        "If none of them is usable, fall back to the other instances.",
     ),
     datacenterFlag,
     ...connectionFlags,

@@ -14,9 +14,10 @@ export const doctorCommand: Command = {
   name: "doctor",
   usageWords: "[options]",
   description:
-    "Examines the cluster for some seconds, as the agent sees it. For each problem it prints " +
-    "the evidence, and a command that helps. It names the checks that it could not make, as beside " +
-    "HashiCorp's agent. Exits with 0 if it finds no problem, otherwise 1.",
+    "Diagnoses the cluster from the agent's point of view, which takes a few seconds. Prints " +
+    "the evidence and a suggested fix for each problem, and lists the checks that could not " +
+    "run, for example with a HashiCorp Serf agent. Exits with 0 if no problem is found, and " +
+    "with 1 otherwise.",
   flags: [formatFlag, ...connectionFlags],
   run: (invocation) =>
     withFormat(invocation, (format) =>
@@ -68,10 +69,10 @@ function summaryText({ findings, memberCount, unchecked = [] }: Diagnosis): stri
   if (findings.length > 0) {
     return `${findings.length === 1 ? "1 problem" : `${findings.length} problems`} found among ${members}:`;
   }
-  if (unchecked.length > 0) return `The checks that could be made have passed among ${members}.`;
+  if (unchecked.length > 0) return `All checks that could run have passed among ${members}.`;
   return `No problems found among ${members}.`;
 }
 
 function findingText({ problem, evidence, fix }: Finding, index: number): string {
-  return `${index + 1}. ${problem}\n   Known from: ${evidence}\n   What helps: ${fix}`;
+  return `${index + 1}. ${problem}\n   Evidence: ${evidence}\n   Fix: ${fix}`;
 }

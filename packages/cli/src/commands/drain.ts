@@ -26,28 +26,28 @@ const DEFAULT_WAIT_MS = 10_000;
 const LONGEST_WAIT_MS = 24 * 3_600_000;
 /** How long the documents of other members may delay the warning about a last instance. */
 const DOCUMENT_WAIT_MS = 2_000;
-const STRICT_STOP = "Error: -strict stops at a warning.";
-const GOES_ON = "The drain goes on until serf drain -off";
+const STRICT_STOP = "Error: -strict treats warnings as errors.";
+const GOES_ON = "The drain stays active until you run serf drain -off";
 
 /** `serf drain`. */
 export const drainCommand: Command = {
   name: "drain",
   usageWords: "[-off] [options]",
   description:
-    "Stops new traffic to the services of the agent's member, and waits for requests that are under " +
-    "way. The drain lasts until `serf drain -off`, or for the time of -for.",
+    "Stops new traffic to the services of the local member and waits for in-flight requests. " +
+    "The drain lasts until you run `serf drain -off`, or until the -for duration expires.",
   flags: [
-    valueFlag("text", "service", "name", "Only the instances of this service."),
-    valueFlag("text", "id", "id", "Only this instance."),
-    valueFlag("text", "reason", "text", "Shown to whoever looks.", {
+    valueFlag("text", "service", "name", "Drain only the instances of this service."),
+    valueFlag("text", "id", "id", "Drain only this instance."),
+    valueFlag("text", "reason", "text", "Reason for the drain, shown in service listings.", {
       shownDefault: DEFAULT_DRAIN_REASON,
     }),
-    valueFlag("duration", "for", "duration", "End the drain after this time."),
+    valueFlag("duration", "for", "duration", "End the drain automatically after this duration."),
     valueFlag(
       "duration",
       "wait",
       "duration",
-      "How long to wait after the drain is told or confirmed.",
+      "How long to wait for in-flight requests after the drain is announced or confirmed.",
       {
         shownDefault: "10s",
       },
@@ -56,22 +56,22 @@ export const drainCommand: Command = {
       "list",
       "confirm-node",
       "name",
-      "Fail unless this member confirms the drain, and a usable instance is left. May be repeated.",
+      "Fail unless this member confirms the drain and still sees a usable instance. May be repeated.",
     ),
     valueFlag(
       "list",
       "confirm-tag",
       "key=regexp",
-      "The same for all members whose tag matches and that have not left. May be repeated.",
+      "Like -confirm-node, for every member with a matching tag that has not left. May be repeated.",
     ),
-    strictFlag("Fail if a member is not reached, or a service has no usable instance left."),
+    strictFlag("Fail if a member is unreachable or a service has no usable instance left."),
     { name: "off", kind: "boolean", help: "End the drain." },
     ...connectionFlags,
   ],
   async run(invocation) {
     const { terminal, flags, positional } = invocation;
     if (positional.length > 0) {
-      const advice = "Name a service with -service=NAME, and end a drain with -off.";
+      const advice = "Use -service=NAME to select a service, and -off to end a drain.";
       return fail(terminal, `This command takes no arguments. ${advice}\n\n${usage(drainCommand)}`);
     }
     const fault = flagFault(flags);
@@ -98,17 +98,17 @@ function flagFault(flags: Invocation["flags"]): string | undefined {
   const { values, lists } = flags;
   // An empty variable in a script must not drain the whole member.
   const empty = ["service", "id"].find((name) => values.get(name) === "");
-  if (empty !== undefined) return `-${empty} is empty`;
-  if (values.has("service") && values.has("id")) return "give -service or -id, not both";
+  if (empty !== undefined) return `-${empty} must not be empty`;
+  if (values.has("service") && values.has("id")) return "specify -service or -id, not both";
   if (booleanFlag(flags, "off")) {
     const given = ["for", "confirm-tag", "confirm-node"].find(
       (name) => values.has(name) || (lists.get(name) ?? []).length > 0,
     );
-    return given && `-off takes no -${given}`;
+    return given && `-off cannot be combined with -${given}`;
   }
   if (numberFlag(flags, "for", 1) < 1) return "-for must be at least 1ms";
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
-  return waitMs < 0 || waitMs > LONGEST_WAIT_MS ? "-wait must be from 0s to 24h" : undefined;
+  return waitMs < 0 || waitMs > LONGEST_WAIT_MS ? "-wait must be between 0s and 24h" : undefined;
 }
 
 async function start(
@@ -140,7 +140,7 @@ async function start(
   }
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
   if (waitMs === 0) return 0;
-  terminal.writeOut(`Waiting ${waitMs / 1_000}s for requests that are under way\n`);
+  terminal.writeOut(`Waiting ${waitMs / 1_000}s for in-flight requests\n`);
   await delay(waitMs);
   // The other instances may have died meanwhile, or been drained by another deployment.
   const emptied = confirmers === undefined ? [] : knownToBeEmpty(services, target);
@@ -197,7 +197,7 @@ async function confirm(
   if (confirmed.length > 0) say(`Confirmed by ${namesText(confirmed)}`);
   if (faults.length > 0) return [...faults, ...misspelt(confirmers, services)];
   if (acknowledged.length === 0) return [];
-  say(`Acknowledged by ${namesText(acknowledged)}, which cannot say whether the drain is shown`);
+  say(`Acknowledged by ${namesText(acknowledged)}, which cannot confirm that the drain is applied`);
   return lastInstanceWarnings(services, target);
 }
 
@@ -221,7 +221,7 @@ async function warningsAfterWait(client: RpcClient): Promise<string[]> {
   try {
     return unheardWarnings(await findUnreached(client), "this drain");
   } catch (error) {
-    return [`the agent no longer says whom it reaches: ${errorText(error)}`];
+    return [`cannot check which members the agent can reach: ${errorText(error)}`];
   }
 }
 
@@ -233,7 +233,9 @@ function knownToBeEmpty(services: FollowedServices, target: DrainTarget): string
 function lastInstanceWarnings(services: FollowedServices, target: DrainTarget): string[] {
   const { self } = services;
   if ([...services.missingDocuments()].some(({ members }) => members.has(self))) {
-    return ["this member's instances are not all known yet: see 'serf services' for what is left."];
+    return [
+      "not all instances of this member are known yet: run 'serf services' to see which instances remain usable.",
+    ];
   }
   return emptyServices(services, { ...target, member: self }).map(
     (name) => `the service ${wordOf(name)} has no usable instance left.`,

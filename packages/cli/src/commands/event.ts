@@ -15,7 +15,10 @@ export const eventCommand: Command = {
     {
       name: "coalesce",
       kind: "boolean",
-      help: "Members wait for a second, and deliver only the newest event of each name. Such events are outside the promise that every event arrives once and in order.",
+      help:
+        "Coalesce events: members wait one second and deliver only the latest event of each " +
+        "name. Coalesced events are not covered by the guarantee that every event is delivered " +
+        "once and in order.",
       shownDefault: "true",
     },
     payloadFlag,

@@ -10,10 +10,10 @@ export const forceLeaveCommand: Command = {
   usageWords: "[options] name",
   takesMemberNames: true,
   description:
-    "Declares that a failed member has left, so that no member tries to reconnect to it. A member " +
-    "that is alive stays in the cluster.",
+    "Marks a failed member as left, so that other members stop trying to reconnect to it. A " +
+    "member that is alive stays in the cluster.",
   flags: [
-    { name: "prune", kind: "boolean", help: "Remove the member completely." },
+    { name: "prune", kind: "boolean", help: "Also remove the member from the member list." },
     ...connectionFlags,
   ],
   async run(invocation) {
@@ -37,5 +37,7 @@ export const forceLeaveCommand: Command = {
 async function surprise(client: RpcClient, name: string): Promise<string> {
   const member = (await client.membersFiltered({})).find((each) => each.name === name);
   if (member === undefined) return `No member has the name ${JSON.stringify(name)}.\n`;
-  return member.status === "alive" ? `${JSON.stringify(name)} is alive, so it stays.\n` : "";
+  return member.status === "alive"
+    ? `${JSON.stringify(name)} is alive, so it stays in the cluster.\n`
+    : "";
 }

@@ -13,34 +13,37 @@ export const heartbeatCommand: Command = {
   name: "heartbeat",
   usageWords: "id [options]",
   description:
-    "Reports to the ttl check of an instance of the agent's member. The check is critical if no " +
-    "report comes within its time.",
+    "Sends a heartbeat to the TTL check of a service instance on the local member. The check " +
+    "becomes critical if no heartbeat arrives within its TTL.",
   flags: [
-    valueFlag("text", "state", "state", "What the check shows.", {
+    valueFlag("text", "state", "state", "Health state to report.", {
       shownDefault: "passing",
       choices: STATES,
     }),
-    valueFlag("text", "output", "text", "Shown to whoever looks, up to 512 bytes."),
     valueFlag(
       "text",
-      "check",
-      "id",
-      "The id of the check, if the instance has several with a ttl.",
+      "output",
+      "text",
+      "Check output to show in service listings, up to 512 bytes.",
     ),
+    valueFlag("text", "check", "id", "Check ID, required if the instance has several TTL checks."),
     ...connectionFlags,
   ],
   run: withLateFlags(async (invocation) => {
     const { terminal, flags, positional } = invocation;
     const [id] = positional;
     if (!id || positional.length > 1) {
-      return fail(terminal, `One id must be specified.\n\n${usage(heartbeatCommand)}`);
+      return fail(
+        terminal,
+        `Exactly one instance ID must be specified.\n\n${usage(heartbeatCommand)}`,
+      );
     }
     // An empty variable in a script must not report that all is well.
     const state = STATES.find((each) => each === (flags.values.get("state") ?? "passing"));
     if (state === undefined) {
       return fail(terminal, "Error: -state must be passing, warning or critical");
     }
-    return withAgent(invocation, "Error reporting", async (client) => {
+    return withAgent(invocation, "Error sending the heartbeat", async (client) => {
       const check = textFlag(flags, "check") || undefined;
       const heartbeat = { id, check, state, output: textFlag(flags, "output") };
       await client.services.heartbeat(heartbeat, { onWarning: (text) => warn(terminal, [text]) });

@@ -12,7 +12,7 @@ export const joinCommand: Command = {
   usageWords: "[options] address ...",
   description: "Makes the agent join a cluster by contacting at least one of its members.",
   flags: [
-    { name: "replay", kind: "boolean", help: "Deliver user events from before the join." },
+    { name: "replay", kind: "boolean", help: "Replay user events that were sent before the join." },
     ...connectionFlags,
   ],
   async run(invocation) {
@@ -28,7 +28,7 @@ export const joinCommand: Command = {
       terminal.writeOut(`Successfully joined cluster by contacting ${count} nodes.\n`);
       // A name may have several addresses, so a higher count does not show that all have answered.
       if (count < positional.length) {
-        warn(terminal, [`only ${count} of the ${positional.length} addresses have answered.`]);
+        warn(terminal, [`only ${count} of the ${positional.length} addresses responded.`]);
       }
       return 0;
     });

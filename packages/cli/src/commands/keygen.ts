@@ -8,7 +8,8 @@ const KEY_BYTES = 32;
 export const keygenCommand: Command = {
   name: "keygen",
   usageWords: "",
-  description: "Prints a new random key for -encrypt and keys -install.",
+  description:
+    "Prints a new random encryption key for use with `serf agent -encrypt` or `serf keys -install`.",
   flags: [],
   takesRawWords: true,
   async run({ terminal }) {

@@ -60,15 +60,19 @@ export const keysCommand: Command = {
   name: "keys",
   usageWords: "[options]...",
   description:
-    "Changes or lists the encryption keys of all members. To rotate keys, -install the new key, -use " +
-    "it, and -remove the old one. To keep a key out of process lists, write @PATH to read it from a " +
-    "file, or - to read it from standard input.",
+    "Changes or lists the encryption keys of all members. To rotate keys, -install the new " +
+    "key, -use it, and -remove the old one. To keep a key out of process lists, pass @PATH " +
+    "to read it from a file, or - to read it from standard input.",
   flags: [
     valueFlag("text", "install", "key", "Install an additional key on every member."),
-    valueFlag("text", "use", "key", "Encrypt with this key from now on."),
+    valueFlag("text", "use", "key", "Make this key the primary key, which encrypts messages."),
     valueFlag("text", "remove", "key", "Remove a key from every member."),
-    { name: "list", kind: "boolean", help: "List the keys, and how many members have each." },
-    strictFlag("Change nothing, and fail, if a member is not reached or has no keyring file."),
+    {
+      name: "list",
+      kind: "boolean",
+      help: "List the installed keys and how many members have each key.",
+    },
+    strictFlag("Fail without changing anything if a member is unreachable or has no keyring file."),
     formatFlag,
     ...connectionFlags,
   ],
@@ -105,7 +109,7 @@ export const keysCommand: Command = {
         warnings.push(...(await lackWarnings(client, key)));
       warn(terminal, warnings);
       if (isStrict && warnings.length > 0) {
-        return fail(terminal, `${failure}: -strict stops at a warning. Nothing was changed`);
+        return fail(terminal, `${failure}: -strict treats warnings as errors. Nothing was changed`);
       }
       const outcome = await action.run(client, key);
       return isJson ? showJson(terminal, action, outcome) : show(terminal, action, outcome);
@@ -124,10 +128,10 @@ async function findWarnings(
   const unreached = await findUnreached(client);
   const outcome =
     flag === "list"
-      ? "The list does not have those keys."
+      ? "The keys of unreachable members are not listed."
       : "A member that misses the new key is locked out once the cluster uses it.";
   return [
-    ...(unreached === undefined ? [] : [`the agent does not reach ${unreached}. ${outcome}`]),
+    ...(unreached === undefined ? [] : [`the agent cannot reach ${unreached}. ${outcome}`]),
     ...(flag === "list" && !isStrict ? [] : await keyringWarnings(client)),
   ];
 }

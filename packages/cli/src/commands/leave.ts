@@ -11,7 +11,7 @@ const GONE_DELAY_MS = 100;
 export const leaveCommand: Command = {
   name: "leave",
   usageWords: "",
-  description: "Lets the agent leave the cluster gracefully and stop.",
+  description: "Makes the agent leave the cluster gracefully and shut down.",
   flags: connectionFlags,
   async run(invocation) {
     const { terminal, positional } = invocation;
@@ -20,7 +20,7 @@ export const leaveCommand: Command = {
     if (name !== undefined && terminal.isInteractive) {
       return fail(
         terminal,
-        "leave takes no name: it makes the agent that is asked leave and stop. To give up on a failed member, use force-leave.",
+        "leave takes no member name: it makes the agent at the RPC address leave and shut down. To remove a failed member, use force-leave.",
       );
     }
     return withAgent(invocation, "Error leaving", async (client) => {

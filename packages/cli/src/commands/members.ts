@@ -20,18 +20,26 @@ const STATUSES = ["alive", "leaving", "left", "failed"] as const;
 export const membersCommand: Command = {
   name: "members",
   usageWords: "[options]",
-  description: "Lists the members of the cluster as the agent knows them. Patterns are RE2.",
+  description:
+    "Lists the cluster members known to the agent. Filters are regular expressions in RE2 syntax.",
   flags: [
     { name: "detailed", kind: "boolean", help: "Show protocol versions." },
     formatFlag,
-    valueFlag("text", "name", "regexp", "Only names that match."),
-    valueFlag("text", "status", "regexp", "Only statuses that match.", { choices: STATUSES }),
-    valueFlag("list", "tag", "key=regexp", "Only members whose tag matches. May be repeated."),
-    valueFlag("text", "role", "regexp", "Deprecated: -tag role=REGEXP."),
+    valueFlag("text", "name", "regexp", "Show only members whose name matches."),
+    valueFlag("text", "status", "regexp", "Show only members whose status matches.", {
+      choices: STATUSES,
+    }),
+    valueFlag(
+      "list",
+      "tag",
+      "key=regexp",
+      "Show only members with a matching tag. May be repeated.",
+    ),
+    valueFlag("text", "role", "regexp", "Deprecated: use -tag role=REGEXP."),
     {
       name: "watch",
       kind: "boolean",
-      help: "Update the list when it changes (only on a terminal).",
+      help: "Refresh the list whenever it changes (requires a terminal).",
     },
     ...connectionFlags,
   ],
@@ -51,12 +59,12 @@ export const membersCommand: Command = {
     };
     if (booleanFlag(flags, "watch")) {
       if (!terminal.isInteractive) {
-        return fail(terminal, "-watch needs a terminal: leave it out in scripts");
+        return fail(terminal, "-watch requires a terminal: omit it in scripts");
       }
       if (!["", "text"].includes(textFlag(flags, "format"))) {
         return fail(
           terminal,
-          "-watch is for people: leave out -format, or use monitor -format=json",
+          "-watch supports only text output: omit -format, or use monitor -format=json",
         );
       }
       return withAgent(invocation, FAILURE, (client) => watch(client, filter, invocation));
@@ -88,7 +96,7 @@ async function list(
   if (!canMatchStatus(status)) {
     // Written to standard error for scripts too. Otherwise a typing error would look like an empty
     // cluster.
-    const advice = `no member can have the status "${status}": write alive, leaving, left or failed.`;
+    const advice = `no member can have the status "${status}": use alive, leaving, left or failed.`;
     terminal.writeErr(`Warning: ${advice}${didYouMean(status, STATUSES)}\n`);
   } else if (terminal.isInteractive && format === "text") {
     terminal.writeErr("No member matches.\n");
@@ -136,7 +144,7 @@ async function watch(
       .map((line, index) => paint(terminal, colourOf(members[index]?.status), line));
     lines.show([
       ...table,
-      paint(terminal, "faint", `${alive} of ${members.length} alive. Ctrl-C ends.`),
+      paint(terminal, "faint", `${alive} of ${members.length} alive. Press Ctrl-C to exit.`),
     ]);
   };
   try {
@@ -147,7 +155,7 @@ async function watch(
       await new Promise((resolve) => setTimeout(resolve, REPAINT_DELAY_MS));
       await show();
     }
-    return fail(terminal, "The agent has ended the connection: start it, or watch another one");
+    return fail(terminal, "The agent closed the connection: restart it, or watch another agent");
   } catch (error) {
     if (terminal.interrupt.aborted) return 0;
     throw error;

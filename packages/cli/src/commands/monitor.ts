@@ -19,14 +19,14 @@ const QUEUE_LIMIT = 1024;
 export const monitorCommand: Command = {
   name: "monitor",
   usageWords: "[options]",
-  description: "Shows the agent's last log lines, and then its log and its events as they come.",
+  description: "Prints the agent's recent log lines, then streams its log and events.",
   flags: [
-    valueFlag("text", "log-level", "level", "Lowest level to show.", {
+    valueFlag("text", "log-level", "level", "Minimum log level to show.", {
       shownDefault: "INFO",
       choices: ["TRACE", "DEBUG", "INFO", "WARN", "ERR"],
     }),
-    { ...formatFlag, help: "Events and lines for people, or one JSON object per line." },
-    { name: "no-events", kind: "boolean", help: "Only the log." },
+    { ...formatFlag, help: "Output format. With json, each line is one JSON object." },
+    { name: "no-events", kind: "boolean", help: "Show only log lines, without events." },
     ...connectionFlags,
   ],
   run: (invocation) => withAgent(invocation, "Error", (client) => watch(client, invocation)),

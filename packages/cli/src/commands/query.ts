@@ -26,24 +26,29 @@ export const queryCommand: Command = {
   name: "query",
   usageWords: "[options] name payload",
   description:
-    "Sends a query to every member, or to those that match the filters, and prints acks and answers.",
+    "Sends a query to all members, or to the members that match the filters, and prints their acks and responses.",
   flags: [
     {
       ...formatFlag,
-      help: "Output for people or programs; base64 is JSON with all bytes of the answers.",
+      help: "Output format. With base64, the output is JSON with base64-encoded responses.",
       choices: ["text", "json", "base64"],
     },
-    valueFlag("list", "node", "name", "Ask only this member. May be repeated."),
-    valueFlag("list", "tag", "key=regexp", "Ask only members whose tag matches. May be repeated."),
-    valueFlag("duration", "timeout", "duration", "How long to wait for answers.", {
+    valueFlag("list", "node", "name", "Query only this member. May be repeated."),
+    valueFlag(
+      "list",
+      "tag",
+      "key=regexp",
+      "Query only members with a matching tag. May be repeated.",
+    ),
+    valueFlag("duration", "timeout", "duration", "How long to wait for responses.", {
       shownDefault: "depends on the size of the cluster",
     }),
-    { name: "no-ack", kind: "boolean", help: "Do not ask for acknowledgements." },
+    { name: "no-ack", kind: "boolean", help: "Do not request acknowledgements." },
     valueFlag(
       "integer",
       "relay-factor",
       "n",
-      "How many copies of each answer are relayed by other members, 0 to 255.",
+      "Number of other members that relay a copy of each response, 0 to 255.",
       { shownDefault: "0" },
     ),
     payloadFlag,
@@ -117,7 +122,7 @@ async function ask(
       ? totals(tally, wantsAcks)
       : `${shownJson(terminal, tallyJson(tally, format === "base64"))}\n`,
   );
-  return failure === undefined ? 0 : fail(terminal, `Answers may be missing: ${failure}`);
+  return failure === undefined ? 0 : fail(terminal, `Responses may be missing: ${failure}`);
 }
 
 function collect(tally: Tally, answer: RpcAnswer): void {
@@ -134,7 +139,7 @@ function answerText(answer: RpcAnswer): string {
 
 function progressText(tally: Tally, wantsAcks: boolean): string {
   const acks = wantsAcks ? `${tally.acks.length} acks, ` : "";
-  return `${acks}${tally.responses.length} responses so far; Ctrl-C ends`;
+  return `${acks}${tally.responses.length} responses so far; press Ctrl-C to stop`;
 }
 
 function totals(tally: Tally, wantsAcks: boolean): string {

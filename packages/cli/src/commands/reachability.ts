@@ -20,7 +20,7 @@ export const reachabilityCommand: Command = {
   name: "reachability",
   usageWords: "[options]",
   description:
-    "Asks every member for an acknowledgement, and compares the answers with the list of members.",
+    "Tests network reachability: requests an acknowledgement from every member and compares the result with the member list.",
   flags: [
     { name: "verbose", kind: "boolean", help: "Show every acknowledgement." },
     ...connectionFlags,
@@ -54,7 +54,7 @@ async function test(client: RpcClient, { terminal, flags }: Invocation): Promise
         terminal.writeOut(`Duplicate response from '${name}'\n`);
       }
       acked.add(answer.from);
-      progress.show([paint(terminal, "faint", `${acked.size} of ${live.size} answered`)]);
+      progress.show([paint(terminal, "faint", `${acked.size} of ${live.size} responded`)]);
     }
     progress.clear();
   } catch (error) {

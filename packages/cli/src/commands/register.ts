@@ -15,21 +15,32 @@ export const registerCommand: Command = {
   name: "register",
   usageWords: "[file ...] [options]",
   description:
-    "Adds instances of services to the running agent, or replaces those with the same ids, and " +
-    "prints their states. A file has the key services, or Consul's key service. Script checks are refused.",
+    "Registers service instances with a running agent and prints their health states. An " +
+    'existing instance with the same ID is replaced. Each file must contain "services", or ' +
+    '"service" as in Consul. Script checks are not allowed.',
   flags: [
     serviceFlag,
-    valueFlag("text", "id", "id", "The id of the instance of -service. Default: its name."),
-    valueFlag("duration", "wait", "duration", "Fail unless the instances pass within this time."),
+    valueFlag(
+      "text",
+      "id",
+      "id",
+      "ID of the instance defined by -service. Default: the service name.",
+    ),
+    valueFlag(
+      "duration",
+      "wait",
+      "duration",
+      "Fail unless the instances pass their health checks within this time.",
+    ),
     ...connectionFlags,
   ],
   run: withLateFlags(async (invocation) => {
     const { terminal, flags, positional } = invocation;
     const texts = flags.lists.get("service") ?? [];
     const id = flags.values.get("id");
-    if (id === "") return fail(terminal, "Error: -id is empty");
+    if (id === "") return fail(terminal, "Error: -id must not be empty");
     if (id !== undefined && texts.length !== 1) {
-      return fail(terminal, "Error: -id needs exactly one -service");
+      return fail(terminal, "Error: -id requires exactly one -service");
     }
     if (positional.length + texts.length === 0) {
       return fail(terminal, `A file or -service must be specified.\n\n${usage(registerCommand)}`);
@@ -62,7 +73,10 @@ export const registerCommand: Command = {
       for (const each of states) terminal.writeOut(`${stateLine(each)}\n`);
       warn(terminal, unheardWarnings(await findUnreached(client), "this change"));
       if (!flags.values.has("wait") || states.every(({ state }) => state === "passing")) return 0;
-      return fail(terminal, `Error: not all instances have passed within ${waitMs / 1_000}s`);
+      return fail(
+        terminal,
+        `Error: not all instances passed their health checks within ${waitMs / 1_000}s`,
+      );
     });
   }),
 };

@@ -11,9 +11,9 @@ export const reloadCommand: Command = {
   name: "reload",
   usageWords: "[options]",
   description:
-    "Makes the agent read its files again, as the signal HUP does. Prints what it has applied, and " +
-    "each changed key that needs a restart. Exits with 1 if the configuration has a fault. " +
-    "HashiCorp's agent has only the signal.",
+    "Reloads the agent's configuration files, like SIGHUP. Prints the settings that were " +
+    "applied and the changed settings that require a restart. Exits with 1 if the " +
+    "configuration is invalid. HashiCorp Serf agents can only be reloaded with SIGHUP.",
   flags: [formatFlag, ...connectionFlags],
   run: (invocation) =>
     withFormat(invocation, (format) =>
@@ -23,8 +23,9 @@ export const reloadCommand: Command = {
         if (outcome === undefined) {
           return fail(
             terminal,
-            "Error reloading: this agent cannot be reloaded over RPC, since it is HashiCorp's or an older release.\n" +
-              "Send it the signal HUP, as with `kill -HUP PID` or `systemctl reload serf`, and read its output.",
+            "Error reloading: this agent cannot be reloaded over RPC, because it is HashiCorp Serf " +
+              "or an older release.\nSend it SIGHUP, for example with `kill -HUP PID` or `systemctl " +
+              "reload serf`, and read its output.",
           );
         }
         const { faults, notices, reloadedKeys, restartKeys } = outcome;

@@ -17,9 +17,9 @@ export const renderCommand: Command = {
   name: "render",
   usageWords: "[options] -template=IN:OUT[:COMMAND] ...",
   description:
-    "Writes files from Liquid templates with the members and services of a cluster, and updates them " +
-    "when these change. If the text of a file has changed, the file is replaced and its command runs. " +
-    "A command that fails runs again. SIGHUP reads the templates again.",
+    "Renders Liquid templates with the members and services of the cluster, and renders them " +
+    "again after every change. When the output changes, the file is replaced and its command " +
+    "runs. A failed command is retried. SIGHUP reloads the templates.",
   flags: [
     valueFlag(
       "list",
@@ -31,22 +31,26 @@ export const renderCommand: Command = {
       "text",
       "check",
       "command",
-      "Use a new file only if this command succeeds; {} is replaced by its path.",
+      "Command that validates a new file before it is installed; {} is replaced by the path of the new file.",
     ),
-    { name: "once", kind: "boolean", help: "Write the files once, and exit." },
-    { name: "dry", kind: "boolean", help: "Print the texts once, and change no file." },
+    { name: "once", kind: "boolean", help: "Render the files once and exit." },
+    {
+      name: "dry",
+      kind: "boolean",
+      help: "Print the rendered output once, without writing any file.",
+    },
     valueFlag(
       "text",
       "wait",
       "min:max",
-      "Wait until nothing has changed for MIN, but at most for MAX.",
+      "Debounce changes: render after MIN without a change, or after MAX at the latest.",
       { shownDefault: DEFAULT_WAIT },
     ),
     valueFlag(
       "text",
       "heartbeat",
       "id",
-      "Report to the ttl check of this instance whether files and commands succeed, every 5 s.",
+      "Every 5 s, send a heartbeat to this instance's TTL check that reports whether rendering and commands succeed.",
     ),
     ...connectionFlags,
   ],
@@ -91,7 +95,7 @@ function parseWait(text: string): Wait {
   } catch (error) {
     if (!(error instanceof DurationError)) throw error;
   }
-  throw new RangeError(`-wait=${text}: write MIN:MAX, such as ${DEFAULT_WAIT}`);
+  throw new RangeError(`invalid -wait=${text}: expected MIN:MAX, such as ${DEFAULT_WAIT}`);
 }
 
 /** Reads all templates before a file is written. */
@@ -106,7 +110,7 @@ async function openJobs(
   const targets = specs.map(({ target }) => resolve(target));
   const twice = targets.find((target, index) => targets.indexOf(target) !== index);
   if (twice !== undefined)
-    throw new RangeError(`two templates write ${twice}: give each its own OUT`);
+    throw new RangeError(`two templates write to ${twice}: give each template its own output file`);
   return Promise.all(specs.map((spec) => TemplateJob.open(spec, { check, report })));
 }
 
@@ -119,7 +123,7 @@ async function printAll(
   if (list === undefined) return refuse(terminal, agent);
   const { incomplete } = agent.link;
   if (incomplete)
-    terminal.writeErr(`Warning: this list is not complete: ${shownText(terminal, incomplete)}\n`);
+    terminal.writeErr(`Warning: this list is incomplete: ${shownText(terminal, incomplete)}\n`);
   for (const job of jobs) {
     terminal.writeOut(`> ${job.spec.target}\n${shownText(terminal, job.render(list))}\n`);
   }
@@ -142,13 +146,13 @@ async function writeAll(
     return runner.hasList ? 1 : refuse(terminal, options.agent);
   }
   hangUps.listen(() => runner.reload());
-  report("Following the members; Ctrl-C ends");
+  report("Following the members; press Ctrl-C to exit");
   await runner.follow();
   return 0;
 }
 
 function refuse(terminal: Terminal, { link }: GatewayAgent): number {
-  return fail(terminal, `Error: files stay as they are: ${link.fault}`);
+  return fail(terminal, `Error: files were not updated: ${link.fault}`);
 }
 
 /** Keeps a SIGHUP until somebody listens. */

@@ -14,8 +14,8 @@ export const rttCommand: Command = {
   usageWords: "[options] node1 [node2]",
   takesMemberNames: true,
   description:
-    "Estimates the round-trip time between two members from their network coordinates. Without a " +
-    "second name the agent's own member is meant.",
+    "Estimates the round-trip time between two members from their network coordinates. The " +
+    "second member defaults to the local member.",
   flags: connectionFlags,
   run: (invocation) =>
     withAgent(invocation, "Error getting coordinates", (client) => estimate(client, invocation)),

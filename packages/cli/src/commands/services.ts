@@ -24,8 +24,9 @@ export const servicesCommand: Command = {
   name: "services",
   usageWords: "[name] [options]",
   description:
-    "Lists the services with their usable and all instances. With a name, lists each instance of " +
-    "that service with its state, and the last output of checks that do not pass.",
+    "Lists each service with its number of usable and total instances. Given a service name, " +
+    "lists the instances of that service with their health states and the latest output of " +
+    "any check that is not passing.",
   flags: [formatFlag, ...connectionFlags],
   run: withLateFlags(async (invocation) => {
     const { terminal, flags, positional } = invocation;
@@ -53,13 +54,13 @@ async function readCatalogue(
   const { incomplete, missing = [] } = catalogue;
   await catalogue.close();
   const warn = (text: string): void => terminal.writeErr(`Warning: ${lineText(text)}\n`);
-  if (incomplete !== "") warn(`this list is not complete: ${incomplete}`);
+  if (incomplete !== "") warn(`this list is incomplete: ${incomplete}`);
   const lost = [...missing].sort();
   if (lost.length > 0) {
     const more = lost.length > NAMED_LIMIT ? ` and ${lost.length - NAMED_LIMIT} more` : "";
     warn(
-      `missing since the agent's start: ${lost.slice(0, NAMED_LIMIT).join(", ")}${more}. ` +
-        "For a member that is gone for good, run 'serf force-leave NAME'",
+      `missing since the agent started: ${lost.slice(0, NAMED_LIMIT).join(", ")}${more}. If a ` +
+        "member is permanently gone, run 'serf force-leave NAME'",
     );
   }
   const statusOf = (name: string): string => catalogue.member(name)?.status ?? "";
@@ -68,10 +69,10 @@ async function readCatalogue(
     if (names.length === 0) continue;
     const others = names.length > 1 ? ` and ${names.length - 1} more` : "";
     const absence = names.some((name) => statusOf(name) === "alive")
-      ? "does not arrive"
-      : "cannot be fetched from a member that has failed";
-    const fault = refusal === undefined ? absence : `is refused: ${refusal}`;
-    warn(`the services of ${names[0]}${others} may be incomplete: their document ${fault}`);
+      ? "has not arrived"
+      : "cannot be fetched from a failed member";
+    const fault = refusal === undefined ? absence : `was rejected: ${refusal}`;
+    warn(`the services of ${names[0]}${others} may be incomplete: their service document ${fault}`);
   }
   return catalogue;
 }

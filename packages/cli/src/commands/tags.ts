@@ -12,7 +12,8 @@ import { findUnreachedQuickly, unheardWarnings, warn } from "../warnings.ts";
 export const tagsCommand: Command = {
   name: "tags",
   usageWords: "[options] ...",
-  description: "Sets and deletes tags of the agent's member. A tag that is in both lists is set.",
+  description:
+    "Sets and deletes tags of the local member. If a tag is passed to both -set and -delete, -set wins.",
   flags: [
     valueFlag("list", "set", "key=value", "Set a tag. May be repeated."),
     valueFlag("list", "delete", "key", "Delete a tag. May be repeated."),

@@ -26,8 +26,9 @@ export const topCommand: Command = {
   name: "top",
   usageWords: "[options]",
   description:
-    "Shows the services, the members (those with problems first), health, queues and the last " +
-    "events, until you press q. If the output is not a terminal, it prints them once.",
+    "Shows a live view of services, members (unhealthy members first), agent health, queues " +
+    "and recent events. Press q to exit. If the output is not a terminal, prints the view " +
+    "once.",
   flags: connectionFlags,
   run: (invocation) =>
     withAgent(invocation, "Error querying agent", (client) => watch(client, invocation)),
@@ -71,7 +72,7 @@ async function watch(client: RpcClient, invocation: Invocation): Promise<number>
       if (!quit.aborted) await show();
     }
     await following;
-    return fail(terminal, "The agent has ended the connection: start it, or watch another one");
+    return fail(terminal, "The agent closed the connection: restart it, or watch another agent");
   } catch (error) {
     if (quit.aborted) return 0;
     throw error;
@@ -163,15 +164,15 @@ export function overviewLines(
     "",
     paint(terminal, "faint", head),
     ...table.map((line, index) => paint(terminal, colourOf(members[index]?.status), line)),
-    ...(terminal.isInteractive ? [paint(terminal, "faint", "q ends.")] : []),
+    ...(terminal.isInteractive ? [paint(terminal, "faint", "Press q to exit.")] : []),
   ];
 }
 
 /** Why the screen may not show the cluster as it is. */
 function troubleOf(readiness: Readiness | undefined, healthScore: number): string | undefined {
   if (readiness?.isReady === false) return `not ready: ${readiness.reason}`;
-  if (readiness?.isInDoubt === true) return `not complete: ${readiness.reason}`;
-  return healthScore === 0 ? undefined : `in trouble (${healthScore})`;
+  if (readiness?.isInDoubt === true) return `incomplete view: ${readiness.reason}`;
+  return healthScore === 0 ? undefined : `degraded (health score ${healthScore})`;
 }
 
 function colourOf(status: string | undefined): "good" | "bad" | "gone" {

@@ -19,9 +19,9 @@ export const uiCommand: Command = {
   name: "ui",
   usageWords: "[options]",
   description:
-    "Serves a dashboard, an HTTP API and metrics for a running agent, this project's or " +
-    "HashiCorp's. If the agent has an RPC token, clients must send it as 'Authorization: Bearer'. " +
-    "SIGHUP reads the files of the certificate and the read token again.",
+    "Serves the dashboard, the HTTP API and metrics for a running agent, which may be " +
+    "HashiCorp Serf. If the agent has an RPC token, clients must send it as 'Authorization: " +
+    "Bearer'. SIGHUP reloads the certificate and read token files.",
   flags: [
     valueFlag("text", "http-addr", "addr", "Address to listen on.", {
       shownDefault: `127.0.0.1:${DEFAULT_PORT}`,
@@ -30,23 +30,33 @@ export const uiCommand: Command = {
       "list",
       "http-name",
       "name",
-      "Host name by which clients or a proxy reach -http-addr. May be repeated.",
+      "Host name that clients or a proxy use to reach -http-addr. May be repeated.",
     ),
-    valueFlag("text", "http-read-token", "token", "Token that only reads, without keys and log."),
-    valueFlag("text", "http-read-token-file", "path", "File that holds that token."),
+    valueFlag(
+      "text",
+      "http-read-token",
+      "token",
+      "Read-only token, with no access to encryption keys or logs.",
+    ),
+    valueFlag("text", "http-read-token-file", "path", "File that contains the read-only token."),
     valueFlag(
       "text",
       "services-token-file",
       "path",
-      "File with a token that reads, and registers, reports and drains.",
+      "File that contains the services token, which allows reads, registrations, heartbeats and drains.",
     ),
     valueFlag("text", "http-cert-file", "path", "Serve HTTPS with this certificate chain (PEM)."),
-    valueFlag("text", "http-key-file", "path", "File with the private key of that certificate."),
+    valueFlag(
+      "text",
+      "http-key-file",
+      "path",
+      "File that contains the private key of the HTTPS certificate.",
+    ),
     valueFlag(
       "text",
       "consul-addr",
       "addr",
-      "Also answer tools that read Consul, at this address.",
+      "Also serve the Consul-compatible API at this address.",
     ),
     datacenterFlag,
     ...connectionFlags,

@@ -13,7 +13,7 @@ const PROTOCOL_UNDERSTOOD = 2;
 export const versionCommand: Command = {
   name: "version",
   usageWords: "",
-  description: "Prints the version of the program and of the protocol it speaks.",
+  description: "Prints the Serf version and the protocol version.",
   flags: [],
   takesRawWords: true,
   async run({ terminal }) {

@@ -22,20 +22,22 @@ interface Row {
 /** For a member that got the query, and did not name its program. */
 const OTHER_PROGRAM = "HashiCorp Serf or other";
 const OTHER_NOTE =
-  `\n"${OTHER_PROGRAM}" may also be an older release of this program, or one that uses its library.\n` +
-  "Such an agent tells its version with the handler 'query:serf.version=serf version'.\n";
+  `\n"${OTHER_PROGRAM}" may also be an older release of this implementation, or an ` +
+  "application that embeds its library.\nTo make such an agent report its version, add the " +
+  "event handler 'query:serf.version=serf version'.\n";
 
 /** `serf versions`. */
 export const versionsCommand: Command = {
   name: "versions",
   usageWords: "[options]",
   description:
-    "Asks every member for its program and version, to follow a rollout. Works beside any agent. " +
-    "HashiCorp's agents tell their version only with the handler 'query:serf.version=serf version'.",
+    "Queries every member for its implementation and version, for example to track a " +
+    "rollout. Works with any agent. HashiCorp Serf agents report their version only if they " +
+    "have the event handler 'query:serf.version=serf version'.",
   flags: [formatFlag, ...connectionFlags],
   run: (invocation) =>
     withFormat(invocation, (format) =>
-      withAgent(invocation, "Error asking for versions", async (client) => {
+      withAgent(invocation, "Error querying versions", async (client) => {
         const members = (await client.members()).filter(({ status }) => status !== "left");
         const alive = members.filter(({ status }) => status === "alive").map(({ name }) => name);
         const programs = await fetchPrograms((query) => client.query(query), alive);
@@ -67,7 +69,7 @@ function rowsText(rows: readonly Row[]): string {
   const counts = new Map<string, number>();
   const cells = rows.map(({ name, addr, status, program, runtime, ...row }) => {
     const version = row.build === null ? row.version : `${row.version}+${row.build}`;
-    const what = program ?? (status === "alive" ? "no answer" : status);
+    const what = program ?? (status === "alive" ? "no response" : status);
     const shownVersion = version ?? (program === null ? "" : "unknown");
     const kind = `${what} ${version ?? ""}`;
     counts.set(kind, (counts.get(kind) ?? 0) + 1);

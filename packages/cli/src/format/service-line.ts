@@ -27,7 +27,7 @@ export function instanceCells(instance: InstanceJson): readonly string[] {
   const isUnanswered = output === undefined && (state === "warning" || state === "critical");
   const notes = [
     instance.serving && state !== "passing" && state !== "warning" ? "gets traffic" : "",
-    instance.doubt === undefined || instance.serving ? "" : `left out: ${doubtText(instance)}`,
+    instance.doubt === undefined || instance.serving ? "" : `excluded: ${doubtText(instance)}`,
     reason,
     [
       drain.since && `since ${drain.since}`,
@@ -37,7 +37,7 @@ export function instanceCells(instance: InstanceJson): readonly string[] {
       .filter(Boolean)
       .join(" "),
     heldUntil === undefined || output?.startsWith("held until") ? "" : `held until ${heldUntil}`,
-    output ?? (isUnanswered ? "(no reason from its member)" : ""),
+    output ?? (isUnanswered ? "(no details from its member)" : ""),
   ];
   const note = notes.filter((each) => each !== "").join("; ");
   return [name, address, shownState(instance), ...(note === "" ? [] : [note])].map(lineText);

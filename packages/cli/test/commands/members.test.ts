@@ -151,7 +151,7 @@ describe("serf members (CLI specification §5.1)", () => {
 
     expect(bad).toEqual({ exitCode: 1, stdout: "Error: Invalid tag: 'bad'\n", stderr: "" });
     const seen = await agent.serf(["members", "-tag", "bad"], { isInteractive: true });
-    expect(seen.stdout).toBe("Error: Invalid tag: 'bad'. Write -tag key=regexp\n");
+    expect(seen.stdout).toBe("Error: Invalid tag: 'bad'. Use -tag key=regexp\n");
     expect(format).toEqual({
       exitCode: 1,
       stdout: 'Encoding error: Invalid output format "xml"\n',
@@ -171,10 +171,10 @@ describe("serf members -watch", () => {
 
     expect(plain).toEqual({
       exitCode: 1,
-      stdout: "-watch needs a terminal: leave it out in scripts\n",
+      stdout: "-watch requires a terminal: omit it in scripts\n",
       stderr: "",
     });
-    expect(json.stdout).toContain("leave out -format");
+    expect(json.stdout).toContain("omit -format");
     expect(json.exitCode).toBe(1);
   });
 
@@ -192,13 +192,12 @@ describe("serf members -watch", () => {
 
     expect(await running).toBe(0);
     expect(first).toBe(
-      "\u001b[32mfoo  127.0.0.1:21000  alive\u001b[0m\n\u001b[2m1 of 1 alive. Ctrl-C ends.\u001b[0m\n",
+      "\u001b[32mfoo  127.0.0.1:21000  alive\u001b[0m\n\u001b[2m1 of 1 alive. Press Ctrl-C to exit.\u001b[0m\n",
     );
     expect(terminal.stdout.slice(first.length)).toBe(
-      "\u001b[2A\r\u001b[J" +
-        "\u001b[31mbar  127.0.0.1:21001  failed  \u001b[0m\n" +
+      "\u001b[2A\r\u001b[J\u001b[31mbar  127.0.0.1:21001  failed  \u001b[0m\n" +
         "\u001b[32mfoo  127.0.0.1:21000  alive\u001b[0m\n" +
-        "\u001b[2m1 of 2 alive. Ctrl-C ends.\u001b[0m\n",
+        "\u001b[2m1 of 2 alive. Press Ctrl-C to exit.\u001b[0m\n",
     );
   });
 
@@ -227,7 +226,7 @@ describe("serf members -watch", () => {
 
     expect(await running).toBe(1);
     expect(terminal.stdout).toMatch(
-      /^foo {2}127\.0\.0\.1:21000 {2}alive\n1 of 1 alive\. Ctrl-C ends\.\n/,
+      /^foo {2}127\.0\.0\.1:21000 {2}alive\n1 of 1 alive\. Press Ctrl-C to exit\.\n/,
     );
     // oxlint-disable-next-line no-control-regex -- that there is no colour is the claim
     expect(terminal.stdout).not.toMatch(/\u001b\[\d+m/);

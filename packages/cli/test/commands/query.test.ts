@@ -138,7 +138,7 @@ describe("serf query (CLI specification §5.6)", () => {
 
     expect(await running).toBe(1);
     expect(terminal.stdout).toMatch(
-      /Total Acks: 1\nTotal Responses: 0\nAnswers may be missing: Error sending query: .+\n$/,
+      /Total Acks: 1\nTotal Responses: 0\nResponses may be missing: Error sending query: .+\n$/,
     );
   });
 
@@ -148,9 +148,11 @@ describe("serf query (CLI specification §5.6)", () => {
     const { stdout } = await agent.serf(["query", "x"], { isInteractive: true });
 
     expect(stdout).toBe(
-      "Query 'x' dispatched\nAck from 'foo'\n" +
-        "\u001b[2m1 acks, 0 responses so far; Ctrl-C ends\u001b[0m\n\u001b[1A\r\u001b[J" +
-        "Total Acks: 1\nTotal Responses: 0\n",
+      "Query 'x' dispatched\n" +
+        "Ack from 'foo'\n" +
+        "\u001b[2m1 acks, 0 responses so far; press Ctrl-C to stop\u001b[0m\n" +
+        "\u001b[1A\r\u001b[JTotal Acks: 1\n" +
+        "Total Responses: 0\n",
     );
   });
 });

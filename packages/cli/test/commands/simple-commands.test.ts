@@ -74,7 +74,7 @@ describe("people who name a member", () => {
   it("do not make their own agent leave", async () => {
     const { exitCode, stdout } = await agent.serf(["leave", "ben"], { isInteractive });
 
-    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/^leave takes no name: /)]);
+    expect([exitCode, stdout]).toEqual([1, expect.stringMatching(/^leave takes no member name: /)]);
     expect(agent.asked).toEqual([]);
   });
 
@@ -86,7 +86,7 @@ describe("people who name a member", () => {
       stderr: 'No member has the name "bem".\n',
     });
     expect((await agent.serf(["force-leave", "ben"], { isInteractive })).stderr).toBe(
-      '"ben" is alive, so it stays.\n',
+      '"ben" is alive, so it stays in the cluster.\n',
     );
   });
 });
@@ -191,11 +191,11 @@ describe("payloads of serf event and serf query", () => {
     });
 
     expect(twice.stdout).toMatch(
-      /^Give the payload as an argument or with -payload-file, not both/,
+      /^Pass the payload as an argument or with -payload-file, not both/,
     );
     expect(missing).toMatchObject({ exitCode: 1 });
     expect(missing.stdout).toMatch(/^Error reading the payload: ENOENT.*\/nosuch/);
-    expect(long.stdout).toBe("Error reading the payload: - has more than 65536 bytes\n");
+    expect(long.stdout).toBe("Error reading the payload: - exceeds the limit of 65536 bytes\n");
     expect(agent.asked).toEqual([]);
   });
 });

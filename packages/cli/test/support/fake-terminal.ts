@@ -70,7 +70,8 @@ export class FakeTerminal implements Terminal {
   /** Standard input is what the options say. */
   async readBytes(path: string, limitBytes: number): Promise<Uint8Array> {
     const bytes = path === "-" ? this.#input : await readFile(path);
-    if (bytes.length > limitBytes) throw new Error(`${path} has more than ${limitBytes} bytes`);
+    if (bytes.length > limitBytes)
+      throw new Error(`${path} exceeds the limit of ${limitBytes} bytes`);
     return bytes;
   }
 

@@ -89,7 +89,7 @@ describe("RemoteAgent", () => {
     expect(remote.link).toEqual({
       isReady: false,
       isAnswering: false,
-      fault: "the agent has not answered for 2 s",
+      fault: "the agent has not responded for 2 s",
     });
     backend.memberList = [agentMember("a"), agentMember("c")];
     relay.resume();
@@ -104,7 +104,7 @@ describe("RemoteAgent", () => {
     const remote = await open(agent.rpcPort);
 
     expect(remote.link).toMatchObject({ isReady: false, isAnswering: true });
-    await expect(remote.trusted()).rejects.toThrow("has not met another member");
+    await expect(remote.trusted()).rejects.toThrow("has not found another member");
     await agents.start("seed", {}, seedPort);
 
     await expect.poll(() => remote.link.isReady, patience).toBe(true);

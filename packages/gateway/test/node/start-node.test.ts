@@ -132,13 +132,13 @@ describe("startNode ignores no option", () => {
   ])("a key that would be ignored is an error: %j", async (beside, place) => {
     const error = await startNode({ config, ...beside }).catch((cause: Error) => cause.message);
 
-    expect(error).toContain(`would run unencrypted: give ${place}`);
+    expect(error).toContain(`would run unencrypted: use ${place}`);
     expect(error).not.toContain(encryptKey);
   });
 
   it.each([
-    [{ httpAddress: "127.0.0.1:0" }, {}, /httpAddress is no option .* config\.httpAddress\?/],
-    [{ encryptKey }, { encryptKey }, /encryptKey is no option .* config\.encryptKey\?/],
+    [{ httpAddress: "127.0.0.1:0" }, {}, /httpAddress is not an option .* config\.httpAddress\?/],
+    [{ encryptKey }, { encryptKey }, /encryptKey is not an option .* config\.encryptKey\?/],
     [{ secretKey: encryptKey }, {}, /secretKey .* runs unencrypted: did you mean encryptKey\?/],
     [{}, { key: encryptKey }, /key .* runs unencrypted: did you mean encryptKey\?/],
     [{}, { encryptKey: "" }, /encryptKey .* startNode is empty, so this member runs unencrypted/],
@@ -148,9 +148,9 @@ describe("startNode ignores no option", () => {
       /encryptKey .* is empty, so this member runs unencrypted/,
     ],
     [{}, { encryptKey: "", keyringFile: undefined as never }, /is empty, so .* unencrypted/],
-    [{ logger: console }, {}, /logger is no option .* did you mean log\?/],
-    [{}, { join: ["127.0.0.1:1"] }, /join is no option .* startJoin\?/],
-    [{}, { http_addr: "127.0.0.1:0" }, /http_addr is no option .* httpAddress\?/],
+    [{ logger: console }, {}, /logger is not an option .* did you mean log\?/],
+    [{}, { join: ["127.0.0.1:1"] }, /join is not an option .* startJoin\?/],
+    [{}, { http_addr: "127.0.0.1:0" }, /http_addr is not an option .* httpAddress\?/],
   ])("a setting in another place gets one warning: %#", async (beside, inside, text) => {
     const warn = vi.spyOn(process, "emitWarning").mockReturnValue();
     onTestFinished(() => warn.mockRestore());
@@ -165,19 +165,19 @@ describe("startNode ignores no option", () => {
     const { services } = node.agent;
     const web = { name: "web", port: 80 };
 
-    await expect(services.register(web as never)).rejects.toThrow("give a list of instances");
+    await expect(services.register(web as never)).rejects.toThrow("expected an array of instances");
     await expect(services.register([{ ...web, check: () => true } as never])).rejects.toThrow(
       "announceService",
     );
     expect(() => defineQuery<null, null>("load").ask(node as never, null)).toThrow("node.serf");
     await expect(node.serf.join("127.0.0.1:1,127.0.0.1:2")).rejects.toThrow(
-      "each address by itself",
+      "each address separately",
     );
     await expect(node.serf.join("http://127.0.0.1:1")).rejects.toThrow("not a URL");
     await expect(startNode({ config: { ...config, encryptKey: "abc" } })).rejects.toThrow(
       "encryptKey: illegal base64",
     );
-    await expect(node.agent.reload({ config } as never)).rejects.toThrow("not { config }");
+    await expect(node.agent.reload({ config } as never)).rejects.toThrow("not reload({ config })");
     await expect(startNode({ config: { ...config, snapshotPath: tmpdir() } })).rejects.toThrow(
       `open ${tmpdir()}: is a directory`,
     );
@@ -218,6 +218,6 @@ describe("startNode ignores no option", () => {
 
     expect(log.info).toHaveBeenCalledWith("agent: Serf agent starting");
     expect(log.debug).not.toHaveBeenCalled();
-    await expect(startNode({ config, log: {} as never })).rejects.toThrow(/such as console/);
+    await expect(startNode({ config, log: {} as never })).rejects.toThrow(/console-like logger/);
   });
 });

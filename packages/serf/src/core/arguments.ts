@@ -18,11 +18,13 @@ export type TagsInput = Tags | ReadonlyMap<string, string>;
 export function plainTags(name: string, tags: TagsInput): Tags {
   const isPlain = isRecord(tags) && !(Symbol.iterator in tags);
   if (!isPlain && !isMap(tags)) {
-    throw new TypeError(`${name} is ${shownValue(tags)}: give an object or a Map`);
+    throw new TypeError(`${name} must be an object or a Map, got ${shownValue(tags)}`);
   }
   const plain = Object.fromEntries<unknown>(isMap(tags) ? tags : Object.entries(tags));
   if (isRecord(plain["set"]) || Array.isArray(plain["deleted"])) {
-    throw new TypeError(`${name} is a change with "set" and "deleted": give it to updateTags`);
+    throw new TypeError(
+      `${name} looks like a tag update with "set" and "deleted": pass it to updateTags instead`,
+    );
   }
   for (const [tag, value] of Object.entries(plain)) {
     checkArgument(`${name}[${JSON.stringify(tag)}]`, value, argumentKinds.text);

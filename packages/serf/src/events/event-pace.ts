@@ -88,7 +88,7 @@ export class EventPace {
   send(event: OwnEvent, nowMs: number): void {
     if (this.#backlog.size === 0 && this.#trySending(event, nowMs)) return;
     if (this.#backlogBytes + eventBytes(event) > BACKLOG_BYTES_LIMIT) {
-      const message = `no room for the event: ${this.#backlog.size} earlier ones wait to be sent`;
+      const message = `no room for the event: ${this.#backlog.size} earlier events are still queued`;
       throw new SerfError("event-limit", message);
     }
     if (this.#backlog.size === 0) this.#retrySoon(nowMs);

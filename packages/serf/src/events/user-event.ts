@@ -99,11 +99,14 @@ export class UserEvents {
 
   /** @throws {SerfError} `event-too-large` with the reference's text; `event-limit`; `not-alive` after shutdown. */
   send(name: string, given: Payload | undefined, coalesce: boolean, nowMs: number): void {
-    checkArgument("name of the event", name, argumentKinds.text);
+    checkArgument("event name", name, argumentKinds.text);
     const view = payloadBytes(given);
     const { clocks, isNumbering, options, state } = this.#context;
     if (state === "shutdown") {
-      throw new SerfError("not-alive", "user event after shutdown: start a new member");
+      throw new SerfError(
+        "not-alive",
+        "cannot send a user event after shutdown: start a new member",
+      );
     }
     const limit = options.userEventSizeLimit;
     if (nameByteLength(name) + (view?.length ?? 0) > limit) {

@@ -88,7 +88,7 @@ export class Joins {
       throw new SerfError("not-alive", "Serf can't Join after Leave or Shutdown");
     }
     if (this.#waiting.length >= WAITING_LIMIT) {
-      throw new SerfError("join-failed", `${WAITING_LIMIT} joins are waiting already`);
+      throw new SerfError("join-failed", `${WAITING_LIMIT} joins are already pending`);
     }
     const { ignoreOldEvents, isPolled = false } = options;
     this.#waiting.push({ targets, ignoresOldEvents: ignoreOldEvents, isPolled, settled });

@@ -46,7 +46,7 @@ export function encodeBase64(bytes: Uint8Array): string {
 
 /** @throws {Base64Error} naming the byte, e.g. `illegal base64 data at input byte 4`. */
 export function decodeBase64(text: string): Uint8Array {
-  checkArgument("key", text, argumentKinds.text);
+  checkArgument("key", text, { ...argumentKinds.text, isSecret: true });
   const input = encodeName(text);
   const places = [...input.keys()].filter((at) => input[at] !== 0x0a && input[at] !== 0x0d);
   const sextets = places.map((at) => ALPHABET.indexOf(String.fromCharCode(input[at] ?? 0)));

@@ -89,7 +89,7 @@ export class KeyManager {
     // of another one.
     checkRelayFactor(options.relayFactor ?? 0);
     if (this.#waiting.length >= WAITING_LIMIT) {
-      throw new SerfError("query-limit", `${WAITING_LIMIT} key operations are waiting already`);
+      throw new SerfError("query-limit", `${WAITING_LIMIT} key operations are already pending`);
     }
     const isChange = operation !== "list";
     const begin = (atMs: number): void => {

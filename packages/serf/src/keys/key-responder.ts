@@ -71,7 +71,7 @@ export class KeyResponder {
       this.#finish(operation, query, false, text, nowMs, { hasNoKeyring: true });
     } else if (operation === "list") this.#list(query, keyring, nowMs);
     else if (this.#waiting.length >= WAITING_LIMIT) {
-      this.#finish(operation, query, false, "too many key operations are waiting", nowMs);
+      this.#finish(operation, query, false, "too many key operations are pending", nowMs);
     } else this.#enqueue(() => this.#change(operation, query, keyring, key));
   }
 
@@ -135,7 +135,7 @@ export class KeyResponder {
       kind: "key-operation",
       operation,
       ...facts,
-      ...(result ? {} : { failure: message === "" ? "the request cannot be read" : message }),
+      ...(result ? {} : { failure: message === "" ? "the request cannot be decoded" : message }),
     });
     const answer = encodeSerfMessage({
       kind: "key-response",

@@ -65,9 +65,9 @@ export class Departure {
     settled: AnnouncementSettled,
   ): void {
     if (this.#context.state === "shutdown") {
-      throw new SerfError("not-alive", "force-leave after shutdown: start a new member");
+      throw new SerfError("not-alive", "cannot force-leave after shutdown: start a new member");
     }
-    checkArgument("name of the member", node, argumentKinds.text);
+    checkArgument("member name", node, argumentKinds.text);
     const message = this.#membership.issueLeave(node, options.prune, nowMs);
     const { prune } = options;
     this.#announce({ node, prune }, message, nowMs, (timedOut) => settled({ timedOut }));

@@ -355,7 +355,7 @@ export class Membership {
       this.#context.report({
         kind: "message-rejected",
         code: "too-large",
-        message: `an intent about a name of more than ${nameBytesLimit} bytes`,
+        message: `the member name in an intent exceeds ${nameBytesLimit} bytes`,
       });
       return false;
     }

@@ -16,7 +16,7 @@ export const NAME_BYTES_LIMIT = 128;
  * validateMemberName("web-1.eu", true); // => undefined
  */
 export function validateMemberName(name: string, isStrict: boolean): string | undefined {
-  if (name === "") return "the name of a member is empty: give it one";
+  if (name === "") return "the member name must not be empty";
   if (!isStrict) return undefined;
   if (!/^[A-Za-z0-9.-]+$/.test(name)) {
     return `Node name contains invalid characters ${name} , Valid characters include all alpha-numerics and dashes and '.'`;

@@ -7,8 +7,8 @@ export function conflictWarner(name: string): (report: SerfReport | SwimReport) 
   let hasWarned = false;
   const warn = (consequence: string): void =>
     process.emitWarning(
-      `${consequence}, because another one is called ${JSON.stringify(name)} too: ` +
-        "give each process a name of its own",
+      `${consequence}, because another member is also named ${JSON.stringify(name)}: give each ` +
+        "process a unique name",
       { code: "NAME_CONFLICT" },
     );
   return (report) => {

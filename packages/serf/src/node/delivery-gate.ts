@@ -82,9 +82,9 @@ export class DeliveryGate<Event> {
     if (this.#isReleasing) return;
     if (!this.#isWaiting) void this.#awaitWrites();
     else if (this.#held.length + this.#covered.length >= this.#heldLimit) {
-      this.#bypass(`${this.#heldLimit} events wait for it`);
+      this.#bypass(`${this.#heldLimit} events are waiting for the write`);
     } else if (this.#heldBytes >= HELD_BYTES_LIMIT) {
-      this.#bypass(`${this.#heldBytes} bytes of events wait for it`);
+      this.#bypass(`${this.#heldBytes} bytes of events are waiting for the write`);
     }
   }
 
@@ -133,7 +133,7 @@ export class DeliveryGate<Event> {
 
   #arm(): void {
     this.#timer ??= setTimeout(
-      () => this.#bypass(`events waited for it for ${this.#holdMs} ms`),
+      () => this.#bypass(`events waited ${this.#holdMs} ms for the write`),
       this.#holdMs,
     );
   }
@@ -145,7 +145,7 @@ export class DeliveryGate<Event> {
 
   #bypass(reason: string): void {
     this.#isBypassed = true;
-    this.#onBypass(`${reason}: they are delivered before it is written`);
+    this.#onBypass(`${reason}: delivering them before the snapshot is written`);
     this.release();
   }
 }

@@ -46,7 +46,7 @@ export function keyringFileText(keys: readonly Uint8Array[]): string {
  */
 export function parseKeyringFile(text: string): readonly Uint8Array[] {
   const texts = parseTexts(text);
-  if (texts.length === 0) throw new KeyringFileError("empty", "the keyring file holds no keys");
+  if (texts.length === 0) throw new KeyringFileError("empty", "the keyring file contains no keys");
   return texts.map(parseKey);
 }
 
@@ -83,13 +83,16 @@ function parseTexts(text: string): readonly string[] {
     value = readJson(text);
   } catch (cause) {
     if (!(cause instanceof JsonError)) throw cause;
-    const message = `the keyring file is not JSON: ${cause.message}`;
+    const message = `the keyring file is not valid JSON: ${cause.message}`;
     throw new KeyringFileError("not-a-keyring", message, { cause });
   }
   // An empty keyring, as in the reference.
   if (value === null) return [];
   if (!isTextList(value)) {
-    throw new KeyringFileError("not-a-keyring", "the keyring file is not a list of texts");
+    throw new KeyringFileError(
+      "not-a-keyring",
+      "the keyring file must contain an array of strings",
+    );
   }
   return value;
 }

@@ -174,7 +174,7 @@ export class LiveSerf implements LocalSerf {
     }
     throw new SerfError(
       "join-failed",
-      `no address answered (${failures.length} tried). ${failures[0]}`,
+      `no address responded (${failures.length} tried). ${failures[0]}`,
       { failures },
     );
   }
@@ -378,7 +378,7 @@ export class LiveSerf implements LocalSerf {
 }
 
 function closedError(): SerfError {
-  return new SerfError("not-alive", "this member is shut down: start another one");
+  return new SerfError("not-alive", "this member is shut down: start a new member");
 }
 
 /** Looks one address up. */
@@ -405,9 +405,10 @@ async function resolveAll(
 }
 
 const REMEDIES: Partial<Record<SerfErrorCode, string>> = {
-  "event-too-large": "send less, or raise the option userEventSizeLimit (at most 9216)",
+  "event-too-large": "reduce the payload, or raise the userEventSizeLimit option (at most 9216)",
   "query-too-large":
-    "send less. A query for up to 8 living members in filterNodes may have 96 KiB with its headers; the option querySizeLimit limits others",
+    "reduce the payload. A query addressed to at most 8 live members with filterNodes may be " +
+    "up to 96 KiB including headers; other queries are limited by the querySizeLimit option",
 };
 
 /**

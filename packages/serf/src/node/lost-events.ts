@@ -38,10 +38,10 @@ export function tellOfUnsent(
   if (onUnsent !== undefined) return onUnsent(count);
   const ending = call === "leave" ? "left" : "stopped";
   process.emitWarning(
-    `this member has ${ending}, and ${count} of its events may have reached nobody`,
+    `this member has ${ending}, and ${count} of its events may not have reached any other member`,
     {
       code: "EVENTS_UNSENT",
-      detail: `Give \`onUnsent\` to ${call}() to handle this.`,
+      detail: `Pass \`onUnsent\` to ${call}() to handle this.`,
     },
   );
 }

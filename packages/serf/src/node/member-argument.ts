@@ -11,7 +11,7 @@ export interface HasMember<Serf extends RunningSerf = RunningSerf> {
 export function refuseNode(given: object): void {
   if (!("serf" in Object(given))) return;
   if (["userEvent", "query", "events"].some((method) => method in given)) return;
-  throw new TypeError("the first argument is a node: give its member, node.serf");
+  throw new TypeError("the first argument must be a member, got a node: pass node.serf");
 }
 
 /** @throws {TypeError} for anything but a member, or what runs one. @internal */
@@ -22,8 +22,8 @@ export function memberOf<Serf extends RunningSerf>(
   const isMember = (value: unknown): value is Serf => "localMember" in Object(value);
   if (isMember(given)) return given;
   if (isMember(given?.serf)) return given.serf;
-  const what = "then" in Object(given) ? "a promise, which needs an await" : shownValue(given);
+  const what = "then" in Object(given) ? "a promise (is an await missing?)" : shownValue(given);
   throw new TypeError(
-    `the first argument of ${call} is ${what}: give a member of startSerf, or a node of startNode`,
+    `the first argument of ${call} must be a member from startSerf or a node from startNode, got ${what}`,
   );
 }

@@ -59,7 +59,7 @@ export async function openSnapshot(options: SnapshotFileOptions): Promise<Snapsh
     throw error;
   }
   if (tornBytes > 0) {
-    const message = `cut ${tornBytes} bytes of a torn last line off ${options.path}`;
+    const message = `truncated an incomplete last line of ${tornBytes} bytes from ${options.path}`;
     options.onReport?.({ kind: "torn-line-cut", message });
   }
   const log = new SnapshotLog(state, options);

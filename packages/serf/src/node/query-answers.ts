@@ -75,7 +75,7 @@ export class QueryAnswers implements RunningQuery {
   }
 
   #begun(): QueryHandle {
-    if (this.#handle === undefined) throw new Error("the query has not begun");
+    if (this.#handle === undefined) throw new Error("the query has not started");
     return this.#handle;
   }
 

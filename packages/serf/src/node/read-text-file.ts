@@ -23,7 +23,7 @@ export function readTextFile(path: string): DecodedText {
       pieces.push(piece.subarray(0, byteCount));
       leftBytes -= byteCount;
       if (leftBytes < 0) {
-        throw new RangeError(`a file of more than ${LIMIT_MEBIBYTES} MiB is not read`);
+        throw new RangeError(`the file exceeds the limit of ${LIMIT_MEBIBYTES} MiB`);
       }
     }
     return decodeText(Buffer.concat(pieces));

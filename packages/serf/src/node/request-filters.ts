@@ -75,7 +75,8 @@ export class RequestFilters {
       ...options,
       beforeCompile: (cost) => {
         this.#costLeft -= cost;
-        if (this.#costLeft < 0) throw new Re2Error("the expressions are too large together");
+        if (this.#costLeft < 0)
+          throw new Re2Error("the combined size of the expressions is too large");
         this.#pay(cost * MS_PER_COST_UNIT);
       },
     });
@@ -102,7 +103,7 @@ export class RequestFilters {
     this.#allowance.charge(sharedMs, this.#startMs);
     if (sharedMs > leftMs) {
       throw new Re2Error(
-        "this filter and recent ones take too long: make it simpler, or try later",
+        "this filter and other recent filters use too much CPU time: simplify the filter, or retry later",
       );
     }
   }

@@ -140,7 +140,7 @@ function nodeHandle(file: FileHandle, endPosition: () => Promise<number | null>)
           bytes.length - written,
           await endPosition(),
         );
-        if (bytesWritten === 0) throw new Error("the file system took no bytes");
+        if (bytesWritten === 0) throw new Error("the file system wrote 0 bytes");
         written += bytesWritten;
       }
     },

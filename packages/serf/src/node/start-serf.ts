@@ -115,7 +115,7 @@ function launch(
   let wait: ClusterWait | undefined;
   const enter: Enter = (action) => {
     if (driver === undefined || driver.isClosed) {
-      throw new SerfError("not-alive", "this member is shut down: start another one");
+      throw new SerfError("not-alive", "this member is shut down: start a new member");
     }
     driver.call(action);
   };
@@ -267,7 +267,7 @@ async function bindSockets(options: StartSerfOptions): Promise<Transport> {
 async function keyringOf(options: StartSerfOptions): Promise<Keyring | undefined> {
   const { encryptKey, keyringPath, keyring } = options;
   if (encryptKey !== undefined && (keyringPath !== undefined || keyring !== undefined)) {
-    throw new TypeError("encryptKey is given beside a keyring: choose one of them");
+    throw new TypeError("encryptKey cannot be combined with a keyring: use only one of them");
   }
   if (keyring !== undefined) return keyring;
   if (keyringPath !== undefined) {

@@ -28,7 +28,9 @@ export function replacedTags(serf: RunningSerf, tags: TagsInput): Tags {
 export function updatedTags(serf: RunningSerf, change: Partial<TagChange>): Tags {
   checkOptions("updateTags", change, { set: argumentKinds.record, deleted: argumentKinds.texts });
   if (change.set === undefined && change.deleted === undefined) {
-    throw new TypeError("updateTags has no change: give { set: tags } or { deleted: names }");
+    throw new TypeError(
+      "updateTags was called without a change: pass { set: tags } or { deleted: names }",
+    );
   }
   const { deleted = [], set = {} } = change;
   const kept = tagsWhere(serf.localMember.tags, (tag) => !deleted.includes(tag));
@@ -41,8 +43,8 @@ export function warnOfEndedDrain(before: Tags, after: Tags): void {
   const ended = Object.keys(before).find((tag) => isDrainTag(tag) && !Object.hasOwn(after, tag));
   if (ended === undefined) return;
   process.emitWarning(
-    `setTags has ended a drain, because it has removed the tag ${JSON.stringify(ended)}: ` +
-      "change single tags with updateTags, or give the option mayEndDrain",
+    `setTags ended a drain by removing the tag ${JSON.stringify(ended)}: use updateTags to ` +
+      "change individual tags, or set the mayEndDrain option",
     { code: "DRAIN_ENDED" },
   );
 }

@@ -30,7 +30,7 @@ export class ExpectedMembers {
       return this.#passing(query, parameters, payFrom(budget, this.#context.nowMs));
     } catch (error) {
       if (!(error instanceof FilterBudgetSpent)) throw error;
-      const message = "query filters need too much work to tell which members should answer";
+      const message = "query filters are too expensive to determine which members should respond";
       this.#context.report({ kind: "query-filter-unreadable", query, message });
       return new Set();
     }

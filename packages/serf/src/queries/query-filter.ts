@@ -131,7 +131,7 @@ export class QueryFilterMatcher {
       // which members answer this one.
       workLeft -= expression.compileCost * WORK_PER_COMPILE_UNIT;
       workLeft -= expression.programSize * value.length;
-      if (workLeft < 0) throw new UnreadableFilter("query filters need too much work");
+      if (workLeft < 0) throw new UnreadableFilter("query filters are too expensive to evaluate");
       if (!runExpression(pattern, () => testOnce(cached, value, payer))) return false;
     }
     return true;

@@ -61,7 +61,7 @@ export function encodeFilters(options: QueryFilterOptions): readonly Uint8Array[
  */
 export function decodeFilter(bytes: Uint8Array): QueryFilter {
   const [type] = bytes;
-  if (type === undefined) throw new WireError("empty", "a filter has at least a type byte");
+  if (type === undefined) throw new WireError("empty", "the filter is missing its type byte");
   const reader = new MsgpackReader(bytes, 1);
   if (type === 0) return { kind: "node", names: names.read(reader) };
   if (type === 1) return tagFilter.read(reader);

@@ -212,11 +212,14 @@ export function decodeSerfMessage(encoded: Uint8Array): SerfMessage {
 export function decodeArrivingMessage(encoded: Uint8Array): ArrivingMessage {
   const kind = kindOf(encoded);
   if ((INNER_KINDS as readonly string[]).includes(kind)) {
-    throw new WireError("misplaced-type", `a ${kind} is no user message`);
+    throw new WireError("misplaced-type", `a ${kind} is not valid as a user message`);
   }
   const bytesLimit = kind === "query" ? DIRECT_BYTES_LIMIT : GOSSIP_BYTES_LIMIT;
   if (encoded.length > bytesLimit && kind !== "query-response") {
-    throw new WireError("too-large", `a message of ${encoded.length} bytes fits no datagram`);
+    throw new WireError(
+      "too-large",
+      `a message of ${encoded.length} bytes does not fit into a datagram`,
+    );
   }
   return decodeSerfMessage(encoded) as ArrivingMessage;
 }
@@ -235,13 +238,13 @@ export function decodeMessageOf<Kind extends SerfMessage["kind"]>(
 ): MessageOf<Kind> {
   const found = kindOf(encoded);
   if (found !== kind)
-    throw new WireError("misplaced-type", `a ${found} stands where a ${kind} must`);
+    throw new WireError("misplaced-type", `expected a ${kind} message, got ${found}`);
   return decodeSerfMessage(encoded) as MessageOf<Kind>;
 }
 
 function kindOf(encoded: Uint8Array): SerfMessage["kind"] {
   const type = encoded[0];
-  if (type === undefined) throw new WireError("empty", "a Serf message has at least a type byte");
+  if (type === undefined) throw new WireError("empty", "the Serf message is missing its type byte");
   const kind = KINDS[type];
   if (kind === undefined) {
     throw new WireError("unknown-type", `Serf message type ${type} is unknown`);
@@ -259,7 +262,8 @@ function kindOf(encoded: Uint8Array): SerfMessage["kind"] {
 function readRelay(reader: MsgpackReader): RelayMessage {
   const { target, node } = relayHeader.read(reader);
   const inner = reader.rest;
-  if (inner.length === 0) throw new WireError("empty", "a relay without a message to pass on");
-  if (KINDS[inner[0] ?? 0] === "relay") throw new WireError("too-deep", "a relay within a relay");
+  if (inner.length === 0) throw new WireError("empty", "the relay message is empty");
+  if (KINDS[inner[0] ?? 0] === "relay")
+    throw new WireError("too-deep", "relay messages must not be nested");
   return { kind: "relay", ...target, node, inner };
 }

@@ -38,7 +38,8 @@ export function encodePingPayload(coordinate: Coordinate): Uint8Array {
 /** It may have any float, which the client checks. @throws {WireError} `unknown-type`, … */
 export function decodePingPayload(bytes: Uint8Array): Coordinate {
   const version = bytes[0];
-  if (version === undefined) throw new WireError("empty", "a ping payload without a version");
+  if (version === undefined)
+    throw new WireError("empty", "the ping payload is missing its version");
   if (version !== PING_VERSION) {
     throw new WireError("unknown-type", `ping version ${version} is unknown`);
   }

@@ -135,7 +135,10 @@ export function isQuestion(encoded: Uint8Array): boolean {
 export function decodeRepairMessage(encoded: Uint8Array): RepairMessage | undefined {
   const kind = KINDS.find((each) => TYPES[each] === encoded[0]);
   if (kind !== undefined && encoded.length > MESSAGE_BYTES_LIMIT) {
-    throw new WireError("too-large", `a message of a repair has ${encoded.length} bytes`);
+    throw new WireError(
+      "too-large",
+      `an anti-entropy message of ${encoded.length} bytes is too large`,
+    );
   }
   return kind && FORMATS[kind].read(new MsgpackReader(encoded, 1));
 }

@@ -26,9 +26,9 @@ describe("payloadBytes", () => {
   });
 
   it.each([
-    [5, "payload is 5: give text or a Uint8Array"],
-    [{ version: 1 }, "payload is of type Object: give text or a Uint8Array"],
-    [["v1", 2, null, 4, 5], 'payload is ["v1", 2, null, 4, …]: give text or a Uint8Array'],
+    [5, "payload must be a string or a Uint8Array, got 5"],
+    [{ version: 1 }, "payload must be a string or a Uint8Array, got a value of type Object"],
+    [["v1", 2, null, 4, 5], 'payload must be a string or a Uint8Array, got ["v1", 2, null, 4, …]'],
   ])("refuses %j and says so", (payload, message) => {
     expect(() => payloadBytes(payload as unknown as Payload)).toThrow(new TypeError(message));
   });
@@ -41,12 +41,12 @@ describe("plainTags", () => {
   });
 
   it.each([
-    [{ port: 80 }, 'tags["port"] is 80: give text'],
-    [new Map([["a", undefined]]), 'tags["a"] is undefined: give text'],
-    [new Set(["web"]), "tags is of type Set: give an object or a Map"],
-    [["role=web"], 'tags is ["role=web"]: give an object or a Map'],
-    ["role=web", 'tags is "role=web": give an object or a Map'],
-    [null, "tags is null: give an object or a Map"],
+    [{ port: 80 }, 'tags["port"] must be a string, got 80'],
+    [new Map([["a", undefined]]), 'tags["a"] must be a string, got undefined'],
+    [new Set(["web"]), "tags must be an object or a Map, got a value of type Set"],
+    [["role=web"], 'tags must be an object or a Map, got ["role=web"]'],
+    ["role=web", 'tags must be an object or a Map, got "role=web"'],
+    [null, "tags must be an object or a Map, got null"],
   ])("refuses %j and says so", (tags, message) => {
     expect(() => plainTags("tags", tags as unknown as TagsInput)).toThrow(new TypeError(message));
   });
@@ -60,17 +60,17 @@ describe("checkOptions", () => {
   });
 
   it.each([
-    [{ coalesce: "no" }, 'coalesce is "no": give true or false'],
-    ["wan", 'argument "options" of x is "wan": give an object'],
-    [null, 'argument "options" of x is null: give an object'],
-    [{ profile: 1n }, "profile is 1: give text"],
+    [{ coalesce: "no" }, 'coalesce must be true or false, got "no"'],
+    ["wan", 'argument "options" of x must be an object, got "wan"'],
+    [null, 'argument "options" of x must be an object, got null'],
+    [{ profile: 1n }, "profile must be a string, got 1"],
   ])("refuses %o and says so", (options, message) => {
     expect(() => checkOptions("x", options, kinds)).toThrow(new TypeError(message));
   });
 
   it("quotes no more than the beginning of a long text", () => {
     expect(() => checkOptions("x", { coalesce: "a".repeat(1_000) }, kinds)).toThrow(
-      `coalesce is "${"a".repeat(60)}"…: give true or false`,
+      `coalesce must be true or false, got "${"a".repeat(60)}"…`,
     );
   });
 });

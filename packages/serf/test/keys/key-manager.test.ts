@@ -138,7 +138,7 @@ describe("KeyManager (Serf specification §12)", () => {
     const story = new KeyStory();
 
     expect(() => story.keys.install(TEXT, { relayFactor: 256 }, 0, story.settled)).toThrow(
-      "relayFactor is 256: choose a whole number from 0 to 255",
+      "relayFactor must be an integer from 0 to 255, got 256",
     );
     story.keys.use(TEXT, {}, 0, story.settled);
 
@@ -277,7 +277,7 @@ describe("KeyResponder (Serf specification §11.2)", () => {
 
     // One is with the disk, 64 wait.
     expect(refused).toHaveLength(35);
-    const message = "too many key operations are waiting";
+    const message = "too many key operations are pending";
     expect(refused[0]?.message).toMatchObject({ payload: keyAnswer({ result: false, message }) });
   });
 

@@ -133,7 +133,7 @@ describe("announceService", () => {
 
       expect(warned.mock.calls).toEqual(
         isWarned
-          ? [[expect.stringContaining("give listen the host"), { code: "SERVER_UNREACHABLE" }]]
+          ? [[expect.stringContaining("pass the host"), { code: "SERVER_UNREACHABLE" }]]
           : [],
       );
     },
@@ -159,11 +159,17 @@ describe("announceService", () => {
   });
 
   it.each<[object, string]>([
-    [{ check: { http: "/health" } }, "check is of type Object: give a function"],
-    [{ checks: [], fail_open: true }, "cannot do checks, fail_open"],
-    [{ state: "down" }, 'state is "down"'],
-    [{ check: () => true, checkIntervalMs: 0 }, "checkIntervalMs is 0"],
-    [{ checkTimeoutMs: 50 }, "need the option check"],
+    [
+      { check: { http: "/health" } },
+      "check must be a function (other kinds of health check require an agent), got a value of type Object",
+    ],
+    [{ checks: [], fail_open: true }, "does not support checks, fail_open"],
+    [{ state: "down" }, 'state must be "passing", "warning" or "critical", got "down"'],
+    [
+      { check: () => true, checkIntervalMs: 0 },
+      "checkIntervalMs must be a finite number of milliseconds above 0, got 0",
+    ],
+    [{ checkTimeoutMs: 50 }, "require the check option"],
     [{ server: { listen() {} } }, "app.server"],
     [{ port: 70_000 }, "port"],
   ])("refuses %j", async (more, message) => {
@@ -186,7 +192,7 @@ describe("announceService", () => {
     await network.until(announceService(serf, settings));
 
     expect(warned.mock.calls.map(([text]) => text)).toEqual([
-      expect.stringContaining("does not use logLevel"),
+      expect.stringContaining("ignores logLevel"),
     ]);
     expect(serf.localMember.tags).toEqual({ "service.web": "80:passing" });
   });

@@ -33,7 +33,7 @@ describe("askMember", () => {
 
     await expect(ask(null, { timeoutMs: 10 })).rejects.toMatchObject({
       code: "answer-failed",
-      message: `"${HOST}" could not answer "echo": disk full`,
+      message: `"${HOST}" failed to handle "echo": disk full`,
       cause: { name: "RangeError", message: "disk full", code: "ENOSPC" },
     });
   });

@@ -45,7 +45,7 @@ it.each([true, false])(
     }
 
     expect([first.state, twin.state]).toEqual(["alive", "alive"]);
-    const warning = [expect.stringContaining('is called "web-1" too'), { code: "NAME_CONFLICT" }];
+    const warning = [expect.stringContaining('is also named "web-1"'), { code: "NAME_CONFLICT" }];
     expect(warned.mock.calls).toEqual([warning, warning]);
     await twin.close();
   },

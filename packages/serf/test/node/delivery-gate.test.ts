@@ -80,7 +80,7 @@ describe("DeliveryGate", () => {
     gate.push(3);
     expect(heard).toEqual([1, 2, 3]);
     expect(reasons).toEqual([
-      "events waited for it for 1000 ms: they are delivered before it is written",
+      "events waited 1000 ms for the write: delivering them before the snapshot is written",
     ]);
 
     await record.endWrite(0);

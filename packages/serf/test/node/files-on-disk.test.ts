@@ -194,16 +194,16 @@ describe("a keyring file", () => {
   });
 
   it.each<[string, KeyringFileErrorCode, string]>([
-    ["null", "empty", "the keyring file holds no keys"],
-    ["", "not-a-keyring", "the keyring file is not JSON: unexpected end of JSON input"],
+    ["null", "empty", "the keyring file contains no keys"],
+    ["", "not-a-keyring", "the keyring file is not valid JSON: unexpected end of JSON input"],
     [
       '["AAAA"]\n["BBBB"]',
       "not-a-keyring",
-      "the keyring file is not JSON: invalid character '[' after top-level value (line 2, column 1)",
+      "the keyring file is not valid JSON: invalid character '[' after top-level value (line 2, column 1)",
     ],
-    ["{}", "not-a-keyring", "the keyring file is not a list of texts"],
-    ["[1]", "not-a-keyring", "the keyring file is not a list of texts"],
-    ["[]", "empty", "the keyring file holds no keys"],
+    ["{}", "not-a-keyring", "the keyring file must contain an array of strings"],
+    ["[1]", "not-a-keyring", "the keyring file must contain an array of strings"],
+    ["[]", "empty", "the keyring file contains no keys"],
     ['["AAA"]', "invalid-key", "illegal base64 data at input byte 0 (key 1 in the file)"],
     ['["AAAA"]', "invalid-key", "key size must be 16, 24 or 32 bytes (key 1 in the file has 3)"],
   ])("%j is refused as %s", (text, code, message) => {

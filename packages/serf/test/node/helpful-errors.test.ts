@@ -18,7 +18,7 @@ it("names the size and the remedy after the reference's words", async () => {
 it("sends a change of tags to `updateTags`, and takes a Map of another realm", async () => {
   const [serf] = await createTestNetwork().startCluster(["web-1"]);
 
-  await expect(serf.setTags(startDrain() as never)).rejects.toThrow("give it to updateTags");
+  await expect(serf.setTags(startDrain() as never)).rejects.toThrow("pass it to updateTags");
   await serf.setTags(runInNewContext('new Map([["role", "web"]])'));
 
   expect(serf.localMember.tags).toEqual({ role: "web" });

@@ -260,7 +260,7 @@ describe("startSerf on loopback", () => {
     expect(error).toMatchObject({
       code: "join-failed",
       message: expect.stringMatching(
-        /^no address answered \(2 tried\)\. Failed to \w+ .*127\.0\.0\.1:\d: /,
+        /^no address responded \(2 tried\)\. Failed to \w+ .*127\.0\.0\.1:\d: /,
       ),
     });
     expect((error as SerfError).failures.toSorted()).toEqual([

@@ -68,20 +68,24 @@ describe("a member called from plain JavaScript", () => {
   });
 
   it.each([
-    ["join", [5], "addresses is 5: give text, or an array of texts"],
-    ["join", [["a:1", 5]], 'addresses is ["a:1", 5]: give text, or an array of texts'],
-    ["forceLeave", [undefined], "name of the member is undefined: give text"],
-    ["forceLeave", ["x", true], 'argument "options" of forceLeave is true: give an object'],
-    ["setTags", [{ port: 80 }], 'tags["port"] is 80: give text'],
-    ["userEvent", [7], "name of the event is 7: give text"],
-    ["userEvent", ["x", 7], "payload is 7: give text or a Uint8Array"],
-    ["query", [undefined], "name of the query is undefined: give text"],
-    ["query", ["x", "y", { timeoutMs: "5s" }], 'timeoutMs is "5s": give a number'],
-    ["query", ["x", "y", { filterNodes: "a" }], 'filterNodes is "a": give an array of texts'],
-    ["query", ["x", "y", { filterTags: ["a"] }], 'filterTags is ["a"]: give an object or a Map'],
-    ["query", ["x", "y", { signal: 5 }], "signal is 5: give an AbortSignal"],
-    ["coordinate", [5], "name is 5: give text"],
-    ["rtt", [undefined], "from is undefined: give text"],
+    ["join", [5], "addresses must be a string or an array of strings, got 5"],
+    ["join", [["a:1", 5]], 'addresses must be a string or an array of strings, got ["a:1", 5]'],
+    ["forceLeave", [undefined], "member name must be a string, got undefined"],
+    ["forceLeave", ["x", true], 'argument "options" of forceLeave must be an object, got true'],
+    ["setTags", [{ port: 80 }], 'tags["port"] must be a string, got 80'],
+    ["userEvent", [7], "event name must be a string, got 7"],
+    ["userEvent", ["x", 7], "payload must be a string or a Uint8Array, got 7"],
+    ["query", [undefined], "query name must be a string, got undefined"],
+    ["query", ["x", "y", { timeoutMs: "5s" }], 'timeoutMs must be a number, got "5s"'],
+    ["query", ["x", "y", { filterNodes: "a" }], 'filterNodes must be an array of strings, got "a"'],
+    [
+      "query",
+      ["x", "y", { filterTags: ["a"] }],
+      'filterTags must be an object or a Map, got ["a"]',
+    ],
+    ["query", ["x", "y", { signal: 5 }], "signal must be an AbortSignal, got 5"],
+    ["coordinate", [5], "name must be a string, got 5"],
+    ["rtt", [undefined], "from must be a string, got undefined"],
   ])("refuses a mistaken %s(%j)", async (call, given, message) => {
     const unchecked = serf as unknown as Unchecked;
 
@@ -91,15 +95,17 @@ describe("a member called from plain JavaScript", () => {
   it("refuses a key that is no text", async () => {
     const unchecked = serf.keys as unknown as Unchecked;
 
-    await expect((async () => unchecked["install"]?.(5))()).rejects.toThrow("key is 5: give text");
+    await expect((async () => unchecked["install"]?.(5))()).rejects.toThrow(
+      "key must be a string, got a value of type Number",
+    );
   });
 
   it.each([
-    [{ name: 5 }, "name is 5: give text"],
-    [{ tags: { port: 80 } }, 'tags["port"] is 80: give text'],
-    [{ disableCoordinates: "no" }, 'disableCoordinates is "no": give true or false'],
+    [{ name: 5 }, "name must be a string, got 5"],
+    [{ tags: { port: 80 } }, 'tags["port"] must be a string, got 80'],
+    [{ disableCoordinates: "no" }, 'disableCoordinates must be true or false, got "no"'],
     [{ memberCoalesce: { quiescentPeriodMs: 1 } }, "coalescePeriodMs must be positive"],
-    [{ onEvent: "log" }, 'onEvent is "log": give a function'],
+    [{ onEvent: "log" }, 'onEvent must be a function, got "log"'],
   ])("refuses to start with %j", async (options, message) => {
     const start = startSerf as (options: unknown) => Promise<RunningSerf>;
 

@@ -25,7 +25,7 @@ describe("readTextFile", () => {
     expect(readTextFile(path).text).toHaveLength(16 * 2 ** 20);
 
     truncateSync(path, 16 * 2 ** 20 + 1);
-    expect(() => readTextFile(path)).toThrow("a file of more than 16 MiB is not read");
+    expect(() => readTextFile(path)).toThrow("the file exceeds the limit of 16 MiB");
   });
 
   it.skipIf(process.platform === "win32")("ends where a file has no end", () => {

@@ -64,7 +64,7 @@ describe("a member is ready", () => {
     expect(network.clock.nowMs()).toBe(9_000);
     expect(warn.mock.calls).toEqual([
       [
-        expect.stringContaining("no other one (web-2: unresolved). It waits for 9s"),
+        expect.stringContaining("not found another member (web-2: unresolved). It waits for 9s"),
         { code: "NOT_READY" },
       ],
     ]);

@@ -11,7 +11,7 @@ describe("RequestFilters", () => {
     const large = "a{1000}".repeat(6);
 
     expect(filters.compile(large)("a")).toBe(false);
-    expect(() => filters.compile(large)).toThrow("too large together");
+    expect(() => filters.compile(large)).toThrow("expressions is too large");
   });
 
   it("refuses one expression more than the limit", () => {
@@ -40,7 +40,7 @@ describe("RequestFilters", () => {
       new RequestFilters(allowance, nowMs).compile(pattern)("web-1");
     const expensive = "a{1000}".repeat(9);
 
-    expect(() => Array.from({ length: 32 }, () => request(expensive))).toThrow("take too long");
+    expect(() => Array.from({ length: 32 }, () => request(expensive))).toThrow("too much CPU time");
     expect(request("^web-[0-9]+$")).toBe(true);
     nowMs += 1_000;
     expect(request(expensive)).toBe(false);
@@ -52,6 +52,6 @@ describe("RequestFilters", () => {
 
     expect(() => {
       for (let index = 0; index < 100_000; index += 1) matches(value(index));
-    }).toThrow("take too long");
+    }).toThrow("too much CPU time");
   });
 });

@@ -171,7 +171,11 @@ describe("retryJoin of startSerf", () => {
   });
 
   it("refuses an interval of 0 and a list of numbers", async () => {
-    await expect(startSerf({ retryJoinIntervalMs: 0 })).rejects.toThrow("retryJoinIntervalMs is 0");
-    await expect(startSerf({ retryJoin: [7946] as never })).rejects.toThrow("retryJoin is [7946]");
+    await expect(startSerf({ retryJoinIntervalMs: 0 })).rejects.toThrow(
+      "retryJoinIntervalMs must be a number >= 1, got 0",
+    );
+    await expect(startSerf({ retryJoin: [7946] as never })).rejects.toThrow(
+      "retryJoin must be a string, an array of strings, or a function, got [7946]",
+    );
   });
 });

@@ -97,5 +97,5 @@ it("changes single tags, and refuses tags in place of a change", async () => {
   await serf.updateTags({ set: { c: "3" }, deleted: ["a"] });
 
   expect(serf.localMember.tags).toEqual({ b: "2", c: "3" });
-  await expect(serf.updateTags({ role: "web" } as object)).rejects.toThrow("give { set: tags }");
+  await expect(serf.updateTags({ role: "web" } as object)).rejects.toThrow("pass { set: tags }");
 });

@@ -127,10 +127,10 @@ describe("a member in a thread", () => {
       "early",
     );
     await expect(startSerfThread({ bind, blockedLimitMs: 5 })).rejects.toThrow(
-      "blockedLimitMs is 5",
+      "blockedLimitMs must be 0 or between 100 and 86400000, got 5",
     );
     await expect(startSerfThread({ bind, vetoMembers: () => "no" } as object)).rejects.toThrow(
-      "vetoMembers cannot be used in a thread",
+      "vetoMembers cannot be used in a worker thread",
     );
   });
 });

@@ -77,7 +77,7 @@ describe("a typed event", () => {
     await all(received);
 
     expect(warned.mock.calls.map(([text]) => text)).toEqual([
-      '"count": undecodable: "it is not one value of MessagePack"',
+      '"count": undecodable: "not a single MessagePack value"',
       '"count": overflow: "1 events were dropped"',
     ]);
   });
@@ -98,18 +98,18 @@ describe("a typed event", () => {
   it("does not take an async condition of a test for true", async () => {
     const condition = (async () => false) as unknown as () => boolean;
 
-    await expect(createTestNetwork().until(condition)).rejects.toThrow("returns a promise");
+    await expect(createTestNetwork().until(condition)).rejects.toThrow("returned a promise");
   });
 
   it.each<[unknown, string]>([
-    [{ hosts: new Set([1]) }, "value.hosts is a Set: a payload cannot hold a Map or a Set"],
-    [{ cause: new Error("x") }, "value.cause is an Error: give its text"],
+    [{ hosts: new Set([1]) }, "value.hosts is a Set: a payload cannot contain a Map or a Set"],
+    [{ cause: new Error("x") }, "value.cause is an Error: convert it to a string"],
     [
       { ids: [1, 2n ** 60n] },
-      "value.ids[1] is the bigint 1152921504606846976: give a number, or its text",
+      "value.ids[1] is the bigint 1152921504606846976: convert it to a number or a string",
     ],
-    [new ArrayBuffer(4), "value is an ArrayBuffer: give a Uint8Array of it"],
-    [{ load: new Float64Array(2) }, "value.load is a Float64Array: give Array.from of it"],
+    [new ArrayBuffer(4), "value is an ArrayBuffer: wrap it in a Uint8Array"],
+    [{ load: new Float64Array(2) }, "value.load is a Float64Array: convert it with Array.from"],
     [{ at: new Date("soon") }, "value.at is an invalid Date"],
     [{ done() {} }, "value.done is a Function"],
     [runInNewContext("({ hosts: new Map() })"), "value.hosts is a Map"],
@@ -196,6 +196,8 @@ describe("payloadText", () => {
     const payload = new TextEncoder().encode("größer");
 
     expect([payloadText({ payload }), payloadText(payload)]).toEqual(["größer", "größer"]);
-    expect(() => payloadText({} as Uint8Array)).toThrow("give bytes, or something with a payload");
+    expect(() => payloadText({} as Uint8Array)).toThrow(
+      "must be a Uint8Array or an object with a payload",
+    );
   });
 });

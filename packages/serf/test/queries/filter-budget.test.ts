@@ -40,9 +40,7 @@ describe("the budget for the filters of all queries", () => {
 
     expect(answeredIds(member).length).toBeGreaterThan(0);
     expect(answeredIds(member).length).toBeLessThan(6);
-    expect(JSON.stringify(member.reported("query-filter-unreadable"))).toContain(
-      "query not answered",
-    );
+    expect(JSON.stringify(member.reported("query-filter-unreadable"))).toContain("query ignored");
   });
 
   it("leaves enough for ordinary queries", () => {
@@ -91,7 +89,7 @@ describe("the budget for finding the members that should answer", () => {
 
     expect(expected(member, "y{400}|x")).toEqual([]);
     expect(JSON.stringify(member.settle().reported("query-filter-unreadable"))).toContain(
-      "too much work",
+      "too expensive",
     );
   });
 });

@@ -87,7 +87,7 @@ describe("a long answer", () => {
 
     expect(names.length * ANSWER.length).toBeGreaterThan(WAITING_BYTES_LIMIT);
     expect(member.reported("answer-failed")[0]).toMatchObject({
-      message: "too many long answers wait to be sent",
+      message: "too many large responses are queued",
     });
     expect(bytes / BYTES_PER_SECOND).toBeCloseTo(1.2, 1);
   });

@@ -27,14 +27,14 @@ export interface JoinAddress {
 export function parseJoinAddress(text: string, defaultPort: number): JoinAddress {
   const slash = text.indexOf("/");
   if (slash === 0) throw invalid(text, "the name before the slash is empty");
-  if (/^\w+:\/\//.test(text)) throw invalid(text, "give a host and a port, not a URL");
-  if (text.slice(slash + 1).includes(",")) throw invalid(text, "give each address by itself");
+  if (/^\w+:\/\//.test(text)) throw invalid(text, "expected a host and a port, not a URL");
+  if (text.slice(slash + 1).includes(",")) throw invalid(text, "specify each address separately");
   const name = slash > 0 ? text.slice(0, slash) : undefined;
   const { host, port: portText } = splitAddress(text.slice(slash + 1));
   if (host === "") throw invalid(text, "the host is empty");
   const port = portNumber(portText, defaultPort);
   if (port === undefined)
-    throw invalid(text, `the port ${JSON.stringify(portText)} is not 0 to 65535`);
+    throw invalid(text, `the port must be between 0 and 65535, got ${JSON.stringify(portText)}`);
   return name === undefined ? { host, port, text } : { name, host, port, text };
 }
 

@@ -106,7 +106,10 @@ export class DirectMessages {
     const { outbox, settings } = this.#context;
     this.#requireName(target);
     if (payload.length > settings.limits.userMessageBytes) {
-      throw tooLarge(payload.length, `receivers accept ${settings.limits.userMessageBytes} bytes`);
+      throw tooLarge(
+        payload.length,
+        `receivers accept at most ${settings.limits.userMessageBytes} bytes`,
+      );
     }
     const { endpoint } = target;
     this.#reliable.send(endpoint, { payload, isWanted }, nowMs, (failure) => {
@@ -173,7 +176,7 @@ export class DirectMessages {
     const { address, port } = target.endpoint;
     throw new SwimError(
       "name-required",
-      `no name given for ${address} port ${port}: name the member`,
+      `no name given for ${address} port ${port}: specify the member name`,
     );
   }
 

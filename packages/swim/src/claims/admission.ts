@@ -54,17 +54,20 @@ export class Admission {
    */
   refuseAlive(claim: AliveMessage): Refusal | undefined {
     if (claim.incarnation === 0) {
-      return { reason: "incarnation-zero", message: "no member announces incarnation 0" };
+      return { reason: "incarnation-zero", message: "incarnation 0 is invalid" };
     }
     if (claim.incarnation === LAST_INCARNATION) {
-      return { reason: "incarnation-jump", message: "no member could refute this incarnation" };
+      return { reason: "incarnation-jump", message: "the incarnation is too high to be refuted" };
     }
     return (
       this.#refuseName(claim.node) ??
       refuseVersions(claim.versions) ??
       refuseAddress(claim) ??
       (claim.meta.length > META_LIMIT_BYTES
-        ? { reason: "meta-too-large", message: `${claim.meta.length} bytes of metadata` }
+        ? {
+            reason: "meta-too-large",
+            message: `metadata of ${claim.meta.length} bytes exceeds the limit`,
+          }
         : undefined)
     );
   }
@@ -85,10 +88,13 @@ export class Admission {
       return hasMoved ? this.refuseNetwork(claim.address) : undefined;
     }
     if (!hasAllVersions(claim.versions)) {
-      return { reason: "missing-versions", message: "an unknown member without versions" };
+      return {
+        reason: "missing-versions",
+        message: "protocol versions are missing for an unknown member",
+      };
     }
     if (table.size >= options.memberLimit) {
-      return { reason: "table-full", message: `${table.size} records are held` };
+      return { reason: "table-full", message: `the member table is full (${table.size} records)` };
     }
     return this.refuseNetwork(claim.address);
   }
@@ -117,7 +123,7 @@ export class Admission {
     }
     return {
       reason: "incarnation-jump",
-      message: `incarnation ${incarnation} after ${known}: no member raises it so far`,
+      message: `implausible incarnation jump from ${known} to ${incarnation}`,
     };
   }
 
@@ -139,7 +145,10 @@ export class Admission {
 function refuseVersions(versions: Uint8Array): Refusal | undefined {
   const [least = 0, greatest = 0] = versions;
   if (versions.length < 3 || (least > 0 && greatest > 0 && least <= greatest)) return undefined;
-  return { reason: "invalid-versions", message: `protocol ${least} to ${greatest}` };
+  return {
+    reason: "invalid-versions",
+    message: `invalid protocol version range ${least} to ${greatest}`,
+  };
 }
 
 /** @returns whether all six versions are there. */
@@ -150,5 +159,5 @@ export function hasAllVersions(versions: Uint8Array): boolean {
 function refuseAddress(claim: AliveMessage): Refusal | undefined {
   const { address } = claim;
   if ((address.length === 4 || address.length === 16) && isMemberAddress(address)) return undefined;
-  return { reason: "invalid-address", message: "no member can be reached at this address" };
+  return { reason: "invalid-address", message: "the address is not a valid member address" };
 }

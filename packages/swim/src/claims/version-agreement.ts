@@ -86,6 +86,6 @@ function refusal(name: string, versions: Versions, range: CommonRange): VersionA
   return {
     kind: "refused",
     name,
-    message: `${name} speaks ${spoken}; all understand ${understood}`,
+    message: `${name} speaks ${spoken}, but the versions that all members support are ${understood}`,
   };
 }

@@ -11,6 +11,8 @@ export type Payload = string | Uint8Array;
 /** Which values an argument may have, and how an error message describes them. @internal */
 export interface ArgumentKind {
   readonly expected: string;
+  /** The value may contain a key or a token, so an error shows only its type. */
+  readonly isSecret?: true;
   accepts(value: unknown): boolean;
 }
 
@@ -27,14 +29,14 @@ type KindName =
 
 /** Kinds of arguments. `unchecked`: checked elsewhere. @internal */
 export const argumentKinds: Readonly<Record<KindName, ArgumentKind>> = {
-  text: { expected: "text", accepts: (value) => typeof value === "string" },
+  text: { expected: "a string", accepts: (value) => typeof value === "string" },
   number: { expected: "a number", accepts: (value) => typeof value === "number" },
   flag: { expected: "true or false", accepts: (value) => typeof value === "boolean" },
   callback: { expected: "a function", accepts: (value) => typeof value === "function" },
   record: { expected: "an object", accepts: isRecord },
-  texts: { expected: "an array of texts", accepts: isTextList },
+  texts: { expected: "an array of strings", accepts: isTextList },
   textOrTexts: {
-    expected: "text, or an array of texts",
+    expected: "a string or an array of strings",
     accepts: (value) => typeof value === "string" || isTextList(value),
   },
   signal: {
@@ -47,7 +49,8 @@ export const argumentKinds: Readonly<Record<KindName, ArgumentKind>> = {
 /** @throws {TypeError} unless the value is of the kind. @internal */
 export function checkArgument(name: string, value: unknown, kind: ArgumentKind): void {
   if (kind.accepts(value)) return;
-  throw new TypeError(`${name} is ${shownValue(value)}: give ${kind.expected}`);
+  const shown = kind.isSecret ? shownType(value) : shownValue(value);
+  throw new TypeError(`${name} must be ${kind.expected}, got ${shown}`);
 }
 
 /**
@@ -81,7 +84,7 @@ export function payloadBytes(
 ): Uint8Array | undefined {
   if (payload === undefined || payload === null || isBytes(payload)) return payload ?? undefined;
   if (typeof payload === "string") return encodeName(payload);
-  throw new TypeError(`${name} is ${shownValue(payload)}: give text or a Uint8Array`);
+  throw new TypeError(`${name} must be a string or a Uint8Array, got ${shownValue(payload)}`);
 }
 
 /**
@@ -95,7 +98,7 @@ export function payloadText(received: Uint8Array | { readonly payload: Uint8Arra
   const bytes: unknown = isBytes(received) ? received : received?.payload;
   if (isBytes(bytes)) return decodeName(bytes);
   throw new TypeError(
-    `received is ${shownValue(received)}: give bytes, or something with a payload`,
+    `received must be a Uint8Array or an object with a payload, got ${shownValue(received)}`,
   );
 }
 
@@ -133,7 +136,11 @@ export function shownValue(value: unknown): string {
     const items = value.slice(0, SHOWN_ITEMS).map(shownValue);
     return `[${[...items, ...(items.length < value.length ? ["…"] : [])].join(", ")}]`;
   }
-  return `of type ${tagOf(value)}`;
+  return shownType(value);
+}
+
+function shownType(value: unknown): string {
+  return value === undefined || value === null ? String(value) : `a value of type ${tagOf(value)}`;
 }
 
 function tagOf(value: unknown): string {

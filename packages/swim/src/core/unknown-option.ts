@@ -110,7 +110,7 @@ function warn(call: string, name: string, meant: string, effect?: string): void 
   if (hasRoom) warnedNames.add(name);
   const ignored = effect === undefined ? "ignored" : `ignored, so ${effect}`;
   show(
-    `${name} is no option of ${call} and is ${ignored}: did you mean ${meant}?`,
+    `${name} is not an option of ${call} and is ${ignored}: did you mean ${meant}?`,
     "UNKNOWN_OPTION",
   );
 }

@@ -155,7 +155,7 @@ export class PushPull {
     };
     if (options.requireNames && name === "") {
       return failed(
-        { code: "name-required", message: "give the member's name as name/address" },
+        { code: "name-required", message: "specify the member's name, as in name/address" },
         nowMs,
       );
     }

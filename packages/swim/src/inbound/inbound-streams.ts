@@ -55,7 +55,7 @@ export class InboundStream implements AcceptedSession {
       rejected: (error) => this.#reject(error),
     });
     this.#timer = context.timers.set(nowMs + context.options.streamTimeoutMs, () => {
-      this.#drop("timed-out", "no whole message in time");
+      this.#drop("timed-out", "timed out waiting for a complete message");
     });
   }
 
@@ -95,7 +95,10 @@ export class InboundStream implements AcceptedSession {
         return this.#takeUserMessage(message.payload, nowMs);
       case "ack":
       case "error":
-        return this.#drop("misplaced-type", `${message.kind} is no request at ${options.name}`);
+        return this.#drop(
+          "misplaced-type",
+          `${message.kind} is not a valid request to ${options.name}`,
+        );
     }
   }
 

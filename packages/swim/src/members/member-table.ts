@@ -108,7 +108,8 @@ export class MemberTable {
 
   record(row: number): MemberRecord {
     const record = this.#records[row];
-    if (record === undefined) throw new InvariantError(`no row ${row} of ${this.size}`);
+    if (record === undefined)
+      throw new InvariantError(`row ${row} is out of range for a table of ${this.size} rows`);
     return record;
   }
 

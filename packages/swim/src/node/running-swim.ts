@@ -363,7 +363,7 @@ export class RunningSwim implements AsyncDisposable {
   #known(name: string): Recipient & { readonly name: string } {
     const member = this.#core.member(name);
     if (member !== undefined) return member;
-    throw new SwimError("unknown-member", `no member is called ${JSON.stringify(name)}`);
+    throw new SwimError("unknown-member", `no member is named ${JSON.stringify(name)}`);
   }
 }
 
@@ -377,33 +377,33 @@ function checkTarget(call: string, target: unknown): void {
   const isRecipient = argumentKinds.record.accepts(target) && "endpoint" in (target as object);
   if (typeof target === "string" || isRecipient) return;
   throw new TypeError(
-    `target of ${call} is ${shownValue(target)}: give the name of a member, or a member`,
+    `target of ${call} must be a member or a member name, got ${shownValue(target)}`,
   );
 }
 
 function requiredBytes(given: Payload, name = "payload"): Uint8Array {
   const bytes = payloadBytes(given, name);
   if (bytes === undefined) {
-    throw new TypeError(`${name} is ${String(given)}: give text or a Uint8Array`);
+    throw new TypeError(`${name} must be a string or a Uint8Array, got ${String(given)}`);
   }
   return bytes;
 }
 
 function shutDown(): SwimError {
-  return new SwimError("shut-down", "this member is closed: start another one");
+  return new SwimError("shut-down", "this member is closed: start a new member");
 }
 
 function broadcastTimeout(what: string, timeoutMs: number): SwimError {
   return new SwimError(
     "timed-out",
-    `${what} broadcast was not told within ${timeoutMs} ms: the others may learn it later or never`,
+    `${what} broadcast timed out after ${timeoutMs} ms: other members may receive it late or not at all`,
   );
 }
 
 const TO_CHECK: Partial<Record<AddressOutcomeKind, string>> = {
   "wrong-key": "that all members have the same key",
   "other-label": "that all members have the same label",
-  failed: "what the seed has answered",
+  failed: "the seed's response",
 };
 
 /**
@@ -425,7 +425,7 @@ function noSeedAnswered(
   const reason = first === undefined ? "" : `; ${first.text}: ${first.message}`;
   return new SwimError(
     "no-seed-answered",
-    `no seed answered (${failures.length} tried): check ${[...advice].join(", and ")}${reason}`,
+    `no seed responded (${failures.length} tried): check ${[...advice].join(", and ")}${reason}`,
     { failures },
   );
 }

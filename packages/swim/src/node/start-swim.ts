@@ -138,7 +138,7 @@ function keyringWith(encryptKey: string, keyring = Keyring.create()): Keyring {
   if (!keyring.isEmpty) {
     if (!keyring.has(key)) {
       process.emitWarning(
-        "encryptKey is ignored beside a keyring with other keys: choose one of them",
+        "encryptKey is ignored because the keyring contains different keys: use only one of the two options",
         {
           code: "KEY_IGNORED",
         },
@@ -148,7 +148,9 @@ function keyringWith(encryptKey: string, keyring = Keyring.create()): Keyring {
   }
   // `Buffer` skips what is no base64, and would make another key of the rest.
   if (!BASE64.test(encryptKey.replaceAll(/[\r\n]/g, ""))) {
-    throw new TypeError("encryptKey is no base64: give 16, 24 or 32 bytes in base64");
+    throw new TypeError(
+      "encryptKey is not valid base64: expected 16, 24 or 32 base64-encoded bytes",
+    );
   }
   keyring.add(key);
   return keyring;
@@ -194,7 +196,7 @@ const START_KINDS: Readonly<
   bind: text,
   advertise: text,
   join: textOrTexts,
-  encryptKey: text,
+  encryptKey: { ...text, isSecret: true },
   transport: record,
   delegate: record,
   onReport: callback,
@@ -211,7 +213,7 @@ const KNOWN = new Set([...Object.keys(START_KINDS), ...swimOptionNames]);
 const PLACES = new Map([
   ["keyringPath", "keyring"],
   ["tags", "meta"],
-  ["swim", "the options in it"],
+  ["swim", "its options at the top level"],
   ["port", 'bind: "ADDRESS:PORT"'],
   ["bindPort", "bind"],
   ["advertiseEndpoint", "advertise"],
@@ -267,11 +269,11 @@ function reportWarner(name: string): (report: SwimReport) => void {
   };
   return (report) => {
     if (report.kind === "hook-failed") {
-      const fact = `the hook ${report.hook} has failed with ${JSON.stringify(report.message)}`;
-      warn(report.hook, `${fact}: onReport gets every such error`, "HOOK_FAILED");
+      const fact = `the ${report.hook} hook failed with ${JSON.stringify(report.message)}`;
+      warn(report.hook, `${fact}: use onReport to receive every such error`, "HOOK_FAILED");
     } else if (report.kind === "name-conflict" && report.name === name) {
-      const fact = `the member at ${endpointText(report.other)} is called ${JSON.stringify(name)} too`;
-      warn(report.kind, `${fact}: give each process a name of its own`, "NAME_CONFLICT");
+      const fact = `the member at ${endpointText(report.other)} is also named ${JSON.stringify(name)}`;
+      warn(report.kind, `${fact}: give each process a unique name`, "NAME_CONFLICT");
     }
   };
 }

@@ -68,7 +68,7 @@ export class ReliableQueue {
   ): void {
     const bytes = payload.length + MESSAGE_OVERHEAD_BYTES;
     if (this.#bytes > 0 && this.#bytes + bytes > RELIABLE_BYTES_LIMIT) {
-      const message = `${this.#bytes} bytes wait to be sent: wait for earlier messages first`;
+      const message = `${this.#bytes} bytes are already queued: wait for earlier messages to be sent`;
       return settled({ code: "aborted", message });
     }
     this.#bytes += bytes;
@@ -88,7 +88,7 @@ export class ReliableQueue {
 
   /** Fails all messages that have no connection yet. */
   abandon(): void {
-    const failure = { code: "aborted", message: "this member shuts down" } as const;
+    const failure = { code: "aborted", message: "this member is shutting down" } as const;
     this.#ready.clear();
     for (const { waiting } of this.#lanes.values()) {
       for (const { settled } of waiting.splice(0)) settled(failure);

@@ -26,7 +26,7 @@ export interface ExchangeFailure {
 }
 
 /** The failure of a message that its sender no longer wants to send. */
-export const UNWANTED = { code: "aborted", message: "it is no longer wanted" } as const;
+export const UNWANTED = { code: "aborted", message: "the request was cancelled" } as const;
 
 export interface ExchangeRequest {
   readonly target: Endpoint;
@@ -66,7 +66,7 @@ export class StreamExchange implements StreamSession {
     const dueMs = this.#dueMs(nowMs);
     this.#streamId = streams.open(request.target, dueMs - nowMs, this);
     this.#timer = context.timers.set(dueMs, (firedMs) => {
-      this.#fail({ code: "timed-out", message: "no answer in time" }, firedMs);
+      this.#fail({ code: "timed-out", message: "timed out waiting for a response" }, firedMs);
     });
   }
 

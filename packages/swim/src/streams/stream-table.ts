@@ -38,7 +38,7 @@ interface AcceptedStream {
   heldBytes: number;
 }
 
-const TOO_MUCH: StreamFailure = { code: "aborted", message: "too much is held already" };
+const TOO_MUCH: StreamFailure = { code: "aborted", message: "too much data is already buffered" };
 
 /** The sessions of all connections. */
 export class StreamTable {
@@ -100,7 +100,7 @@ export class StreamTable {
 
   /** Closes all connections at once, and tells their sessions. */
   resetAll(nowMs: number): void {
-    const failure = { code: "aborted", message: "this member shuts down" } as const;
+    const failure = { code: "aborted", message: "this member is shutting down" } as const;
     for (const [streamId, session] of Array.from(this.#sessions)) {
       this.reset(streamId);
       session.handleFailed(failure, nowMs);
@@ -118,7 +118,7 @@ export class StreamTable {
     stream.heldBytes = stream.arrivedBytes + session.expandedBytes;
     this.#heldBytes += stream.heldBytes;
     if (this.#heldBytes <= options.inboundStreamBytesLimit) return true;
-    const message = `${this.#heldBytes} bytes are held on all connections`;
+    const message = `${this.#heldBytes} bytes are buffered across all connections`;
     outbox.report({ kind: "stream-rejected", remote, code: "limit-reached", message });
     this.reset(streamId);
     session.handleFailed(TOO_MUCH, nowMs);
@@ -133,7 +133,7 @@ export class StreamTable {
       this.#accepted.size >= options.inboundStreamLimit ||
       sourceCount >= options.inboundStreamPerSourceLimit
     ) {
-      const message = `${this.#accepted.size} connections are open, ${sourceCount} of them from there`;
+      const message = `${this.#accepted.size} connections are open, ${sourceCount} of them from this source`;
       outbox.report({ kind: "stream-rejected", remote, code: "limit-reached", message });
       outbox.resetStream(streamId);
       return;
@@ -150,8 +150,8 @@ export class StreamTable {
     const isOurs = streamId % 2 === 1 && streamId <= this.#nextStreamId;
     if (!isOurs && !this.#sessions.has(streamId)) return;
     throw new RangeError(
-      `streamId of an accepted stream is ${streamId}: let the transport number them 2, 4, 6 and so on, ` +
-        "since the member opens streams with odd numbers",
+      `streamId of an accepted stream must be an unused even number, got ${streamId}: odd ` +
+        "numbers are reserved for streams that the member opens",
     );
   }
 

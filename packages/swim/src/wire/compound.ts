@@ -33,7 +33,9 @@ export function writeCompound(
   offset: number,
 ): void {
   if (parts.length > maxCompoundParts) {
-    throw new RangeError(`a compound has at most ${maxCompoundParts} parts, not ${parts.length}`);
+    throw new RangeError(
+      `a compound message must have at most ${maxCompoundParts} parts, got ${parts.length}`,
+    );
   }
   target[offset] = MessageType.compound;
   target[offset + 1] = parts.length;
@@ -41,7 +43,7 @@ export function writeCompound(
   let partAt = lengthAt + compoundPartOverheadBytes * parts.length;
   for (const part of parts) {
     if (part.length > MAX_PART_BYTES) {
-      throw new RangeError(`a part has at most ${MAX_PART_BYTES} bytes, not ${part.length}`);
+      throw new RangeError(`a part must be at most ${MAX_PART_BYTES} bytes, got ${part.length}`);
     }
     target[lengthAt] = part.length >>> 8;
     target[lengthAt + 1] = part.length;
@@ -76,7 +78,7 @@ export function partCount(bytes: Uint8Array): number {
   const count = bytes[1];
   const headBytes = COMPOUND_HEAD_BYTES + compoundPartOverheadBytes * (count ?? 0);
   if (count === undefined || bytes.length < headBytes) {
-    throw new WireError("truncated", "the bytes end inside the lengths of a compound");
+    throw new WireError("truncated", "the length table of a compound message is truncated");
   }
   return count;
 }

@@ -84,6 +84,6 @@ function compressedBytes(bytes: Uint8Array): Uint8Array {
 }
 
 function notEmpty(expanded: Uint8Array): Uint8Array {
-  if (expanded.length === 0) throw new WireError("empty", "nothing was compressed");
+  if (expanded.length === 0) throw new WireError("empty", "the compressed payload is empty");
   return expanded;
 }

@@ -62,7 +62,7 @@ export function addressBytes(text: string): Uint8Array {
  */
 export function canonicalAddress(bytes: Uint8Array): Uint8Array {
   if (bytes.length !== 4 && bytes.length !== 16) {
-    throw new RangeError(`an IP address has 4 or 16 bytes, not ${bytes.length}`);
+    throw new RangeError(`an IP address must be 4 or 16 bytes, got ${bytes.length}`);
   }
   return isMapped(bytes) ? bytes.subarray(MAPPED_PREFIX_BYTES) : bytes;
 }

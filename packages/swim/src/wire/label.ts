@@ -21,7 +21,7 @@ export function labelHeaderBytes(label: Uint8Array): number {
 /** An empty label has no header. @throws {RangeError} if the label has more than 255 bytes. */
 export function writeLabelHeader(label: Uint8Array, target: Uint8Array): void {
   if (label.length > MAX_LABEL_BYTES) {
-    throw new RangeError(`a label has at most ${MAX_LABEL_BYTES} bytes, not ${label.length}`);
+    throw new RangeError(`a label must be at most ${MAX_LABEL_BYTES} bytes, got ${label.length}`);
   }
   if (label.length === 0) return;
   target[0] = MessageType.labelHeader;
@@ -33,9 +33,9 @@ export function writeLabelHeader(label: Uint8Array, target: Uint8Array): void {
 export function readLabel(bytes: Uint8Array): Uint8Array {
   if (bytes[0] !== MessageType.labelHeader) return NO_LABEL;
   const length = bytes[1];
-  if (length === 0) throw new WireError("label-invalid", "a label header holds no label");
+  if (length === 0) throw new WireError("label-invalid", "the label header is empty");
   if (length === undefined || bytes.length < 2 + length) {
-    throw new WireError("truncated", "the bytes end inside the label");
+    throw new WireError("truncated", "the label is truncated");
   }
   return bytes.subarray(2, 2 + length);
 }

@@ -313,7 +313,7 @@ export class LzwExpansion {
     while (written < until && entry < switchAt) {
       starts[entry] = written;
       if (bitAt + width > bitLength) {
-        throw new WireError("truncated", "compressed data has no end");
+        throw new WireError("truncated", "compressed data is truncated");
       }
       const at = Math.min(bitAt >>> 3, lastWindow);
       code = (input.getInt32(at, true) >>> (bitAt - 8 * at)) & ((1 << width) - 1);

@@ -34,7 +34,7 @@ export function checkMessage(message: DatagramMessage, limits: WireLimits): void
       return;
     case "indirect-ping":
       if (!isMemberAddress(message.target))
-        throw invalid("no member can have the address that a ping is asked for");
+        throw invalid("an indirect ping has an invalid target address");
       checkNameLength(message.node, limits);
       checkNameLength(message.sourceNode ?? "", limits);
       return;
@@ -52,8 +52,7 @@ export function checkMessage(message: DatagramMessage, limits: WireLimits): void
 /** The same for a record of a push/pull. @throws {WireError} as `checkMessage`. */
 export function checkPushPullNode(node: PushPullNode, limits: WireLimits): void {
   checkName(node.name, limits);
-  if (!isMemberAddress(node.address))
-    throw invalid("a member claims an address no member can have");
+  if (!isMemberAddress(node.address)) throw invalid("a member advertises an invalid address");
   checkMetaLength(node.meta, limits);
   checkVersions(node.versions);
   if (node.state < WireState.alive || node.state > WireState.left) {
@@ -65,7 +64,7 @@ export function checkPushPullNode(node: PushPullNode, limits: WireLimits): void 
 function checkAlive(message: AliveMessage, limits: WireLimits): void {
   checkName(message.node, limits);
   if (!isMemberAddress(message.address)) {
-    throw invalid("a member claims an address no member can have");
+    throw invalid("a member advertises an invalid address");
   }
   checkMetaLength(message.meta, limits);
   checkVersions(message.versions);
@@ -100,7 +99,7 @@ function checkVersions(versions: Uint8Array): void {
   if (versions.length < VERSION_COUNT) throw invalid("a version list has fewer than six entries");
   const [min = 0, max = 0, current = 0] = versions;
   if (min > current || current > max)
-    throw invalid("a member speaks a version it does not understand");
+    throw invalid("a member's protocol version is outside its own supported range");
 }
 
 function invalid(message: string): WireError {

@@ -65,7 +65,7 @@ export const MAX_RECORD_KEYS = 64;
  */
 export function encodeKey(name: string): Uint8Array {
   const length = nameByteLength(name);
-  if (length > 31) throw new RangeError(`a field name has at most 31 bytes, not ${length}`);
+  if (length > 31) throw new RangeError(`a field name must be at most 31 bytes, got ${length}`);
   // A starting process calls this a hundred times before V8 has compiled it, so create only one array.
   const bytes = new Uint8Array(1 + length);
   bytes[0] = prefix.fixraw | length;

@@ -377,11 +377,11 @@ function narrowed(high: number, low: number): number | bigint {
 }
 
 function truncated(): WireError {
-  return new WireError("truncated", "the bytes end inside a value");
+  return new WireError("truncated", "a value is truncated");
 }
 
 function unexpected(wanted: string): WireError {
-  return new WireError("malformed", `another kind of value stands where ${wanted} is expected`);
+  return new WireError("malformed", `wrong value type: expected ${wanted}`);
 }
 
 function outOfRange(): WireError {

@@ -77,7 +77,8 @@ export class MsgpackScanner {
       this.#depth = depth + 1;
     } else {
       const fixed = VALUE_BYTES[first] ?? 0;
-      if (fixed === UNDEFINED_VALUE) throw new WireError("malformed", "a byte begins no value");
+      if (fixed === UNDEFINED_VALUE)
+        throw new WireError("malformed", "invalid MessagePack type byte");
       this.#owedBytes = size + fixed;
     }
     return headerBytes;

@@ -124,7 +124,7 @@ export class MsgpackWriter {
   /** In the shortest form. @throws {RangeError} unless it is an integer of 0 to 2⁵³ − 1. */
   writeUnsigned(value: number): void {
     if (!Number.isSafeInteger(value) || value < 0) {
-      throw new RangeError(`an unsigned integer of at most 53 bits is needed, not ${value}`);
+      throw new RangeError(`expected an unsigned integer of at most 53 bits, got ${value}`);
     }
     this.#reserve(9);
     if (value < 0x80) {
@@ -144,7 +144,7 @@ export class MsgpackWriter {
   /** In the shortest form. @throws {RangeError} unless it is one of 0 to 2⁶⁴ − 1. */
   writeUnsigned64(value: bigint): void {
     if (value < 0n || value > 0xffff_ffff_ffff_ffffn) {
-      throw new RangeError(`an unsigned integer of at most 64 bits is needed, not ${value}`);
+      throw new RangeError(`expected an unsigned integer of at most 64 bits, got ${value}`);
     }
     if (value <= 0x1f_ffff_ffff_ffffn) {
       this.writeUnsigned(Number(value));
@@ -163,10 +163,10 @@ export class MsgpackWriter {
   writeSigned(value: number | bigint): void {
     if (typeof value === "bigint") {
       if (value < -0x8000_0000_0000_0000n || value > 0x7fff_ffff_ffff_ffffn) {
-        throw new RangeError(`a signed integer of at most 64 bits is needed, not ${value}`);
+        throw new RangeError(`expected a signed integer of at most 64 bits, got ${value}`);
       }
     } else if (!Number.isSafeInteger(value)) {
-      throw new RangeError(`a safe integer is needed, not ${value}`);
+      throw new RangeError(`expected a safe integer, got ${value}`);
     }
     this.#reserve(9);
     if (value >= -32 && value < 128) {
@@ -211,7 +211,7 @@ export class MsgpackWriter {
   /** @param wide - the prefix of the 16-bit form; the 32-bit form's is the next number. */
   #writeHeader(size: number, narrow: number, narrowLimit: number, wide: number): void {
     if (!Number.isInteger(size) || size < 0 || size > 0xffff_ffff) {
-      throw new RangeError(`a size of at most 32 bits is needed, not ${size}`);
+      throw new RangeError(`expected a size of at most 32 bits, got ${size}`);
     }
     this.#reserve(5);
     if (size < narrowLimit) {

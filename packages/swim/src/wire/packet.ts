@@ -111,7 +111,7 @@ export function sealPacket(
   options: SealPacketOptions,
 ): Uint8Array {
   const first = parts[0];
-  if (first === undefined) throw new RangeError("a packet has at least one part, not 0");
+  if (first === undefined) throw new RangeError("a packet must have at least one part");
   let body = joined(parts, first, settings, options);
   const key = sealingKey(settings);
   if (key !== undefined) body = sealBytes(body, key, settings.label, settings);
@@ -147,7 +147,7 @@ export function sealBytes(
 /** @throws {TypeError} if there is a key but no `aead`, which is a mistake of the caller. */
 export function requiredAead(settings: PacketSettings): Aead {
   if (settings.aead === undefined) {
-    throw new TypeError("a keyring with a key needs an `aead` to use it: give one in the settings");
+    throw new TypeError("a non-empty keyring requires an `aead` in the settings");
   }
   return settings.aead;
 }

@@ -72,7 +72,7 @@ export function unsigned(greatest: number): Format<number> {
   return {
     write(writer, value) {
       if (value > greatest) {
-        throw new RangeError(`a number of at most ${greatest} is needed, not ${value}`);
+        throw new RangeError(`expected a number of at most ${greatest}, got ${value}`);
       }
       writer.writeUnsigned(value);
     },
@@ -142,7 +142,8 @@ export function mapOf<Value>(
 
 /** @throws {WireError} `too-many` above the limit. It is checked before anything is read. @internal */
 export function checkedCount(count: number, limit: number, items: string): number {
-  if (count > limit) throw new WireError("too-many", `${count} ${items}, at most ${limit}`);
+  if (count > limit)
+    throw new WireError("too-many", `${count} ${items} exceed the limit of ${limit}`);
   return count;
 }
 

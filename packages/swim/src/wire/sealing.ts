@@ -74,8 +74,7 @@ export function open(
   aead: Aead,
 ): Uint8Array {
   const version = payload[0];
-  if (version === undefined)
-    throw new WireError("empty", "nothing stands where encrypted bytes should");
+  if (version === undefined) throw new WireError("empty", "the encrypted payload is missing");
   if (version !== 0 && version !== 1) {
     throw new WireError("unknown-algorithm", `Unsupported encryption version ${version}`);
   }
@@ -88,7 +87,7 @@ export function open(
     const plaintext = aead.open(key, nonce, sealed, additionalData);
     if (plaintext === undefined) continue;
     const message = version === 0 ? unpad(plaintext) : plaintext;
-    if (message.length === 0) throw new WireError("empty", "nothing was encrypted");
+    if (message.length === 0) throw new WireError("empty", "the decrypted payload is empty");
     return message;
   }
   throw new WireError("undecryptable", "No installed keys could decrypt the message");
@@ -111,6 +110,6 @@ function unpad(padded: Uint8Array): Uint8Array {
     padding <= padded.length &&
     padded.subarray(padded.length - padding).every((byte) => byte === padding);
   if (!isPadded)
-    throw new WireError("bad-padding", "decrypted bytes are not padded as version 0 wants");
+    throw new WireError("bad-padding", "decrypted bytes have invalid padding for version 0");
   return padded.subarray(0, padded.length - padding);
 }

@@ -88,7 +88,7 @@ export class StreamBodyReader {
         isKnown || type === MessageType.encrypt || type === MessageType.compress
           ? "misplaced-type"
           : "unknown-type",
-        `a message of type ${type} cannot stand on this side of a stream`,
+        `a message of type ${type} is not valid in this direction of a stream`,
       );
     }
     buffer.discard(1);

@@ -81,7 +81,7 @@ export function encodeStreamBody(message: StreamMessage, settings: PacketSetting
     case "user":
       if (message.payload.length > userMessageBytes) {
         throw new RangeError(
-          `a user message has at most ${userMessageBytes} bytes, not ${message.payload.length}`,
+          `a user message must be at most ${userMessageBytes} bytes, got ${message.payload.length}`,
         );
       }
       writer.reset();
@@ -366,5 +366,5 @@ export class StreamReader {
 }
 
 function endedEarly(): WireError {
-  return new WireError("truncated", "the bytes end inside a message");
+  return new WireError("truncated", "the message is truncated");
 }

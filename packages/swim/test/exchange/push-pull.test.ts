@@ -456,7 +456,7 @@ describe("a join (behaviour specification §9)", () => {
 
     expect(outcome()).toMatchObject({
       joinedCount: 0,
-      failures: [{ message: "no answer in time" }],
+      failures: [{ message: "timed out waiting for a response" }],
     });
     expect(core.hasClosed(streamId)).toBe(true);
   });

@@ -188,7 +188,7 @@ describe("parseBindAddress", () => {
     "1.2.3:1",
     "010.001.002.003:1",
   ])("refuses %j and says what to give", (text) => {
-    expect(() => parseBindAddress(text)).toThrow("give an IP address and a port");
+    expect(() => parseBindAddress(text)).toThrow("expected an IP address and a port");
   });
 });
 

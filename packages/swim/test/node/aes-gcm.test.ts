@@ -47,7 +47,7 @@ describe("nodeAead", () => {
 
   it("refuses a key of another size", () => {
     expect(() => nodeAead.seal(new Uint8Array(15), nonce, nonce, nonce)).toThrow(
-      "a key has 16, 24 or 32 bytes, not 15",
+      "a key must be 16, 24 or 32 bytes, got 15",
     );
     expect(() => nodeAead.open(new Uint8Array(33), nonce, new Uint8Array(16), nonce)).toThrow(
       RangeError,

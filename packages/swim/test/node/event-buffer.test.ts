@@ -104,7 +104,9 @@ describe("EventBuffer", () => {
 
   it("refuses a limit that is not a positive whole number", () => {
     expect(() => new EventBuffer({ bufferLimit: 0 })).toThrow(RangeError);
-    expect(() => new EventBuffer().subscribe({ bufferLimit: 1.5 })).toThrow("bufferLimit is 1.5");
+    expect(() => new EventBuffer().subscribe({ bufferLimit: 1.5 })).toThrow(
+      "bufferLimit must be an integer >= 1, got 1.5",
+    );
   });
 
   it("keeps the order and counts every lost event, in any order of reads and writes", async () => {

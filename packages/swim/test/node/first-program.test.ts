@@ -66,8 +66,8 @@ describe("the option meta", () => {
   });
 
   it.each([
-    [{ role: "web" }, "meta is of type Object: give text or a Uint8Array"],
-    ["ü".repeat(257), "meta is 514 bytes: at most 512 fit"],
+    [{ role: "web" }, "meta must be a string or a Uint8Array, got a value of type Object"],
+    ["ü".repeat(257), "meta must be at most 512 bytes, got 514"],
   ])("is named in the error for %o", async (meta, message) => {
     await expect(startSwim({ bind, meta } as StartSwimOptions)).rejects.toThrow(message);
   });
@@ -85,7 +85,7 @@ describe("advice", () => {
     await (await startSwim({ bind, [name]: 7001 } as StartSwimOptions)).close();
 
     expect(warned.mock.calls.map(([message]) => message)).toEqual([
-      `${name} is no option of startSwim and is ignored: did you mean ${meant}?`,
+      `${name} is not an option of startSwim and is ignored: did you mean ${meant}?`,
     ]);
   });
 
@@ -137,6 +137,8 @@ describe("an own transport", () => {
       message = String(error);
     }
 
-    expect(message).toMatch(isRefused ? /^RangeError: streamId .* number them 2, 4, 6/ : /^$/);
+    expect(message).toMatch(
+      isRefused ? /^RangeError: streamId .* must be an unused even number/ : /^$/,
+    );
   });
 });

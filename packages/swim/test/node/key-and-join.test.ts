@@ -32,15 +32,15 @@ describe("the options encryptKey and join", () => {
 
     await expect(
       network.until(startSwim({ name: "lone", transport, join: "nobody" })),
-    ).rejects.toThrow("no seed answered");
+    ).rejects.toThrow("no seed responded");
 
     expect(close).toHaveBeenCalledOnce();
   });
 
   it.each([
-    ["", "32 bytes, not 0"],
-    ["AAAA", "32 bytes, not 3"],
-    [`${encryptKey.slice(0, 9)} ${encryptKey.slice(9)}`, "encryptKey is no base64"],
+    ["", "32 bytes, got 0"],
+    ["AAAA", "32 bytes, got 3"],
+    [`${encryptKey.slice(0, 9)} ${encryptKey.slice(9)}`, "encryptKey is not valid base64"],
   ])("refuse the key %j", async (text, message) => {
     await expect(startSwim({ bind: "127.0.0.1:0", encryptKey: text })).rejects.toThrow(message);
   });

@@ -64,9 +64,9 @@ describe("a hook of a program", () => {
   });
 
   it.each([
-    [{ localState: () => "{}" }, 'its result is "{}": return a Uint8Array'],
-    [{ takeBroadcasts: () => ["a"] }, 'its result is ["a"]: return an array of Uint8Array'],
-    [{ vetoAlive: () => Promise.resolve() }, "return the answer at once"],
+    [{ localState: () => "{}" }, 'the hook must return a Uint8Array, got "{}"'],
+    [{ takeBroadcasts: () => ["a"] }, 'the hook must return an array of Uint8Array, got ["a"]'],
+    [{ vetoAlive: () => Promise.resolve() }, "return a synchronous result"],
     [{ mergeRemoteState: () => Promise.reject(fault) }, fault.message],
   ])("is reported if its result is of no use: %o", async (delegate, message) => {
     const { failures } = await meet(delegate);
@@ -87,7 +87,7 @@ describe("a hook of a program", () => {
     for (let turn = 0; turn < 3; turn += 1) await own.join(endpointText(peer.localEndpoint));
 
     expect(warned.mock.calls).toEqual([
-      [expect.stringContaining("the hook mergeRemoteState has failed"), { code: "HOOK_FAILED" }],
+      [expect.stringContaining("the mergeRemoteState hook failed"), { code: "HOOK_FAILED" }],
     ]);
   });
 
@@ -125,8 +125,8 @@ describe("a hook of a program", () => {
     await meet(new Hooks());
 
     expect(warned.mock.calls.map(([message]) => message)).toEqual([
-      "handleUserMesage is no option of a delegate and is ignored: did you mean handleUserMessage?",
-      "takeBroadcast is no option of a delegate and is ignored: did you mean takeBroadcasts?",
+      "handleUserMesage is not an option of a delegate and is ignored: did you mean handleUserMessage?",
+      "takeBroadcast is not an option of a delegate and is ignored: did you mean takeBroadcasts?",
     ]);
   });
 });

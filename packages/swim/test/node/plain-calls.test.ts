@@ -11,10 +11,10 @@ describe("startSwim", () => {
   const start = startSwim as Untyped;
 
   it.each([
-    [{ bind: 7946 }, "bind is 7946: give text"],
-    [{ onReport: true }, "onReport is true: give a function"],
-    [{ profile: "lna", bind: "127.0.0.1:0" }, 'profile is "lna"'],
-    ["127.0.0.1:7946", 'options of startSwim is "127.0.0.1:7946": give an object'],
+    [{ bind: 7946 }, "bind must be a string, got 7946"],
+    [{ onReport: true }, "onReport must be a function, got true"],
+    [{ profile: "lna", bind: "127.0.0.1:0" }, 'profile must be "lan", "wan" or "local", got "lna"'],
+    ["127.0.0.1:7946", 'options of startSwim must be an object, got "127.0.0.1:7946"'],
   ])("refuses %j and names it", async (options, message) => {
     const given = typeof options === "object" ? { bind: "127.0.0.1:0", ...options } : options;
 
@@ -54,11 +54,11 @@ describe("the calls of a member", () => {
   });
 
   it.each<[keyof RunningSwim, readonly unknown[], string]>([
-    ["join", [7946], "addresses of join is 7946"],
-    ["leave", [{ timeoutMs: "5s" }], 'timeoutMs is "5s": give a number'],
-    ["updateMeta", [{ a: 1 }], "meta is of type Object: give text or a Uint8Array"],
-    ["ping", [undefined], "target of ping is undefined"],
-    ["sendReliable", ["b"], "payload is undefined"],
+    ["join", [7946], "addresses of join must be a string or an array of strings, got 7946"],
+    ["leave", [{ timeoutMs: "5s" }], 'timeoutMs must be a number, got "5s"'],
+    ["updateMeta", [{ a: 1 }], "meta must be a string or a Uint8Array, got a value of type Object"],
+    ["ping", [undefined], "target of ping must be a member or a member name, got undefined"],
+    ["sendReliable", ["b"], "payload must be a string or a Uint8Array, got undefined"],
   ])("%s refuses %j and names it", async (call, words, message) => {
     const [a] = members as [RunningSwim];
 

@@ -31,6 +31,6 @@ it("warns a program without reports that its name is taken", async () => {
   await twin.join("web-1");
 
   expect(warned.mock.calls).toEqual([
-    [expect.stringContaining('198.18.0.1:7946 is called "web-1" too'), { code: "NAME_CONFLICT" }],
+    [expect.stringContaining('198.18.0.1:7946 is also named "web-1"'), { code: "NAME_CONFLICT" }],
   ]);
 });

@@ -27,7 +27,7 @@ describe("retryJoin of startSwim", () => {
 
     expect(attempts).toEqual([
       ["no credentials"],
-      ['the result of retryJoin is "seed": give an array of texts'],
+      ['the result of retryJoin must be an array of strings, got "seed"'],
       ["nobody unresolved", "web only-itself"],
       ["seed joined"],
     ]);

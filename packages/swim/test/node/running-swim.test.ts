@@ -175,7 +175,7 @@ describe("RunningSwim", () => {
 
     expect(error).toMatchObject({
       code: "no-seed-answered",
-      message: `no seed answered (2 tried): check the addresses; ${address}: dial tcp ${address}: connect: connection refused`,
+      message: `no seed responded (2 tried): check the addresses; ${address}: dial tcp ${address}: connect: connection refused`,
       failures: [
         {
           kind: "unanswered",
@@ -335,7 +335,7 @@ describe("RunningSwim", () => {
 
     await expect(
       startSwim({ ...QUICK, name: "x", bind: `127.0.0.1:${port}`, probeIntervalMs: -1 }),
-    ).rejects.toThrow("probeIntervalMs is -1");
+    ).rejects.toThrow("probeIntervalMs must be between 0 and 86400000, got -1");
     const next = await start("y", { bind: `127.0.0.1:${port}` });
 
     expect(next.localEndpoint.port).toBe(Number(port));

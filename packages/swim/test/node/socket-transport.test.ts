@@ -78,7 +78,7 @@ describe("SocketTransport", () => {
 
   it("refuses to bind a name", async () => {
     await expect(bind({ bindAddress: "localhost" })).rejects.toThrow(
-      'bindAddress is "localhost": give an IP address',
+      'bindAddress must be an IP address, got "localhost"',
     );
   });
 
@@ -278,7 +278,7 @@ describe("SocketTransport", () => {
     expect(await heard.heard(1, "failed")).toMatchObject({ failure: { code: "unreachable" } });
     expect(await heard.heard(3, "failed")).toMatchObject({ failure: { code: "unreachable" } });
     expect(heard.datagramFailures.map(({ message }) => message).sort()).toEqual([
-      expect.stringContaining("127.0.0.1:0: port 0 cannot be sent to"),
+      expect.stringContaining("127.0.0.1:0: cannot send to port 0"),
       expect.stringContaining("EMSGSIZE"),
       expect.stringContaining("[::1]:1: no IPv4 path"),
     ]);

@@ -67,7 +67,7 @@ describe("a test network", () => {
     network.partition(["web-3"]);
     await network.until(() => first.members.length === 2 && third.members.length === 1);
     const acrossTheCut = network.until(third.join("web-2"));
-    await expect(acrossTheCut).rejects.toThrow("no seed answered");
+    await expect(acrossTheCut).rejects.toThrow("no seed responded");
     network.heal();
     await network.until(third.join("web-2"));
     await network.until(() => first.members.length === 3);
@@ -113,8 +113,12 @@ describe("a test network", () => {
     );
     await expect(first.join("example.com")).rejects.toThrow('has no host "example.com"');
     await expect(network.start({ name: "web-1" })).rejects.toThrow('"web-1" is running');
-    await expect(network.advance(-1)).rejects.toThrow("durationMs is -1");
-    expect(() => network.crash("web-9")).toThrow('is called "web-9"');
-    expect(() => createTestNetwork({ lossRatio: 5 })).toThrow("lossRatio is 5: give 0 to 1");
+    await expect(network.advance(-1)).rejects.toThrow(
+      "durationMs must be a number of milliseconds >= 0, got -1",
+    );
+    expect(() => network.crash("web-9")).toThrow('is named "web-9"');
+    expect(() => createTestNetwork({ lossRatio: 5 })).toThrow(
+      "lossRatio must be between 0 and 1, got 5",
+    );
   });
 });

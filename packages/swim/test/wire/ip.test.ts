@@ -71,7 +71,9 @@ describe("addresses", () => {
   });
 
   it("refuses bytes of another length", () => {
-    expect(() => addressText(new Uint8Array(5))).toThrow("an IP address has 4 or 16 bytes, not 5");
+    expect(() => addressText(new Uint8Array(5))).toThrow(
+      "an IP address must be 4 or 16 bytes, got 5",
+    );
     expect(() => canonicalAddress(new Uint8Array(0))).toThrow(RangeError);
   });
 

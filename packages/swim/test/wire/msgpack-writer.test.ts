@@ -169,6 +169,8 @@ describe("MsgpackWriter (wire specification §9)", () => {
 
 describe("encodeKey", () => {
   it("refuses a name that needs a longer header", () => {
-    expect(() => encodeKey("x".repeat(32))).toThrow("a field name has at most 31 bytes, not 32");
+    expect(() => encodeKey("x".repeat(32))).toThrow(
+      "a field name must be at most 31 bytes, got 32",
+    );
   });
 });

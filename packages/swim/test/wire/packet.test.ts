@@ -51,11 +51,11 @@ describe("sealPacket (wire specification §2)", () => {
 
     expect(opened(sealPacket(parts, packetSettings(), plain))).toEqual([...parts.keys()]);
     expect(() => sealPacket([...parts, nack(255)], packetSettings(), plain)).toThrow(
-      "a compound has at most 255 parts, not 256",
+      "a compound message must have at most 255 parts, got 256",
     );
     expect(() => sealPacket([], packetSettings(), plain)).toThrow(RangeError);
     expect(() => sealPacket([nack(1), new Uint8Array(65_536)], packetSettings(), plain)).toThrow(
-      "a part has at most 65535 bytes, not 65536",
+      "a part must be at most 65535 bytes, got 65536",
     );
   });
 
@@ -134,7 +134,7 @@ describe("sealPacket (wire specification §2)", () => {
     const { aead: _, ...settings } = packetSettings({ keys: [key] });
 
     expect(() => sealPacket([nack(1)], settings, plain)).toThrow(
-      "a keyring with a key needs an `aead`",
+      "a non-empty keyring requires an `aead`",
     );
   });
 });

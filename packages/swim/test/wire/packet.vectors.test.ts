@@ -148,7 +148,7 @@ describe("label, byte for byte (wire specification §3)", () => {
     const packet = () =>
       sealPacket([Uint8Array.of(0)], settings, { compress: false, checksum: false });
 
-    expect(packet).toThrow("a label has at most 255 bytes");
+    expect(packet).toThrow("a label must be at most 255 bytes");
   });
 });
 

@@ -45,7 +45,7 @@ describe("encodeStream (wire specification §2, §11)", () => {
       outcome(dialled({ kind: "user", payload: new Uint8Array(100) }, settings), settings),
     ).toBe("user");
     expect(() => dialled({ kind: "user", payload: new Uint8Array(101) }, settings)).toThrow(
-      "a user message has at most 100 bytes, not 101",
+      "a user message must be at most 100 bytes, got 101",
     );
     const reply = encodeStream({ kind: "error", error: "x".repeat(11) }, settings, {
       role: "acceptor",

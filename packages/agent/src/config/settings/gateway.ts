@@ -33,56 +33,58 @@ export interface GatewayConfig {
 export const gatewaySettings: Settings<GatewayConfig> = {
   httpAddress: oldSetting("http_addr", "text", "", {
     flag: "-http-addr=<addr>",
-    help: "Serves the dashboard, the HTTP API and Prometheus metrics here. Off by default.",
+    help: "Address for the dashboard, the HTTP API and Prometheus metrics. Disabled by default.",
   }),
   httpNames: setting("http_names", "list", [], {
     flag: "-http-name=<name>",
-    help: "Host names by which clients or a proxy reach `http_addr`.",
+    help: "Host names that clients or a proxy use to reach `http_addr`.",
     isReloaded: true,
   }),
   httpReadToken: oldSetting("http_read_token", "text", "", {
     flag: "-http-read-token=<token>",
-    help: "A token for `http_addr` that only reads, without keys and log.",
+    help: "Read-only token for `http_addr`, with no access to encryption keys or logs.",
     isReloaded: true,
     isSecret: true,
   }),
   httpReadTokenFile: oldSetting("http_read_token_file", "text", "", {
     flag: "-http-read-token-file=<path>",
-    help: "A file that holds that token.",
+    help: "File that contains the read-only token.",
     isReloaded: true,
   }),
   httpCertFile: oldSetting("http_cert_file", "text", "", {
     flag: "-http-cert-file=<path>",
-    help: "Serves `http_addr` as HTTPS with this certificate chain (PEM).",
+    help: "Certificate chain file (PEM). Enables HTTPS on `http_addr`.",
     isReloaded: true,
   }),
   httpKeyFile: oldSetting("http_key_file", "text", "", {
     flag: "-http-key-file=<path>",
-    help: "The private key of that certificate (PEM).",
+    help: "Private key file (PEM) of the HTTPS certificate.",
     isReloaded: true,
   }),
   dnsAddress: oldSetting("dns_addr", "text", "", {
     flag: "-dns-addr=<addr>",
-    help: "Answers DNS questions about members here. Off by default.",
+    help: "Address for the DNS server, which resolves members and services. Disabled by default.",
   }),
   dnsDomain: oldSetting("dns_domain", "text", "serf.", {
     flag: "-dns-domain=<name>",
-    help: "Domain under which DNS names members.",
+    help: "DNS domain to serve.",
   }),
   dnsPreferredTag: setting("dns_prefer", "text", "", {
     flag: "-dns-prefer=<key>",
-    help: "DNS answers with the instances whose member has this agent's value of this tag, while one is usable.",
+    help:
+      "In DNS responses, prefer instances whose member shares this tag's value with the agent, " +
+      "for example `zone`. If none of them is usable, fall back to the other instances.",
   }),
   dnsTtlSeconds: oldSetting("dns_ttl", "seconds", 0, {
     flag: "-dns-ttl=<duration>",
-    help: "How long resolvers may keep a DNS answer.",
+    help: "TTL of DNS records: how long resolvers may cache them.",
   }),
   consulAddress: setting("consul_addr", "text", "", {
     flag: "-consul-addr=<addr>",
-    help: "Answers [tools that read Consul](consul.md) here. Off by default.",
+    help: "Address for the [Consul-compatible API](consul.md). Disabled by default.",
   }),
   consulDatacenter: setting("consul_datacenter", "text", "dc1", {
     flag: "-consul-datacenter=<name>",
-    help: "Name of the datacenter for those tools, and in DNS names.",
+    help: "Datacenter name used in the Consul-compatible API and in DNS names.",
   }),
 };

@@ -34,78 +34,81 @@ export interface JoiningConfig {
 export const joiningSettings: Settings<JoiningConfig> = {
   startJoin: setting("start_join", "list", [], {
     flag: "-join=<addr>",
-    help: "Members to join at the start; without a port, that of `bind`. The agent ends if none answers.",
+    help: "Addresses of members to join at startup. The port defaults to the `bind` port. The agent exits if no member responds.",
   }),
   retryJoin: setting("retry_join", "list", [], {
     flag: "-retry-join=<addr>",
-    help: "Members to join, tried until one answers. Beside addresses: names, looked up for each attempt, also with SRV records (`_serf._tcp.example.com`); `file:PATH` and `exec:COMMAND` for a file and a command with addresses.",
+    help:
+      "Members to join, with retries until one responds. An entry is an address, a host name " +
+      "or SRV name (`_serf._tcp.example.com`) that is resolved on every attempt, or " +
+      "`file:PATH` or `exec:COMMAND` to read addresses from a file or from a command's output.",
     isReloaded: true,
   }),
   retryIntervalMs: oldSetting("retry_interval", "duration", 30_000, {
     flag: "-retry-interval=<duration>",
-    help: "Pause between attempts of `retry_join`, at least 1 s.",
+    help: "Interval between `retry_join` attempts, at least 1 s.",
     isReloaded: true,
   }),
   retryMaxAttempts: oldSetting("retry_max_attempts", "count", 0, {
     flag: "-retry-max=<n>",
-    help: "Ends the agent after this many more failed attempts of `retry_join`. 0: never.",
+    help: "Exit after this many failed retries of `retry_join`. 0 retries forever.",
     isReloaded: true,
   }),
   retryJoinOnce: oldSetting("retry_join_once", "boolean", false, {
-    help: "Stops reading `retry_join` after the first join, as HashiCorp's agent does. Otherwise the agent keeps looking there for members that it does not know.",
+    help: "Stop using `retry_join` after the first successful join, as HashiCorp Serf does. By default, the agent keeps checking `retry_join` for unknown members.",
     isReloaded: true,
   }),
   replayOnJoin: oldSetting("replay_on_join", "boolean", false, {
     flag: "-replay",
-    help: "Delivers user events from before the join.",
+    help: "Replay user events that were sent before the join.",
     isReloaded: true,
   }),
   readyTimeoutMs: oldSetting("ready_timeout", "duration", 60_000, {
-    help: "How long an agent that was told where to join is not ready while it has met no other member.",
+    help: "How long an agent with join addresses waits to find another member before it reports ready anyway.",
   }),
   discover: oldSetting("discover", "text", "", {
     flag: "-discover=<name>",
-    help: "Finds members by mDNS on the local network that use the same word here.",
+    help: "Cluster name for mDNS discovery. Agents on the local network with the same cluster name join each other.",
   }),
   mdnsInterface: oldSetting("mdns.interface", "text", "", {
     flag: "-mdns-iface=<name>",
-    help: "Interface for mDNS.",
+    help: "Network interface for mDNS discovery.",
   }),
   mdnsDisableIpv4: oldSetting("mdns.disable_ipv4", "boolean", false, {
     flag: "-mdns-disable-ipv4",
-    help: "Does not ask by mDNS over IPv4.",
+    help: "Do not send mDNS queries over IPv4.",
   }),
   mdnsDisableIpv6: oldSetting("mdns.disable_ipv6", "boolean", false, {
     flag: "-mdns-disable-ipv6",
-    help: "Does not ask by mDNS over IPv6.",
+    help: "Do not send mDNS queries over IPv6.",
   }),
   snapshotPath: oldSetting("snapshot_path", "text", "", {
     flag: "-snapshot=<path>",
-    help: "File that remembers the cluster, so that a restarted agent finds it again.",
+    help: "Snapshot file that stores the known members, so that the agent can rejoin after a restart.",
   }),
   rejoinAfterLeave: oldSetting("rejoin_after_leave", "boolean", false, {
     flag: "-rejoin",
-    help: "Joins again from the snapshot even if the agent left before it stopped.",
+    help: "Rejoin the cluster from the snapshot even after a graceful leave.",
   }),
   leaveOnTerminate: oldSetting("leave_on_terminate", "boolean", false, {
-    help: "Leaves the cluster on `SIGTERM` instead of only stopping.",
+    help: "Leave the cluster gracefully on `SIGTERM` before shutting down.",
     isReloaded: true,
   }),
   skipLeaveOnInterrupt: oldSetting("skip_leave_on_interrupt", "boolean", false, {
-    help: "Does not leave on `SIGINT` (Ctrl-C).",
+    help: "Shut down without leaving the cluster on `SIGINT` (Ctrl-C).",
     isReloaded: true,
   }),
   broadcastTimeoutMs: oldSetting("broadcast_timeout", "duration", 5_000, {
     flag: "-broadcast-timeout=<duration>",
-    help: "How long a leave or a change of tags may take to reach the others, at least 1 s.",
+    help: "Timeout for broadcasting a leave or a tag change, at least 1 s.",
   }),
   reconnectIntervalMs: oldSetting("reconnect_interval", "duration", 30_000, {
-    help: "How often a failed member is contacted again.",
+    help: "Interval between attempts to reconnect to failed members.",
   }),
   reconnectTimeoutMs: oldSetting("reconnect_timeout", "duration", DAY_MS, {
-    help: "When a failed member is forgotten.",
+    help: "How long a failed member stays in the member list before it is reaped.",
   }),
   tombstoneTimeoutMs: oldSetting("tombstone_timeout", "duration", DAY_MS, {
-    help: "When a member that left is forgotten.",
+    help: "How long a member that left stays in the member list before it is reaped.",
   }),
 };

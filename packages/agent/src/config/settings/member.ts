@@ -39,14 +39,14 @@ export interface MemberConfig {
 export const memberSettings: Settings<MemberConfig> = {
   nodeName: oldSetting("node_name", "text", "", {
     flag: "-node=<name>",
-    help: "Name of this member. Every member of a cluster needs its own.",
+    help: "Name of this member. Must be unique in the cluster.",
     shownDefault: "the host name",
   }),
   validateNodeNames: oldSetting("validate_node_names", "boolean", false, {
-    help: "Refuses names with other characters than letters, digits, dots and hyphens, or above 128 bytes.",
+    help: "Reject member names that are longer than 128 bytes or contain characters other than letters, digits, dots and hyphens.",
   }),
   disableNameResolution: oldSetting("disable_name_resolution", "boolean", false, {
-    help: "Only logs when another member has the same name, instead of a vote that stops one of them.",
+    help: "Only log name conflicts. By default, the cluster votes and the member that loses shuts down.",
   }),
   tags: setting(
     "tags",
@@ -54,14 +54,14 @@ export const memberSettings: Settings<MemberConfig> = {
     {},
     {
       flag: "-tag=<tag>",
-      help: "Tags of this member, as an object of texts.",
+      help: "Tags of this member, as an object with string values.",
       flagHelp: "Tag of this member: key=value.",
       isReloaded: true,
     },
   ),
   tagsFile: oldSetting("tags_file", "text", "", {
     flag: "-tags-file=<path>",
-    help: "File that keeps the tags that were set while running.",
+    help: "File that persists tags changed at runtime.",
   }),
   role: oldSetting("role", "text", "", {
     flag: "-role=<role>",
@@ -71,37 +71,41 @@ export const memberSettings: Settings<MemberConfig> = {
   }),
   services: setting("services", "items", [], {
     flag: "-service=<name:port[:/path]>",
-    help: "The [services](services.md) of this member: one object for each instance, or a text as for the flag. Consul's keys `service`, `check` and `checks` [add to them](consul.md#consuls-files).",
-    flagHelp: "Service to announce, checked by a TCP connection or an HTTP GET of the path.",
+    help:
+      "The [services](services.md) of this member. Each entry is an instance definition, or a " +
+      "string in the syntax of the flag. Consul's `service`, `check` and `checks` settings " +
+      "[are also accepted](consul.md#consuls-files).",
+    flagHelp:
+      "Service to announce. Its health check is a TCP connection, or an HTTP GET if a path is given.",
     isReloaded: true,
   }),
   eventHandlers: setting("event_handlers", "list", [], {
     flag: "-event-handler=<spec>",
-    help: "Scripts to run on events: `[FILTER=]SCRIPT`.",
+    help: "Event handler scripts, in the form `[FILTER=]SCRIPT`.",
     isReloaded: true,
   }),
   handlerTimeoutMs: oldSetting("handler_timeout", "duration", 0, {
-    help: "Ends a script that runs longer. 0: never.",
+    help: "Kill an event handler that runs longer than this. 0 disables the timeout.",
   }),
   rpcAddress: oldSetting("rpc_addr", "text", defaultRpcAddress, {
     flag: "-rpc-addr=<addr>",
-    help: "Where the agent takes commands. Whoever can use it controls the cluster.",
+    help: "Address of the RPC server. Any client with access to it has full control of the cluster.",
   }),
   rpcAuth: oldSetting("rpc_auth", "text", "", {
-    help: "Token that commands must present.",
+    help: "Auth token that RPC clients must present.",
     isSecret: true,
   }),
   rpcAuthFile: oldSetting("rpc_auth_file", "text", "", {
     flag: "-rpc-auth-file=<path>",
-    help: "File with the token that commands must present.",
+    help: "File that contains the RPC auth token.",
   }),
   servicesToken: setting("services_token", "text", "", {
-    help: "A token that only reads, and [registers, reports and drains](rpc.md#the-token-for-services) on this agent.",
+    help: "Restricted token that allows only reads, and [registrations, heartbeats and drains](rpc.md#the-token-for-services) on this agent.",
     isSecret: true,
   }),
   servicesTokenFile: setting("services_token_file", "text", "", {
     flag: "-services-token-file=<path>",
-    help: "File with the token for services.",
+    help: "File that contains the services token.",
   }),
-  disableRpc: oldSetting("disable_rpc", "boolean", false, { help: "Takes no commands." }),
+  disableRpc: oldSetting("disable_rpc", "boolean", false, { help: "Disable the RPC server." }),
 };

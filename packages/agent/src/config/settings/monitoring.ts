@@ -19,26 +19,26 @@ export interface MonitoringConfig {
 export const monitoringSettings: Settings<MonitoringConfig> = {
   logLevel: oldSetting("log_level", "text", "INFO", {
     flag: "-log-level=<level>",
-    help: "Lowest level to log.",
+    help: "Minimum log level.",
     choices: logLevels,
     isReloaded: true,
   }),
   logFormat: oldSetting("log_format", "text", "text", {
     flag: "-log-format=<format>",
-    help: "Log lines for people or for programs.",
+    help: "Log output format.",
     choices: ["text", "json"],
   }),
   enableSyslog: oldSetting("enable_syslog", "boolean", false, {
     flag: "-syslog",
-    help: "Logs to syslog as well.",
+    help: "Also send logs to syslog.",
   }),
   syslogFacility: oldSetting("syslog_facility", "text", "LOCAL0", {
-    help: "Facility for `enable_syslog`.",
+    help: "Syslog facility, used with `enable_syslog`.",
   }),
   statsiteAddress: oldSetting("statsite_addr", "text", "", {
-    help: "Sends metrics to statsite over TCP.",
+    help: "Address of a statsite server to send metrics to (TCP).",
   }),
   statsdAddress: oldSetting("statsd_addr", "text", "", {
-    help: "Sends metrics to statsd over UDP.",
+    help: "Address of a statsd server to send metrics to (UDP).",
   }),
 };

@@ -53,7 +53,7 @@ export interface NetworkConfig {
 export const networkSettings: Settings<NetworkConfig> = {
   bind: oldSetting("bind", "text", "0.0.0.0", {
     flag: "-bind=<addr>",
-    help: "Address and port for traffic between members.",
+    help: "Address and port to listen on for gossip between members.",
     shownDefault: "0.0.0.0:7946",
   }),
   interfaceName: oldSetting("interface", "text", "", {
@@ -62,68 +62,72 @@ export const networkSettings: Settings<NetworkConfig> = {
   }),
   advertise: oldSetting("advertise", "text", "", {
     flag: "-advertise=<addr>",
-    help: "Address that other members use, if it differs from `bind`: behind NAT or in a container.",
+    help: "Address to advertise to other members if it differs from `bind`, for example behind NAT or in a container.",
   }),
   encryptKey: oldSetting("encrypt_key", "text", "", {
     flag: "-encrypt=<key>",
-    help: "Base64 key of 16, 24 or 32 bytes that encrypts traffic between members.",
+    help: "Gossip encryption key: 16, 24 or 32 bytes, base64-encoded.",
     flagHelp:
-      "Base64 key of 16, 24 or 32 bytes (see keygen); @PATH reads it from a file, - from standard input.",
+      "Gossip encryption key: 16, 24 or 32 bytes, base64-encoded (see keygen). Use @PATH to " +
+      "read it from a file, or - for standard input.",
     isSecret: true,
   }),
   keyringFile: oldSetting("keyring_file", "text", "", {
     flag: "-keyring-file=<path>",
-    help: "File with several keys, the first of which encrypts. `serf keys` keeps it current.",
+    help: "File that stores the encryption keys, with the primary key first. Changes made with `serf keys` are saved to this file.",
   }),
   encryptVerifyIncoming: setting("encrypt_verify_incoming", "boolean", true, {
-    help: "Refuses what is not encrypted. See [turning encryption on](encryption.md).",
+    help: "Reject unencrypted incoming messages. See [enabling encryption](encryption.md).",
   }),
   encryptVerifyOutgoing: setting("encrypt_verify_outgoing", "boolean", true, {
-    help: "Encrypts what is sent. See [turning encryption on](encryption.md).",
+    help: "Encrypt outgoing messages. See [enabling encryption](encryption.md).",
   }),
   label: oldSetting("label", "text", "", {
     flag: "-label=<text>",
-    help: "Talks only to members with the same label, so that two clusters cannot merge by accident.",
+    help: "Cluster label. Members communicate only if their labels match, which prevents two clusters from merging by accident.",
   }),
   profile: oldSetting("profile", "text", "lan", {
     flag: "-profile=<name>",
-    help: "Timing for the kind of network; `local` is for one machine.",
+    help: "Timing profile for the type of network. Use `local` for a cluster on one machine.",
     choices: ["lan", "wan", "local"],
   }),
   protocol: setting("protocol", "count", 5, {
     flag: "-protocol=<n>",
-    help: "Protocol version to speak, 2 to 5.",
+    help: "Serf protocol version to use, 2 to 5.",
     // The reference also writes "not set" as -1.
     ignores: (version) => Number(version) <= 0,
   }),
   enableCompression: setting("enable_compression", "boolean", true, {
     flag: "-disable-compression",
-    help: "Compresses what other members get.",
-    flagHelp: "Sends messages uncompressed.",
+    help: "Compress messages sent to other members.",
+    flagHelp: "Disable message compression.",
   }),
   packetSizeBytes: oldSetting("packet_size", "count", 1400, {
     flag: "-packet-size=<bytes>",
-    help: `Largest UDP packet in bytes, ${PACKET_BYTES.min} to ${PACKET_BYTES.max}, for networks that [lose large ones](troubleshooting.md#large-packets).`,
+    help: `Maximum UDP packet size in bytes, ${PACKET_BYTES.min} to ${PACKET_BYTES.max}. Lower it on networks that [drop large packets](troubleshooting.md#large-packets).`,
   }),
   userEventSizeLimit: oldSetting("user_event_size_limit", "count", 512, {
-    help: "Greatest size of a user event, in bytes, at most 9216.",
+    help: "Maximum size of a user event in bytes, up to 9216.",
   }),
   querySizeLimit: oldSetting("query_size_limit", "count", 1024, {
-    help: "Greatest size of a query, in bytes.",
+    help: "Maximum size of a query in bytes.",
   }),
   queryResponseSizeLimit: oldSetting("query_response_size_limit", "count", 1024, {
-    help: "Greatest size of an answer to a query, in bytes.",
+    help: "Maximum size of a query response in bytes.",
   }),
   disableCoordinates: oldSetting("disable_coordinates", "boolean", false, {
-    help: "Does not estimate round-trip times.",
+    help: "Disable network coordinates, which estimate round-trip times.",
   }),
   disableFlapDamping: oldSetting("disable_flap_damping", "boolean", false, {
-    help: "Shows every failure and return of an unstable member at once.",
+    help: "Disable flap damping, so that every failure and recovery of an unstable member is reported immediately.",
   }),
   disableEagerGossip: oldSetting("disable_eager_gossip", "boolean", false, {
-    help: "Sends news only in gossip rounds and on pings, as HashiCorp's agent does. Events are then slower, and may be lost at high rates. Failure detection stays ours.",
+    help:
+      "Use standard gossip instead of eager gossip: send updates only in gossip rounds and " +
+      "piggybacked on pings, as HashiCorp Serf does. Events have higher latency and may be " +
+      "lost at high rates. Failure detection is not affected.",
   }),
   ignoreRefusals: setting("ignore_refusals", "boolean", false, {
-    help: "Takes a refused connection for no sign of a failure, as HashiCorp's agent does. Set it on all members if a firewall rejects packets at times. A killed agent is then found later.",
+    help: "Do not treat a refused connection as evidence of failure, which matches HashiCorp Serf. Set this on all members if a firewall sometimes rejects packets. A killed agent then takes longer to detect.",
   }),
 };

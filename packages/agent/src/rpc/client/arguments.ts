@@ -16,21 +16,27 @@ export type RpcTags = Readonly<Record<string, string>> | ReadonlyMap<string, str
 
 export function textOf(name: string, value: unknown): string {
   if (typeof value === "string") return value;
-  throw fault(name, value, "text");
+  throw fault(name, value, "a string");
+}
+
+/** Like {@link textOf}, for a key or a token: the error does not show the value. */
+export function secretOf(name: string, value: unknown): string {
+  if (typeof value === "string") return value;
+  throw new TypeError(`${name} must be a string, got a value of type ${typeof value}`);
 }
 
 /** A single text counts as a list with one item. */
 export function textsOf(name: string, value: unknown): readonly string[] {
   if (typeof value === "string") return [value];
   if (Array.isArray(value) && value.every((item) => typeof item === "string")) return value;
-  throw fault(name, value, "text or an array of texts");
+  throw fault(name, value, "a string or an array of strings");
 }
 
 export function payloadOf(name: string, value: unknown): Uint8Array | null {
   if (value === undefined || value === null) return null;
   if (typeof value === "string") return encodeName(value);
   if (types.isUint8Array(value)) return value;
-  throw fault(name, value, "text or a Uint8Array");
+  throw fault(name, value, "a string or a Uint8Array");
 }
 
 export function tagsOf(name: string, value: unknown): Readonly<Record<string, string>> {
@@ -59,26 +65,26 @@ export function flagOf(name: string, value: unknown, fallback = false): boolean 
 export function numberOf(name: string, value: unknown, fallback: number): number {
   if (value === undefined) return fallback;
   if (typeof value === "number" && value >= 0) return value;
-  throw fault(name, value, "a number from 0 up");
+  throw fault(name, value, "a number >= 0");
 }
 
 /** Milliseconds as the RPC port wants them; absent = 0, the agent's default. */
 export function nanosecondsOf(name: string, value: unknown): bigint {
   const ms = numberOf(name, value, 0);
   if (ms * 1e6 < 2 ** 63) return BigInt(Math.round(ms * 1e6));
-  throw fault(name, value, "a shorter time");
+  throw fault(name, value, "less than 2^63 nanoseconds");
 }
 
 /** Absent = 0. */
 export function relayFactorOf(name: string, value: unknown): number {
   const factor = numberOf(name, value, 0);
   if (Number.isInteger(factor) && factor <= 255) return factor;
-  throw fault(name, value, "a whole number from 0 to 255");
+  throw fault(name, value, "an integer from 0 to 255");
 }
 
 export function idOf(name: string, value: unknown): bigint {
   if (typeof value === "bigint") return value;
-  throw fault(name, value, "the ID of a query event, a bigint");
+  throw fault(name, value, "the ID of a query event (a bigint)");
 }
 
 /** Checks the last argument of a call, which always takes a `signal`. */
@@ -100,5 +106,5 @@ function fault(name: string, value: unknown, expected: string): TypeError {
   const isPlain = typeof value !== "object" || value === null || Array.isArray(value);
   const isText = typeof value === "string" || Array.isArray(value);
   const shown = isText ? JSON.stringify(value) : isPlain ? String(value) : "an object";
-  return new TypeError(`${name} is ${shown.slice(0, 80)}: give ${expected}`);
+  return new TypeError(`${name} must be ${expected}, got ${shown.slice(0, 80)}`);
 }

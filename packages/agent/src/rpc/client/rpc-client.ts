@@ -31,6 +31,7 @@ import {
   payloadOf,
   type RpcPayload,
   relayFactorOf,
+  secretOf,
   tagsOf,
   textOf,
   textsOf,
@@ -202,16 +203,16 @@ export class RpcClient implements AsyncDisposable {
    * @param key - base64 of 16, 24 or 32 bytes.
    */
   async installKey(key: string, options: Cancellable = {}): Promise<RpcKeyOutcome> {
-    return this.#keys("install-key", { Key: textOf("key", key) }, options);
+    return this.#keys("install-key", { Key: secretOf("key", key) }, options);
   }
 
   /** Makes an installed key the primary one, which members encrypt with. */
   async useKey(key: string, options: Cancellable = {}): Promise<RpcKeyOutcome> {
-    return this.#keys("use-key", { Key: textOf("key", key) }, options);
+    return this.#keys("use-key", { Key: secretOf("key", key) }, options);
   }
 
   async removeKey(key: string, options: Cancellable = {}): Promise<RpcKeyOutcome> {
-    return this.#keys("remove-key", { Key: textOf("key", key) }, options);
+    return this.#keys("remove-key", { Key: secretOf("key", key) }, options);
   }
 
   listKeys(options: Cancellable = {}): Promise<RpcKeyOutcome> {

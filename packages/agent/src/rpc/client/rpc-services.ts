@@ -68,7 +68,7 @@ export function rpcServices(send: ServiceSender, agent: TagAgent): ServiceCalls 
       if (response !== undefined) return resultOf<Result<"endDrain">>(response);
       return tagDrains(agent).endDrain(target);
     },
-    list: () => need("The list of an agent's checks", send("instances", null)),
+    list: () => need("Listing an agent's checks", send("instances", null)),
   };
 }
 
@@ -82,7 +82,7 @@ function passOn(
 /** On the wire an empty text means absent, so an empty variable would name the whole member. */
 function targetBody({ service, id }: DrainTarget): RequestBody<"end-drain"> {
   if (service === "" || id === "") {
-    throw new ServiceError("refused", `the ${id === "" ? "id" : "service"} is empty`);
+    throw new ServiceError("refused", `the ${id === "" ? "id" : "service"} must not be empty`);
   }
   return { Service: textOf("service", service ?? ""), ID: textOf("id", id ?? "") };
 }

@@ -26,7 +26,7 @@ export interface TagAgent {
 export function tagDrains(agent: TagAgent): Pick<ServiceCalls, "drain" | "endDrain"> {
   return {
     async drain(request = {}) {
-      if (request.forMs !== undefined) throw unsupported("A drain that ends by itself");
+      if (request.forMs !== undefined) throw unsupported("A drain with an expiry time");
       const { instances } = await readMember(agent, request);
       const target = findTarget(request, instances);
       await agent.updateTags(startDrain({ ...target, reason: request.reason }));
@@ -50,15 +50,15 @@ export function restartWarnings(survives: string | undefined): readonly string[]
   if (survives === "true") return [];
   return [
     survives === "false"
-      ? "the drain will not last if the agent restarts. For that it needs a -snapshot or " +
-        "-tags-file that it can write."
-      : "the drain will not last if this agent is reloaded, or restarts without a -tags-file.",
+      ? "the drain will be lost if the agent restarts. To persist drains, give the agent a " +
+        "writable -snapshot or -tags-file."
+      : "the drain will be lost if this agent is reloaded, or restarts without a -tags-file.",
   ];
 }
 
 /** The error for a call that needs our agent. */
 export function unsupported(what: string): ServiceError {
-  const text = `${what} needs this program's agent: HashiCorp's and earlier releases cannot do it`;
+  const text = `${what} is not supported by this agent, which is HashiCorp Serf or an older release`;
   return new ServiceError("unsupported", text);
 }
 
@@ -66,7 +66,7 @@ async function readMember(
   agent: TagAgent,
   { service, id }: DrainTarget,
 ): Promise<{ readonly tags: Tags; readonly instances: readonly NamedInstance[] }> {
-  if (id !== undefined) throw unsupported("The drain of one instance");
+  if (id !== undefined) throw unsupported("Draining a single instance");
   const { tags = {}, agent: { name = "" } = {} } = await agent.stats();
   return {
     tags,

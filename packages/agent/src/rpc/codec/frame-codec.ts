@@ -67,7 +67,7 @@ export class FrameSplitter {
     const leastBytes = this.#scannedBytes + this.#scanner.missingBytes;
     const { valueBytesLimit } = this.#limits;
     if (leastBytes > valueBytesLimit) {
-      const text = `a value of ${leastBytes} bytes or more exceeds ${valueBytesLimit}`;
+      const text = `a value of ${leastBytes} bytes or more exceeds the limit of ${valueBytesLimit}`;
       throw new WireError("too-large", text);
     }
     if (!this.#scanner.isComplete) return undefined;

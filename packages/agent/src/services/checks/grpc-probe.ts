@@ -15,7 +15,7 @@ import { connectCheck } from "./secure-connection.ts";
 const SERVING_STATES = ["UNKNOWN", "SERVING", "NOT_SERVING", "SERVICE_UNKNOWN"];
 const ERRORS: Readonly<Record<string, string>> = {
   5: "the server does not know this service",
-  12: "the server has no health service",
+  12: "the server does not implement the gRPC health service",
 };
 /** A message follows one byte that says whether it is compressed, and four with its length. */
 const PREFIX_BYTES = 5;
@@ -63,7 +63,7 @@ function requestBytes(service: string): Buffer {
 function outcomeOf({ fields, body }: Http2Answer): string {
   const status = fields.get("grpc-status");
   if (status === undefined)
-    return `the answer is not gRPC: HTTP status ${fields.get(":status") ?? "missing"}`;
+    return `the response is not gRPC: HTTP status ${fields.get(":status") ?? "missing"}`;
   if (status !== "0") {
     const said = unescape(fields.get("grpc-message") ?? "");
     return `error ${status}: ${Object.hasOwn(ERRORS, status) ? ERRORS[status] : said}`;

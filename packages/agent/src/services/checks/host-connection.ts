@@ -81,7 +81,7 @@ async function askNameServers(host: string, signal: AbortSignal): Promise<readon
     if (addresses.length > 0) return addresses;
     const errors = answers.flatMap((each) => (each.status === "rejected" ? [each.reason] : []));
     if (errors.some(({ code }: NodeJS.ErrnoException) => code === "ETIMEOUT")) {
-      throw new Error(`lookup ${host}: no name server answers`);
+      throw new Error(`lookup ${host}: no name server responded`);
     }
   }
   signal.throwIfAborted();

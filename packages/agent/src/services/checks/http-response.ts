@@ -41,7 +41,7 @@ export async function readResponse(socket: Duplex): Promise<HttpResponse> {
       text += chunk.toString("latin1");
       const { status, head, body } = finalResponse(text);
       if (text.length - (body?.length ?? 0) > HEAD_BYTES) {
-        throw new RangeError("the headers have more than 256 KiB");
+        throw new RangeError("the response headers exceed 256 KiB");
       }
       if (status === undefined && head.trimStart().includes("\n")) break;
       if (body === undefined) continue;
@@ -57,7 +57,9 @@ export async function readResponse(socket: Duplex): Promise<HttpResponse> {
   const { status, reason, head, body } = finalResponse(text);
   if (body === undefined && failure !== undefined) throw failure;
   if (status === undefined) {
-    throw new Error(text === "" ? "closed without an answer" : "the answer is not HTTP");
+    throw new Error(
+      text === "" ? "connection closed without a response" : "the response is not HTTP",
+    );
   }
   const isChunked = /chunked/i.test(header(head, "transfer-encoding") ?? "");
   const location = header(head, "location");

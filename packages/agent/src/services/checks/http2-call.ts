@@ -79,7 +79,7 @@ export async function callHttp2(
     socket.write(frameBytes({ type: TYPES.goAway, payload: Buffer.alloc(8) }));
     return answer;
   }
-  throw new NoHttp2Error("closed without an answer");
+  throw new NoHttp2Error("connection closed without a response");
 }
 
 class AnswerReader implements Http2Answer {
@@ -94,7 +94,7 @@ class AnswerReader implements Http2Answer {
   take(frame: Frame): boolean {
     const { type, flags, payload } = frame;
     if (type === TYPES.reset) {
-      throw new Error(`the server has ended the call with HTTP/2's error ${payload.at(-1)}`);
+      throw new Error(`the server aborted the call with HTTP/2 error ${payload.at(-1)}`);
     }
     if (type === TYPES.data) this.body = Buffer.concat([this.body, contentOf(frame)]);
     else if (type === TYPES.headers) this.#block.push(contentOf(frame));
@@ -130,8 +130,8 @@ async function* framesOf(chunks: AsyncIterable<Buffer>): AsyncGenerator<Frame, u
     while (rest.length >= HEAD_BYTES) {
       const end = HEAD_BYTES + rest.readUIntBE(0, 3);
       if (end > HEAD_BYTES + PAYLOAD_BYTES_LIMIT)
-        throw new NoHttp2Error("the answer is not HTTP/2");
-      if (byteCount + end > ANSWER_BYTES_LIMIT) throw new Error("the answer has more than 60 KiB");
+        throw new NoHttp2Error("the response is not HTTP/2");
+      if (byteCount + end > ANSWER_BYTES_LIMIT) throw new Error("the response exceeds 60 KiB");
       if (rest.length < end) break;
       yield {
         type: rest.readUInt8(3),

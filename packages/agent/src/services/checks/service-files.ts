@@ -11,7 +11,7 @@ import {
 
 /** For a file that has one service without a key around it, as Consul's HTTP API takes it. */
 const FORM_ADVICE =
-  'Write {"service": {"name": …}} for one service, or {"services": […]} for several';
+  'Use {"service": {"name": …}} for one service, or {"services": […]} for several';
 
 /**
  * @param paths - files and directories, in the format of an agent. Other keys have no effect.

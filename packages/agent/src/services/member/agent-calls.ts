@@ -20,13 +20,13 @@ import { RefusedChange } from "./refused-change.ts";
 import type { Stored } from "./service-store.ts";
 
 const FORGOTTEN =
-  "a restart of the agent will forget this. To keep it, the agent needs a -snapshot or " +
-  "-tags-file in a folder that it can write.";
+  "this change will be lost if the agent restarts. To persist it, give the agent a " +
+  "-snapshot or -tags-file in a writable directory.";
 const OF_PROGRAM =
-  "this instance belongs to the program in which the agent runs, so a restart ends its drain. " +
-  "A drain of its service or of the member lasts.";
+  "this instance belongs to the application that embeds the agent, so a restart ends its " +
+  "drain. For a drain that survives restarts, drain the service or the member.";
 const UNDONE = "a restart of the agent will undo this";
-const ENDLESS = "after a restart of the agent the drain will not end by itself";
+const ENDLESS = "the drain will not expire automatically if the agent restarts";
 
 /** The calls for the services of one agent. */
 export function agentCalls(own: AgentServices, serf: RunningSerf): ServiceCalls {
@@ -128,7 +128,9 @@ function faultOf(drain: DrainTarget | undefined, stored: Stored): string | undef
 }
 
 function unwritten(fault: string | undefined, result = UNDONE): readonly string[] {
-  return fault === undefined ? [] : [`${fault}. It keeps trying. Until then, ${result}.`];
+  return fault === undefined
+    ? []
+    : [`${fault}. The agent keeps retrying. Until the write succeeds, ${result}.`];
 }
 
 /** The first change waits for the code of checks, and the caller may reuse its objects meanwhile. */
@@ -136,14 +138,14 @@ function copyOf(entries: readonly ServiceInput[]): readonly unknown[] {
   if (!Array.isArray(entries)) {
     throw new ServiceError(
       "refused",
-      'give a list of instances: register([{ name: "web", port: 80 }])',
+      'expected an array of instances, as in register([{ name: "web", port: 80 }])',
     );
   }
   try {
     return structuredClone(entries);
   } catch (error) {
     const text =
-      "the definitions are no plain data, or are nested too deeply. A function as a check needs announceService";
+      "the definitions are not JSON-serialisable, or are nested too deeply. To use a function as a health check, call announceService";
     throw new ServiceError("refused", text, { cause: error });
   }
 }

@@ -128,7 +128,7 @@ export class AgentServices {
       clock: systemClock,
       state: () => this.state,
       onFailure: ({ message }) => {
-        if (!this.#isClosed) this.#ports.log("WARN", `Announcing services: ${message}`);
+        if (!this.#isClosed) this.#ports.log("WARN", `Failed to announce services: ${message}`);
       },
     });
     this.#running = { serf, announcer };
@@ -222,7 +222,7 @@ export class AgentServices {
         : (instanceAnswer(this.state, query, byteLimit) ?? this.#drainAnswer(query, byteLimit));
     // Any member can send queries whose time has run out, so a failure must not fill the log.
     return respondWithin(query, serf.localMember.name, answer, ({ message }) =>
-      this.#ports.log("DEBUG", `Failed to answer ${query.name}: ${message}`),
+      this.#ports.log("DEBUG", `Failed to respond to ${query.name}: ${message}`),
     );
   }
 
@@ -308,7 +308,7 @@ export class AgentServices {
       if (!(error instanceof RefusedChange)) throw error;
       this.#ports.log(
         "WARN",
-        `Tags that were set on the member itself will be undone: ${error.message}`,
+        `Tags that were set directly on the member will be reverted: ${error.message}`,
       );
     }
   }

@@ -30,10 +30,10 @@ export async function savedFileWarnings(config: ServicesConfig): Promise<readonl
   const skipped = notes.flatMap(({ level, text }) => (level === "ERR" ? text : []));
   return [
     ...found.damaged.map(
-      ({ path, fault }) => `${path} is damaged (${fault}): a start sets it aside`,
+      ({ path, fault }) => `${path} is corrupt (${fault}): the agent will move it aside at startup`,
     ),
     ...found.warnings,
-    ...[...skipped, ...warnings].map((text) => `At a start: ${text}`),
+    ...[...skipped, ...warnings].map((text) => `At startup: ${text}`),
   ];
 }
 

@@ -43,8 +43,8 @@ const POLL_MS = 250;
 /** How long an agent that does not answer can delay the end. */
 const STOP_WAIT_MS = 6_000;
 const DOCUMENT_TAKEN =
-  "another program on this member announces a document, and there can be only one: declare these " +
-  "services there";
+  "another process already publishes this member's service document, and a member can have " +
+  "only one: define these services in that process";
 
 /** The agent, and where to report. */
 export interface RemoteChecksOptions {
@@ -139,7 +139,7 @@ export class RemoteInstances {
       if (!this.#hasStarted) await this.#takeOverTags(client, self, signal);
       this.#hasStarted = true;
       this.#lastFault = "";
-      this.#options.log("INFO", `Checking for the member ${JSON.stringify(self.name)}`);
+      this.#options.log("INFO", `Running health checks for member ${JSON.stringify(self.name)}`);
       while (!signal.aborted) {
         await this.#applyReload(client, self, signal);
         if (!(await this.#correctTags(client, signal))) await this.#pause(signal);
@@ -156,7 +156,7 @@ export class RemoteInstances {
     const own = { names: namesOf(state), hash: state.document.hash };
     const ask = silentWithoutQueries((query) => client.query(query, { signal }));
     for (const tag of await this.#shared.takeOver({ name: self.name, tags }, own, ask)) {
-      const text = `Deleting the tag ${JSON.stringify(tag)}: nothing checks that service any more`;
+      const text = `Deleting the tag ${JSON.stringify(tag)}: that service is no longer checked`;
       this.#options.log("INFO", text);
     }
     this.#checkRoom(state);
@@ -191,7 +191,7 @@ export class RemoteInstances {
       const plan = this.#plan(state);
       this.#documents.add(state.document);
       if (plan.isDocumentTaken)
-        this.#report(`Only the tags service.NAME are set: ${DOCUMENT_TAKEN}`);
+        this.#report(`Only the service.NAME tags are set: ${DOCUMENT_TAKEN}`);
       set = plan.tags;
       this.#shared.willSet(set);
       const deleted = this.#shared.differences(tags, set);
@@ -229,7 +229,7 @@ export class RemoteInstances {
   /** Ends with the connection. */
   async #answerQueries(client: RpcClient, self: OwnMember): Promise<void> {
     const report = (error: unknown): void => {
-      if (!isLost(error)) this.#report(`Failed to answer a query: ${(error as Error).message}`);
+      if (!isLost(error)) this.#report(`Failed to respond to a query: ${(error as Error).message}`);
     };
     try {
       for await (const event of client.events(
@@ -252,11 +252,11 @@ export class RemoteInstances {
       const tags = await this.#readTags(client, signal);
       const set = this.#plan(allCritical(this.#driver.state)).tags;
       await client.updateTags({ set, deleted: this.#shared.differences(tags, set) }, { signal });
-      this.#options.log("INFO", "Stopped: every service is critical");
+      this.#options.log("INFO", "Stopped: every service is marked critical");
     } catch (error) {
       // An agent that has stopped first announces nothing.
       if (error instanceof RpcError && error.code === "dial-failed") return;
-      const text = `Failed to set the services critical: ${(error as Error).message}`;
+      const text = `Failed to mark the services critical: ${(error as Error).message}`;
       throw new Error(text, { cause: error });
     } finally {
       await client?.close();
@@ -329,7 +329,7 @@ function withoutTtl(definitions: Definitions): Definitions {
   if (found === undefined) return definitions;
   const name = "fields" in found ? found.fields.id : (found.owner ?? found.check.id);
   throw new RangeError(
-    `${wordOf(name)} has a ttl check, which only this program's agent can take reports for`,
+    `${wordOf(name)} has a TTL check: define it on a TypeScript Serf agent, which receives the heartbeats`,
   );
 }
 

@@ -115,8 +115,8 @@ export async function readSavedFiles(config: ServicesConfig, fileTags: Tags): Pr
 function unreadWarnings({ snapshotPath, tagsFile }: ServicesConfig): readonly string[] {
   const [old, used] = [`${tagsFile}.instances`, `${snapshotPath}.instances`];
   if (!existsSync(old)) return [];
-  const advice = `To get its instances and their drains back, rename it to ${used} while the agent is stopped. Otherwise delete it`;
-  return [`${old} is not read, since the agent has a snapshot. ${advice}`];
+  const advice = `To restore its instances and their drains, rename it to ${used} while the agent is stopped. Otherwise delete it`;
+  return [`${old} is ignored because the agent has a snapshot. ${advice}`];
 }
 
 /** The start of an agent with this configuration and these files. */

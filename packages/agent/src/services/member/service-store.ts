@@ -46,8 +46,9 @@ export class ServiceStore {
       empty = tagsText({}),
     ): KeptFile | undefined => {
       const onFault = (fault: string | undefined): void => {
-        if (fault === undefined) return log("INFO", `${path} is written again`);
-        const result = "The agent keeps trying. Until then, a restart will undo the last changes";
+        if (fault === undefined) return log("INFO", `${path} is writable again`);
+        const result =
+          "The agent keeps retrying. Until the write succeeds, a restart will undo the latest changes";
         log("ERR", `Failed to write ${path}: ${fault}. ${result}`);
       };
       return path === undefined
@@ -94,15 +95,15 @@ export class ServiceStore {
     const move = async (path: string, what: string, act: typeof rename): Promise<void> => {
       const aside = path + ASIDE_ENDING;
       const result = await act(path, aside).then(
-        () => `It is kept as ${aside}`,
-        (error: unknown) => `It cannot be kept as ${aside}: ${errnoText(error)}`,
+        () => `The original is saved as ${aside}`,
+        (error: unknown) => `The original cannot be saved as ${aside}: ${errnoText(error)}`,
       );
       this.#log("ERR", `${path} ${what}. ${result}`);
     };
     const { damaged, instancesPath, warnings } = this.#found;
     for (const text of warnings) this.#log("WARN", text);
     for (const { path, fault } of damaged) {
-      await move(path, `is damaged (${fault}), so the agent starts without it`, rename);
+      await move(path, `is corrupt (${fault}), so the agent starts without it`, rename);
     }
     if (hasSkipped && instancesPath)
       await move(instancesPath, "has entries that are skipped", copyFile);

@@ -46,8 +46,9 @@ export async function readCatalogueFile(
     await refuseSpecialFile(path);
     const [head = "", ...lines] = (await readFile(path, "utf8")).trim().split(/\r?\n/);
     const { version, savedMs, isWhole, node, sha256 } = parsedHead(head);
-    if (version !== VERSION) throw new Error(`it is no file of version ${VERSION}`);
-    if (sha256 !== hashOf(lines) || typeof savedMs !== "number") throw new Error("it is damaged");
+    if (version !== VERSION) throw new Error(`the file format is not version ${VERSION}`);
+    if (sha256 !== hashOf(lines) || typeof savedMs !== "number")
+      throw new Error("the file is corrupt");
     // The clock may have been set back.
     const ageMs = Math.max(0, Date.now() - savedMs);
     const formerName = typeof node === "string" && node !== nodeName ? node : undefined;
@@ -130,7 +131,7 @@ export class CatalogueFile {
     const text = [JSON.stringify({ ...head, sha256: hashOf(lines) }), ...lines].join("\n");
     const fault = await replaceFile(this.#path, text, NEW_FILE_MODE).then(() => "", errnoText);
     if (fault !== "" && fault !== this.#fault) {
-      log("WARN", `Failed to write ${this.#path}: ${fault}. The agent keeps trying`);
+      log("WARN", `Failed to write ${this.#path}: ${fault}. The agent keeps retrying`);
     }
     this.#fault = fault;
     this.#isDue ||= fault !== "";
@@ -142,7 +143,7 @@ function parsedHead(line: string): Readonly<Record<string, unknown>> {
   try {
     return Object(JSON.parse(line)) as Readonly<Record<string, unknown>>;
   } catch (error) {
-    throw new Error("it is damaged", { cause: error });
+    throw new Error("the file is corrupt", { cause: error });
   }
 }
 

@@ -47,7 +47,7 @@ export async function followServices(
     warn: (text) => onWarning?.(text),
     onLink({ isAnswering, fault }) {
       if (!isAnswering && !hasTold)
-        onWarning?.(`The services stay as they were, since the agent is away: ${fault}`);
+        onWarning?.(`The agent is unreachable, so the last known services stay in use: ${fault}`);
       hasTold = !isAnswering;
     },
   });

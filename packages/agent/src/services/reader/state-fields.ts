@@ -43,7 +43,7 @@ export function linkOf<Member extends TaggedMember>({
   const { isReady, reason } = status;
   const fault =
     agent?.isReady === false
-      ? agent.reason || "it has met no other member"
+      ? agent.reason || "it has not found another member"
       : reason && reasonText(reason, agent);
   return {
     isReady,

@@ -91,7 +91,7 @@ export class WatchedConnection {
 }
 
 function silenceError(waitedMs: number): RpcError {
-  return new RpcError("timed-out", `the agent has not answered for ${waitedMs / 1_000} s`);
+  return new RpcError("timed-out", `the agent has not responded for ${waitedMs / 1_000} s`);
 }
 
 /** A controller to whose signal any number of calls may listen. */

@@ -16,13 +16,19 @@ describe("an agent's parts called from plain JavaScript", () => {
     const load = loadConfig as (...words: unknown[]) => unknown;
     const backend = new ScriptedBackend();
 
-    await expect(start({ port: 0, backend })).rejects.toThrow("host is undefined: give text");
-    await expect(start({ host: "127.0.0.1", port: "0", backend })).rejects.toThrow('port is "0"');
-    await expect(resolve({ ...defaultAgentConfig, bind: 7946 })).rejects.toThrow(
-      "config.bind is 7946: give text",
+    await expect(start({ port: 0, backend })).rejects.toThrow(
+      "host must be a string, got undefined",
     );
-    expect(() => load("-node=a", () => "host")).toThrow('words is "-node=a": give an array');
-    expect(() => load([])).toThrow("hostName is undefined: give a function");
+    await expect(start({ host: "127.0.0.1", port: "0", backend })).rejects.toThrow(
+      'port must be a number, got "0"',
+    );
+    await expect(resolve({ ...defaultAgentConfig, bind: 7946 })).rejects.toThrow(
+      "config.bind must be a string, got 7946",
+    );
+    expect(() => load("-node=a", () => "host")).toThrow(
+      'words must be an array of strings, got "-node=a"',
+    );
+    expect(() => load([])).toThrow("hostName must be a function, got undefined");
   });
 });
 
@@ -50,11 +56,15 @@ describe("a client called from plain JavaScript", () => {
     await using client = await connectRpc({ address });
     const untyped = client as unknown as Untyped;
 
-    await expect(untyped.join(7946)).rejects.toThrow("addresses is 7946: give text or an array");
-    await expect(untyped.userEvent("x", { a: 1 })).rejects.toThrow(
-      "payload is an object: give text",
+    await expect(untyped.join(7946)).rejects.toThrow(
+      "addresses must be a string or an array of strings, got 7946",
     );
-    await expect(untyped.updateTags({ set: { a: 1 } })).rejects.toThrow('change.set["a"] is 1');
+    await expect(untyped.userEvent("x", { a: 1 })).rejects.toThrow(
+      "payload must be a string or a Uint8Array, got an object",
+    );
+    await expect(untyped.updateTags({ set: { a: 1 } })).rejects.toThrow(
+      'change.set["a"] must be a string, got 1',
+    );
     expect(backend.calls).toEqual([]);
   });
 
@@ -66,15 +76,31 @@ describe("a client called from plain JavaScript", () => {
     const untyped = client as unknown as Untyped;
     const query = (more: object) => () => untyped.query({ name: "x", ...more });
 
-    await expect(untyped.join("a", { replay: "no" })).rejects.toThrow('replay is "no": give true');
-    await expect(untyped.forceLeave("a", { prune: 1 })).rejects.toThrow("prune is 1: give true");
-    await expect(untyped.userEvent("a", "b", true)).rejects.toThrow("userEvent is true: give an");
-    await expect(untyped.leave({ signal: 5 })).rejects.toThrow("signal is 5: give an AbortSignal");
-    await expect(untyped.respond(7, "x")).rejects.toThrow("id is 7: give the ID");
-    expect(query({ relayFactor: 300 })).toThrow("query.relayFactor is 300: give a whole number");
-    expect(query({ timeoutMs: "5s" })).toThrow('query.timeoutMs is "5s": give a number');
-    expect(query({ timeoutMs: Number.NaN })).toThrow("query.timeoutMs is NaN");
-    expect(() => untyped.events("*", { bufferLimit: -1 })).toThrow("bufferLimit is -1");
+    await expect(untyped.join("a", { replay: "no" })).rejects.toThrow(
+      'replay must be true or false, got "no"',
+    );
+    await expect(untyped.forceLeave("a", { prune: 1 })).rejects.toThrow(
+      "prune must be true or false, got 1",
+    );
+    await expect(untyped.userEvent("a", "b", true)).rejects.toThrow(
+      "userEvent must be an object, got true",
+    );
+    await expect(untyped.leave({ signal: 5 })).rejects.toThrow(
+      "signal must be an AbortSignal, got 5",
+    );
+    await expect(untyped.respond(7, "x")).rejects.toThrow(
+      "id must be the ID of a query event (a bigint), got 7",
+    );
+    expect(query({ relayFactor: 300 })).toThrow(
+      "query.relayFactor must be an integer from 0 to 255, got 300",
+    );
+    expect(query({ timeoutMs: "5s" })).toThrow('query.timeoutMs must be a number >= 0, got "5s"');
+    expect(query({ timeoutMs: Number.NaN })).toThrow(
+      "query.timeoutMs must be a number >= 0, got NaN",
+    );
+    expect(() => untyped.events("*", { bufferLimit: -1 })).toThrow(
+      "bufferLimit must be a number >= 0, got -1",
+    );
     expect(backend.calls).toEqual([]);
   });
 

@@ -61,7 +61,7 @@ const PERIOD: ArgumentKind = {
 const KINDS: Readonly<Record<keyof AnnounceServiceOptions, ArgumentKind>> = {
   name: text,
   server: {
-    expected: "a server of node:http or node:net, such as app.server of Fastify",
+    expected: "a node:http or node:net server, such as Fastify's app.server",
     accepts: (value) => ["address", "on"].every((key) => callback.accepts(Object(value)[key])),
   },
   port: number,
@@ -70,7 +70,7 @@ const KINDS: Readonly<Record<keyof AnnounceServiceOptions, ArgumentKind>> = {
   tags: texts,
   meta: record,
   weight: number,
-  check: { ...callback, expected: "a function; only an agent runs other kinds of checks" },
+  check: { ...callback, expected: "a function (other kinds of health check require an agent)" },
   checkIntervalMs: PERIOD,
   checkTimeoutMs: PERIOD,
   state: stateKind,
@@ -93,16 +93,16 @@ export function checkAnnounceOptions(options: AnnounceServiceOptions): void {
   checkOptions("announceService", Object.fromEntries(known), KINDS);
   checkArgument("name", options.name, text);
   if (options.check === undefined && (options.checkIntervalMs ?? options.checkTimeoutMs)) {
-    throw new TypeError("checkIntervalMs and checkTimeoutMs need the option check");
+    throw new TypeError("checkIntervalMs and checkTimeoutMs require the check option");
   }
   const unknown = entries.flatMap(([name]) => (Object.hasOwn(KINDS, name) ? [] : name));
   if (unknown.length === 0) return;
-  const advice = `It takes ${Object.keys(KINDS).join(", ")}`;
+  const advice = `Supported options: ${Object.keys(KINDS).join(", ")}`;
   const refused = unknown.filter((name) => REFUSED.test(name));
   if (refused.length > 0) {
-    throw new TypeError(`announceService cannot do ${refused.join(", ")}. ${advice}`);
+    throw new TypeError(`announceService does not support ${refused.join(", ")}. ${advice}`);
   }
-  process.emitWarning(`announceService does not use ${unknown.join(", ")}. ${advice}`, {
+  process.emitWarning(`announceService ignores ${unknown.join(", ")}. ${advice}`, {
     code: "UNKNOWN_OPTION",
   });
 }

@@ -38,7 +38,7 @@ export class FunctionCheck {
       running.signal.addEventListener("abort", () => reject(running.signal.reason)),
     );
     const late = (): void =>
-      running.abort(new Error(`it has not ended within ${timeoutMs} ms (checkTimeoutMs)`));
+      running.abort(new Error(`timed out after ${timeoutMs} ms (checkTimeoutMs)`));
     const timer = this.#clock.startTimer(late, timeoutMs);
     const end = (): void => running.abort();
     ended?.addEventListener("abort", end);
@@ -50,7 +50,7 @@ export class FunctionCheck {
     } catch (error) {
       // Nothing else would show an error in the function itself.
       if (!this.#isFailing && ended?.aborted !== true) {
-        const text = `the check of ${shownValue(service)} has failed: ${messageOf(error)}`;
+        const text = `the health check of ${shownValue(service)} failed: ${messageOf(error)}`;
         process.emitWarning(text, { code: "CHECK_FAILED" });
       }
       this.#isFailing = true;

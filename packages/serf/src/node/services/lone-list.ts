@@ -90,7 +90,7 @@ export class LoneList implements ServiceList {
 
   #warnOfFailure(error: Error): void {
     if (this.#serf.state !== "alive" || isSlowGossip(error)) return;
-    process.emitWarning(`announcing the state of a service: ${error.message}`, {
+    process.emitWarning(`failed to announce the state of a service: ${error.message}`, {
       code: "SERVICE_TAGS",
     });
   }

@@ -29,7 +29,7 @@ export class OwnServer {
     if (this.#server.listening !== false) return;
     const warn = (): void =>
       process.emitWarning(
-        "announceService waits for a server that does not listen: call its listen, or find out why that has failed",
+        "announceService is waiting for a server that is not listening: call server.listen(), or check why it failed",
         { code: "SERVER_NOT_LISTENING" },
       );
     const timer = clock.startTimer(warn, SLOW_LISTEN_MS);
@@ -41,7 +41,7 @@ export class OwnServer {
     const address = this.#server.address();
     if (typeof address !== "string") return address?.port;
     throw new TypeError(
-      `server listens at ${JSON.stringify(address)}: give it a port, or give \`port\``,
+      `the server listens on ${JSON.stringify(address)}, which is not a TCP port: listen on a port, or set the \`port\` option`,
     );
   }
 
@@ -53,8 +53,8 @@ export class OwnServer {
     const address = unmappedAddress(bound.address);
     if (!isLoopback(address) || host === address || LOCALHOST.includes(host)) return;
     process.emitWarning(
-      `the server listens only at ${address}, but is announced at ${host}, where nobody can reach it: ` +
-        `give listen the host "${host.includes(":") ? "::" : "0.0.0.0"}"`,
+      `the server listens only on ${address}, so it is unreachable at the announced address ` +
+        `${host}: pass the host "${host.includes(":") ? "::" : "0.0.0.0"}" to listen()`,
       { code: "SERVER_UNREACHABLE" },
     );
   }

@@ -59,7 +59,7 @@ export class OwnServices {
     const replaced = findById(before, id);
     if (replaced !== undefined) this.#end(replaced.id);
     const isMoved = replaced !== undefined && replaced.port !== service.port;
-    const moved = `${shownValue(id)} takes the place of the instance at port ${replaced?.port}: to keep both, give each an id of its own`;
+    const moved = `${shownValue(id)} replaces the instance at port ${replaced?.port}: to keep both, give each instance a unique id`;
     for (const text of isMoved ? [moved] : warnings) {
       process.emitWarning(text, { code: "SERVICE_REPLACED" });
     }
@@ -76,7 +76,7 @@ export class OwnServices {
     if (id === undefined) {
       const ids = this.#instances.map((fields) => fields.id);
       throw new RangeError(
-        `this member has announced no instance ${shownValue(given)}: its ids are ${shownValue(ids)}`,
+        `this member has not announced an instance ${shownValue(given)}: its instance IDs are ${shownValue(ids)}`,
       );
     }
     this.#judged.add(id);
@@ -115,7 +115,7 @@ export class OwnServices {
     }
     if (overruled !== undefined) {
       process.emitWarning(
-        `the tag ${serviceTagName(overruled.service)} stays as announceService has set it: use setServiceState`,
+        `the tag ${serviceTagName(overruled.service)} is managed by announceService and was not changed: use setServiceState`,
         { code: "SERVICE_TAGS" },
       );
     }

@@ -42,7 +42,7 @@ export async function startSerfThread(given: StartSerfThreadOptions = {}): Promi
     code: threadCode,
     blockedLimitMs,
     errorClasses: { SerfError, KeyringFileError, Base64Error },
-    closedError: () => new SerfError("not-alive", "this member is shut down: start another one"),
+    closedError: () => new SerfError("not-alive", "this member is shut down: start a new member"),
   });
   const serf = new ThreadSerf(thread, events.buffer);
   const runOptions = {

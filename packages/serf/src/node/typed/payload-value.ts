@@ -22,14 +22,14 @@ const DEPTH_LIMIT = 31;
 
 /** What to send in place of a value that would arrive as something else. */
 const REMEDIES: Readonly<Record<string, string>> = {
-  BigInt: "give a number, or its text",
-  Map: "a payload cannot hold a Map or a Set, so give an object or an array",
-  Set: "a payload cannot hold a Map or a Set, so give an object or an array",
-  ArrayBuffer: "give a Uint8Array of it",
-  DataView: "give a Uint8Array of its bytes",
-  Error: "give its text",
-  URL: "give its text",
-  RegExp: "give its text",
+  BigInt: "convert it to a number or a string",
+  Map: "a payload cannot contain a Map or a Set, so convert it to an object or an array",
+  Set: "a payload cannot contain a Map or a Set, so convert it to an object or an array",
+  ArrayBuffer: "wrap it in a Uint8Array",
+  DataView: "convert it to a Uint8Array",
+  Error: "convert it to a string",
+  URL: "convert it to a string",
+  RegExp: "convert it to a string",
   Promise: "await it first",
 };
 
@@ -57,7 +57,7 @@ export function decodeValue<Value>(payload: Uint8Array, parse: Parse<Value> | un
   // all items are there.
   const scanner = new MsgpackScanner();
   if (scanner.scan(payload, 0, payload.length) !== payload.length || !scanner.isComplete) {
-    throw new RangeError("it is not one value of MessagePack");
+    throw new RangeError("not a single MessagePack value");
   }
   const value = withNumbers(
     decode(payload, { extensionCodec, useBigInt64: true, mapKeyConverter }),
@@ -85,7 +85,7 @@ function checkPlain(value: unknown, path: (string | number)[]): void {
   if (tag === "Uint8Array") return;
   if (tag === "Date") {
     if (Number.isNaN(Number(value)))
-      throw new TypeError(`${pathText(path)} is an invalid Date: give a valid one`);
+      throw new TypeError(`${pathText(path)} is an invalid Date: pass a valid Date`);
     return;
   }
   if (tag !== "Array" && tag !== "Object") {
@@ -94,13 +94,14 @@ function checkPlain(value: unknown, path: (string | number)[]): void {
         ? `the bigint ${value as bigint}`
         : `${/^[AEIO]/.test(tag) ? "an" : "a"} ${tag}`;
     const remedy =
-      REMEDIES[tag] ?? (ArrayBuffer.isView(value) ? "give Array.from of it" : "give plain data");
+      REMEDIES[tag] ??
+      (ArrayBuffer.isView(value) ? "convert it with Array.from" : "convert it to plain data");
     throw new TypeError(`${pathText(path)} is ${shown}: ${remedy}`);
   }
   for (const [key, item] of Array.isArray(value) ? value.entries() : Object.entries(value)) {
     path.push(key);
     if (key === "__proto__")
-      throw new TypeError(`${pathText(path)} cannot be received: give it another key`);
+      throw new TypeError(`${pathText(path)} cannot be decoded by the receiver: rename the key`);
     checkPlain(item, path);
     path.pop();
   }
@@ -123,7 +124,7 @@ function withNumbers(value: unknown): unknown {
 function mapKeyConverter(key: unknown): string {
   if (typeof key === "string" || typeof key === "number" || typeof key === "bigint")
     return String(key);
-  throw new TypeError("a key of a map is neither text nor a number");
+  throw new TypeError("map keys must be strings or numbers");
 }
 
 function tagOf(value: unknown): string {

@@ -33,7 +33,7 @@ export function problemWarner(): (problem: PayloadProblem) => void {
     warned.add(kind);
     process.emitWarning(`${JSON.stringify(name)}: ${kind}: ${JSON.stringify(message)}`, {
       code: "PAYLOAD_PROBLEM",
-      detail: "Give `onProblem` to hear of every such problem.",
+      detail: "Pass `onProblem` to be notified of every such problem.",
     });
   };
 }

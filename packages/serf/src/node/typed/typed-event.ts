@@ -39,7 +39,7 @@ export function defineEvent<Value>(
   name: string,
   options: { readonly parse?: Parse<Value> } = {},
 ): TypedEvent<Value> {
-  checkArgument("name of the event", name, argumentKinds.text);
+  checkArgument("event name", name, argumentKinds.text);
   checkOptions("defineEvent", options, { parse: argumentKinds.callback });
   const declared = { kind: "user", name, parse: options.parse, warn: problemWarner() } as const;
   return {

@@ -78,7 +78,7 @@ export function defineQuery<Question, Answer>(
   options: { readonly parseQuestion?: Parse<Question>; readonly parseAnswer?: Parse<Answer> } = {},
 ): DefinedQuery<Question, Answer> {
   const { callback, text } = argumentKinds;
-  checkArgument("name of the query", name, text);
+  checkArgument("query name", name, text);
   checkOptions("defineQuery", options, { parseQuestion: callback, parseAnswer: callback });
   const warn = problemWarner();
   const { parseQuestion, parseAnswer: parse } = options;
@@ -143,7 +143,7 @@ export function defineQuery<Question, Answer>(
         let answer: Uint8Array | undefined;
         try {
           if (runningCount > RUNNING_ANSWER_LIMIT) {
-            throw new RangeError(`${RUNNING_ANSWER_LIMIT} queries are being answered already`);
+            throw new RangeError(`${RUNNING_ANSWER_LIMIT} queries are already being handled`);
           }
           answer = encodeValue(await respond(question, event));
           event.respond(answer);
@@ -153,9 +153,13 @@ export function defineQuery<Question, Answer>(
           const message = problem.message.replace(`${REFUSAL} `, "");
           if (answer === undefined) tellAsker(event, cause);
           else if (cause instanceof SerfError && cause.code === "response-too-large") {
-            tellAsker(event, `${message}. The answer has ${answer.length} bytes: send less`, {
-              isTooLarge: true,
-            });
+            tellAsker(
+              event,
+              `${message}. The response is ${answer.length} bytes: reduce its size`,
+              {
+                isTooLarge: true,
+              },
+            );
           }
           onProblem({ ...problem, message });
         } finally {

@@ -52,7 +52,7 @@ export function advertisedAddress(options: AdvertisedAddressOptions): Endpoint {
   if (advertiseAddress !== undefined && advertiseAddress !== "") {
     if (isIP(advertiseAddress) === 0) {
       throw new TypeError(
-        `advertiseAddress is ${JSON.stringify(advertiseAddress)}: give an IP address`,
+        `advertiseAddress must be an IP address, got ${JSON.stringify(advertiseAddress)}`,
       );
     }
     return {

@@ -28,7 +28,7 @@ export function parseBindAddress(text: string, defaultPort: number = DEFAULT_POR
   const port = portNumber(portText, defaultPort);
   if (!isAddress(address) || port === undefined) {
     throw new TypeError(
-      `${JSON.stringify(text)} is no address to bind: give an IP address and a port, such as "0.0.0.0:7946" or "[::]:7946"`,
+      `${JSON.stringify(text)} is not a valid bind address: expected an IP address and a port, such as "0.0.0.0:7946" or "[::]:7946"`,
     );
   }
   return { address, port };

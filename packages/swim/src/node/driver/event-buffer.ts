@@ -126,7 +126,7 @@ export class EventBuffer<Event> {
 
 function checkedLimit(limit: number): number {
   if (!Number.isInteger(limit) || limit < 1) {
-    throw new RangeError(`bufferLimit is ${limit}: give a whole number of at least 1`);
+    throw new RangeError(`bufferLimit must be an integer >= 1, got ${limit}`);
   }
   return limit;
 }

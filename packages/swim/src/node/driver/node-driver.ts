@@ -121,8 +121,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
    * @throws {InvariantError} after `close`; and any error of `enter`, after the directives are carried out.
    */
   call<Result>(enter: (nowMs: number) => Result): Result {
-    if (this.#isClosed)
-      throw new InvariantError("call after close: the core is not driven any more");
+    if (this.#isClosed) throw new InvariantError("call after close: the driver has stopped");
     return this.#enter(this.clock.nowMs(), enter);
   }
 

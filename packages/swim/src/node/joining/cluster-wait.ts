@@ -88,14 +88,15 @@ export class ClusterWait {
       ...this.#seeds
         .filter(({ kind }) => kind !== "only-itself")
         .map(({ kind, text }) => `${text}: ${kind}`),
-      ...this.#missing().map(({ address }) => `${address} of the snapshot: unanswered`),
+      ...this.#missing().map(({ address }) => `${address} from the snapshot: unanswered`),
     ];
     const moreCount = facts.length - NAMED_LIMIT;
     const named = [...facts.slice(0, NAMED_LIMIT), ...(moreCount > 0 ? [`${moreCount} more`] : [])];
-    const limit = timeoutMs === Infinity ? "for ever" : `for ${durationText(timeoutMs)}`;
+    const limit = timeoutMs === Infinity ? "indefinitely" : `for ${durationText(timeoutMs)}`;
     process.emitWarning(
-      `this member is not ready, because it has met no other one (${named.join("; ") || "no seed has answered"}). ` +
-        `It waits ${limit}: check retryJoin, or lower readyTimeoutMs if it runs alone`,
+      "this member is not ready, because it has not found another member " +
+        `(${named.join("; ") || "no seed has responded"}). It waits ${limit}: check retryJoin, ` +
+        "or lower readyTimeoutMs if it runs alone",
       { code: "NOT_READY" },
     );
   }

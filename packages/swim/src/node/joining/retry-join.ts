@@ -52,15 +52,15 @@ const NOT_IN_HOST = /[\s,;/[\]]/;
 /** The kinds of these options, for `checkOptions`. */
 export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKind>> = {
   retryJoin: {
-    expected: "text, an array of texts, or a function",
+    expected: "a string, an array of strings, or a function",
     accepts: (value) => typeof value === "function" || argumentKinds.textOrTexts.accepts(value),
   },
   retryJoinIntervalMs: {
-    expected: "a number from 1 on",
+    expected: "a number >= 1",
     accepts: (value) => typeof value === "number" && value >= 1,
   },
   readyTimeoutMs: {
-    expected: "a number from 0 on",
+    expected: "a number >= 0",
     accepts: (value) => typeof value === "number" && value >= 0,
   },
   onRetryJoin: argumentKinds.callback,
@@ -76,7 +76,7 @@ export const retryJoinKinds: Readonly<Record<keyof RetryJoinOptions, ArgumentKin
 export function checkRetryJoin({ retryJoin = [] }: RetryJoinOptions): void {
   if (typeof retryJoin === "function") return;
   for (const entry of [retryJoin].flat()) {
-    const advice = "give one [name/]host[:port] in each entry";
+    const advice = "each entry must be one [name/]host[:port]";
     let host: string;
     try {
       host = parseJoinAddress(entry, 0).host;

@@ -92,7 +92,7 @@ async function resolveHost(
   }
   const asked = server === undefined ? "" : ` on ${endpointText(server)}`;
   throw new SwimError("unresolved-address", `lookup ${host}${asked}: ${lastMessage(errors)}`, {
-    cause: new AggregateError(errors, "what each resolver said"),
+    cause: new AggregateError(errors, "all resolvers failed"),
   });
 }
 

@@ -57,6 +57,6 @@ function algorithm(key: Uint8Array): "aes-128-gcm" | "aes-192-gcm" | "aes-256-gc
     case 32:
       return "aes-256-gcm";
     default:
-      throw new RangeError(`a key has 16, 24 or 32 bytes, not ${key.length}`);
+      throw new RangeError(`a key must be 16, 24 or 32 bytes, got ${key.length}`);
   }
 }

@@ -100,7 +100,8 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   }
 
   set lossRatio(ratio: number) {
-    if (!(ratio >= 0 && ratio <= 1)) throw new RangeError(`lossRatio is ${ratio}: give 0 to 1`);
+    if (!(ratio >= 0 && ratio <= 1))
+      throw new RangeError(`lossRatio must be between 0 and 1, got ${ratio}`);
     this.#lossRatio = ratio;
   }
 
@@ -244,7 +245,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   #host(name: string): Host<Member> {
     const host = this.#hosts.get(name);
     if (host !== undefined) return host;
-    throw new RangeError(`no member of the test network is called ${shownValue(name)}`);
+    throw new RangeError(`no member of the test network is named ${shownValue(name)}`);
   }
 
   #resolve(text: string): readonly JoinTarget[] {
@@ -262,12 +263,12 @@ function addressNumber(number: number): string {
 
 function checkedTime(name: string, ms: number): number {
   if (typeof ms === "number" && ms >= 0 && ms < Infinity) return ms;
-  throw new RangeError(`${name} is ${shownValue(ms)}: give milliseconds from 0 up`);
+  throw new RangeError(`${name} must be a number of milliseconds >= 0, got ${shownValue(ms)}`);
 }
 
 /** A counter, mixed by the finaliser of MurmurHash3 (Austin Appleby). */
 function seededRandom(seed: number): () => number {
-  if (!Number.isSafeInteger(seed)) throw new RangeError(`seed is ${seed}: give a whole number`);
+  if (!Number.isSafeInteger(seed)) throw new RangeError(`seed must be an integer, got ${seed}`);
   let counter = seed | 0;
   return () => {
     counter = (counter + 0x9e37_79b9) | 0;
@@ -281,5 +282,7 @@ function seededRandom(seed: number): () => number {
 function answerOf(condition: () => boolean): boolean {
   const answer: unknown = condition();
   if (!types.isPromise(answer)) return Boolean(answer);
-  throw new TypeError("the condition returns a promise: give the promise itself, or a boolean");
+  throw new TypeError(
+    "the condition returned a promise: return a boolean, or pass the promise itself",
+  );
 }

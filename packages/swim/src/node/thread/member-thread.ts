@@ -97,7 +97,7 @@ export class MemberThread {
     this.#worker.on("error", (error) => void this.#end(error));
     this.#worker.on(
       "exit",
-      (status) => void this.#end(new Error(`the thread ended with ${status}`)),
+      (status) => void this.#end(new Error(`the thread exited with code ${status}`)),
     );
     if (blockedLimitMs === 0) return;
     this.#heartbeat = setInterval(() => this.#beat(), blockedLimitMs / BEATS_PER_LIMIT);
@@ -120,7 +120,7 @@ export class MemberThread {
     }
     const result = receiveMessageOnPort(this.#results.port1)?.message as Result | undefined;
     if (result !== undefined) return this.#valueOf(result);
-    void this.#end(new Error("the thread does not answer"));
+    void this.#end(new Error("the thread is not responding"));
     throw this.#parts.closedError();
   }
 
@@ -224,7 +224,7 @@ function checkBlockedLimit(limitMs: number): void {
   const isInRange = limitMs >= SHORTEST_BLOCKED_LIMIT_MS && limitMs <= LONGEST_BLOCKED_LIMIT_MS;
   if (limitMs === 0 || (typeof limitMs === "number" && isInRange)) return;
   throw new RangeError(
-    `blockedLimitMs is ${shownValue(limitMs)}: give ${SHORTEST_BLOCKED_LIMIT_MS} to ${LONGEST_BLOCKED_LIMIT_MS}, or 0`,
+    `blockedLimitMs must be 0 or between ${SHORTEST_BLOCKED_LIMIT_MS} and ${LONGEST_BLOCKED_LIMIT_MS}, got ${shownValue(limitMs)}`,
   );
 }
 

@@ -27,7 +27,7 @@ export async function runInThread(
   const onDropped = (option: string, droppedCount: number): void => {
     if (option === "onEvent") listener.onOverflow(droppedCount);
     process.emitWarning(
-      `${droppedCount} calls of ${option} were dropped while the program was blocked`,
+      `${droppedCount} calls of ${option} were dropped while the application was blocked`,
       {
         code: "THREAD_BACKLOG",
       },
@@ -64,7 +64,9 @@ export async function runInThread(
 export function refuseInThread(options: Readonly<Record<string, unknown>>): void {
   const [name] = Object.entries(options).find(([, value]) => value !== undefined) ?? [];
   if (name === undefined) return;
-  throw new TypeError(`${name} cannot be used in a thread, which never waits for its program`);
+  throw new TypeError(
+    `${name} cannot be used in a worker thread, because the thread cannot call the application synchronously`,
+  );
 }
 
 /** Tells a program that its member is gone, since nothing else would. */

@@ -54,7 +54,7 @@ export async function startSwimThread(given: StartSwimThreadOptions = {}): Promi
     bufferLimit === undefined ? {} : { bufferLimit },
   );
   const closedError = (): Error =>
-    new SwimError("shut-down", "this member is closed: start another one");
+    new SwimError("shut-down", "this member is closed: start a new member");
   const thread = new MemberThread({ code: threadCode, blockedLimitMs, closedError });
   const onEvent = (event: SwimEvent | Overflow): void => events.push(event);
   const runOptions = { ...options, keyringKeys: keyring?.keys, onEvent };

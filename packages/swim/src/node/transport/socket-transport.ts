@@ -85,7 +85,7 @@ export class SocketTransport implements Transport {
   static async bind(options: SocketTransportOptions): Promise<SocketTransport> {
     const { bindAddress, bindPort, signal } = options;
     if (isIP(bindAddress) === 0) {
-      throw new TypeError(`bindAddress is ${JSON.stringify(bindAddress)}: give an IP address`);
+      throw new TypeError(`bindAddress must be an IP address, got ${JSON.stringify(bindAddress)}`);
     }
     const [first, ipv6] = await bindSamePort({
       bindPort,

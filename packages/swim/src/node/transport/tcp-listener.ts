@@ -55,7 +55,7 @@ export class TcpListener {
     const bound = server.address();
     if (bound === null || typeof bound === "string") {
       throw new TypeError(
-        `bindAddress is ${JSON.stringify(options.bindAddress)}: give an IP address`,
+        `bindAddress must be an IP address, got ${JSON.stringify(options.bindAddress)}`,
       );
     }
     return new TcpListener(options, server, bound.port);

@@ -117,7 +117,7 @@ export class TcpStreams {
     if (isIP(target.address) === 0 || !(target.port >= 1 && target.port <= 65_535)) {
       this.#failLater(id, {
         code: "unreachable",
-        message: `dial tcp ${endpointText(target)}: not an address to connect to`,
+        message: `dial tcp ${endpointText(target)}: invalid destination address`,
       });
       return;
     }
@@ -149,7 +149,7 @@ export class TcpStreams {
       waitingBytes > this.#limits.streamWriteLimitBytes ||
       this.#totalWaitingBytes() + bytes.length > this.#limits.totalWriteLimitBytes
     ) {
-      const message = `write tcp ${endpointText(stream.remote)}: ${waitingBytes} bytes would wait, which is above the limit`;
+      const message = `write tcp ${endpointText(stream.remote)}: ${waitingBytes} buffered bytes would exceed the limit`;
       this.#discard(stream);
       this.#failLater(id, { code: "aborted", message });
       return;

@@ -115,7 +115,7 @@ export class UdpSocket {
       return;
     }
     if (!(target.port >= 1 && target.port <= 65_535)) {
-      this.#fail(target, "port 0 cannot be sent to");
+      this.#fail(target, "cannot send to port 0");
       return;
     }
     // Deno does not tell the size of its queue.

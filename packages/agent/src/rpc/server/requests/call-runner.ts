@@ -36,6 +36,6 @@ function readEntries(json: string): readonly ServiceInput[] {
     return [readJson(json)].flat() as readonly ServiceInput[];
   } catch (error) {
     if (!(error instanceof JsonError)) throw error;
-    throw new ServiceError("refused", `the definitions are not JSON: ${error.message}`);
+    throw new ServiceError("refused", `the definitions are not valid JSON: ${error.message}`);
   }
 }

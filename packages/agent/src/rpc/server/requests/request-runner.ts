@@ -75,7 +75,7 @@ export function runRequest(
 /** @returns the response if the token for services does not allow the request. */
 export function refuseServices(request: Request): RequestOutcome | undefined {
   if (isAllowedForServices(request)) return undefined;
-  const text = `The token for services does not allow '${request.command}'. Use the agent's RPC token`;
+  const text = `The services token does not allow '${request.command}'. Use the agent's RPC token`;
   return toFailure(request.command, text);
 }
 

@@ -377,7 +377,9 @@ export class ClientLink {
     this.#timerDueMs = Infinity;
     const nowMs = this.#now();
     if (this.#writeDeadlineMs() <= nowMs) {
-      const why = this.#isEnding ? "it does not close" : "it does not read";
+      const why = this.#isEnding
+        ? "timed out waiting for the client to close the connection"
+        : "the client is not reading";
       this.#ports.backend.log("WARN", `agent.ipc: Closing client: ${this.#client}: ${why}`);
       this.#socket.destroy();
       return;

@@ -33,11 +33,13 @@ export async function listenOnFile(listener: Server, address: UnixAddress): Prom
     const { code } = error as NodeJS.ErrnoException;
     // Node says EACCES for a missing folder too.
     if (code === "EACCES" && statSync(dirname(path), { throwIfNoEntry: false }) === undefined) {
-      throw Object.assign(new Error(`there is no folder ${dirname(path)}`), { code: "ENOENT" });
+      throw Object.assign(new Error(`directory ${dirname(path)} does not exist`), {
+        code: "ENOENT",
+      });
     }
     if (code !== "EADDRINUSE") throw error;
     if (!lstatSync(path).isSocket()) {
-      throw Object.assign(new Error(`${path} exists and is no socket`), { code });
+      throw Object.assign(new Error(`${path} exists and is not a socket`), { code });
     }
     if (await isAnswered(path)) throw error;
     unlinkSync(path);

@@ -80,8 +80,8 @@ export async function startRpcServer(options: RpcServerOptions): Promise<RpcServ
     port: number,
     unix: record,
     backend: record,
-    authKey: text,
-    servicesToken: text,
+    authKey: { ...text, isSecret: true },
+    servicesToken: { ...text, isSecret: true },
     connectionLimit: number,
     writeTimeoutMs: number,
     limits: record,
@@ -229,7 +229,7 @@ export class RpcServer implements AsyncDisposable {
     this.#refusedCount += 1;
     if (!this.#isRefusing) {
       this.#isRefusing = true;
-      const text = `agent.ipc: Refusing clients: ${this.#connectionLimit} are connected`;
+      const text = `agent.ipc: Rejecting new clients: the limit of ${this.#connectionLimit} connections is reached`;
       this.#backend.log("WARN", text);
     }
     socket.on("error", () => {

@@ -55,7 +55,10 @@ export class ConnectionStreams {
     } else if (matches === undefined) {
       this.#outbox.addReply(seq, "Invalid event filter");
     } else if (this.#streams.size >= this.#limits.streamLimit) {
-      this.#outbox.addReply(seq, `Too many streams: stop one of ${this.#limits.streamLimit}`);
+      this.#outbox.addReply(
+        seq,
+        `Too many streams (limit ${this.#limits.streamLimit}): stop a stream first`,
+      );
     } else {
       const { recordLimit } = this.#limits;
       const pendingQueries = this.#pendingQueries;
@@ -103,7 +106,10 @@ export class ConnectionStreams {
   prepareQuery(seq: bigint): QueryStream | undefined {
     const { queryLimit, recordLimit } = this.#limits;
     if (this.#queries.size >= queryLimit) {
-      this.#outbox.addReply(seq, `Too many queries: wait until one of ${queryLimit} ends`);
+      this.#outbox.addReply(
+        seq,
+        `Too many queries (limit ${queryLimit}): wait for a query to finish`,
+      );
       return undefined;
     }
     const stream = new QueryStream({ seq, recordLimit });

@@ -55,7 +55,7 @@ describe("compileMembersFilter (RPC specification §5.1)", () => {
     const tags = Array.from({ length: 200 }, (_, index) => [`tag${index}`, "a{1000}"] as const);
 
     expect(() => matches({ Tags: Object.fromEntries(tags) })).toThrow(
-      /too large together|take too long/,
+      /expressions is too large|too much CPU time/,
     );
   });
 

@@ -262,8 +262,8 @@ describe("RpcConnection reading requests", () => {
   });
 
   it.each([
-    ["garbage", "c1c1", "failed to decode request header: a byte begins no value"],
-    ["a number for a header", "05", "failed to decode request header: another kind of value"],
+    ["garbage", "c1c1", "failed to decode request header: invalid MessagePack type byte"],
+    ["a number for a header", "05", "failed to decode request header: wrong value type"],
     ["a claim of two gigabytes", "db7fffffff", "failed to decode request header: a value of"],
     [
       "a relay factor of 256",
@@ -491,7 +491,7 @@ describe("RpcConnection streams (RPC specification §6, §7 and §9)", () => {
 
     for (const Seq of [1, 2, 3]) bench.send({ Command: "stream", Seq }, { Type: "*" });
 
-    expect(bench.takeErrors()).toEqual(["", "", "Too many streams: stop one of 2"]);
+    expect(bench.takeErrors()).toEqual(["", "", "Too many streams (limit 2): stop a stream first"]);
   });
 
   it("sends the stored lines first, then new ones, and none below the chosen level", () => {
@@ -608,7 +608,10 @@ describe("RpcConnection queries (RPC specification §8)", () => {
     const stream = startQuery(bench);
 
     bench.send({ Command: "query", Seq: 11 }, { Name: "load" });
-    expect(bench.takeErrors()).toEqual(["", "Too many queries: wait until one of 1 ends"]);
+    expect(bench.takeErrors()).toEqual([
+      "",
+      "Too many queries (limit 1): wait for a query to finish",
+    ]);
     stream.end();
     bench.takeValues();
 
