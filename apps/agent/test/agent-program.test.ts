@@ -198,7 +198,7 @@ describe("runAgentProgram", () => {
       truncateSync(path, 600 * 2 ** 20);
 
       expect((await refused(`${flag}=${path}`)).stdout).toContain(
-        `open ${path}: a file of more than 16 MiB is not read`,
+        `open ${path}: the file exceeds the limit of 16 MiB`,
       );
     },
   );
@@ -250,7 +250,7 @@ describe("runAgentProgram", () => {
     await Promise.all(programs);
 
     expect(code).toBe(1);
-    expect(renewed.stdout).toContain("Stop it, or choose a unique -node name");
+    expect(renewed.stdout).toContain("Stop that member, or choose a unique -node name");
   });
 
   it("ends with 1 when its retries are used up", async () => {

@@ -197,7 +197,9 @@ describe("a reload", () => {
     const { client, world } = await start({ services: [{ name: "web" }] }, "", [flag]);
     const kinds = async (): Promise<unknown> =>
       (await diagnose(client)).findings.map(({ kind }) => kind);
-    expect(world.stdout).toMatch(/web-check\.hcl.*may pass without its check/);
+    expect(world.stdout).toMatch(
+      /web-check\.hcl.*may be reported as passing without its health check/,
+    );
     expect(await kinds()).toContain("broken-definition");
 
     writeCheck('"');
@@ -320,7 +322,7 @@ describe("validateConfig", () => {
 
   it.each(["0.0.0.0", "[::]:7946", ":7947"])("refuses to advertise %s", async (address) => {
     expect((await validateConfig([`-advertise=${address}`])).faults).toEqual([
-      `Invalid advertise address "${address}": give the address at which other members reach this machine (flag -advertise)`,
+      `Invalid advertise address "${address}": specify the address at which other members can reach this machine (flag -advertise)`,
     ]);
   });
 
@@ -375,7 +377,7 @@ describe("validateConfig", () => {
       faults: [],
       notices: missing.map(
         () =>
-          `Warning: the handler's script '${folder}/no.sh' does not exist on this machine (flag -event-handler)`,
+          `Warning: the event handler script '${folder}/no.sh' does not exist on this machine (flag -event-handler)`,
       ),
     });
   });
@@ -417,7 +419,11 @@ describe("validateConfig", () => {
     for (const more of [[], [`-tags-file=${folder}/tags`]]) {
       expect(await validateConfig([...flags, ...more])).toMatchObject({
         faults: [],
-        notices: [expect.stringMatching(/state\.drain is damaged .* a start sets it aside/)],
+        notices: [
+          expect.stringMatching(
+            /state\.drain is corrupt .* the agent will move it aside at startup/,
+          ),
+        ],
       });
     }
   });
@@ -430,7 +436,7 @@ describe("validateConfig", () => {
     for (const flags of [ofSnapshot, [`-tags-file=${file("tags", { ...drain, long })}`]]) {
       expect(await validateConfig([...flags, "-service=web:80"])).toEqual({
         faults: [],
-        notices: [expect.stringMatching(/At a start: .* saved drains, .* truncated to 31 bytes/)],
+        notices: [expect.stringMatching(/At startup: .* saved drains, .* truncated to 31 bytes/)],
       });
     }
   });
@@ -444,8 +450,7 @@ describe("validateConfig", () => {
     expect(await validateConfig([`-config-file=${path}`])).toEqual({
       faults: [],
       notices: ["v", "retry_join"].map(
-        (key) =>
-          `Warning: the key '${key}' stands twice in one object of '${path}', and only its last value counts`,
+        (key) => `Warning: duplicate key '${key}' in '${path}': only the last value is used`,
       ),
     });
   });
@@ -459,7 +464,7 @@ describe("validateConfig", () => {
     };
 
     expect(await faultsOf(old.httpCertFile, old.httpKeyFile, "read")).toEqual([
-      expect.stringMatching(/old\.crt has expired on \d{4}-/),
+      expect.stringMatching(/old\.crt expired on \d{4}-/),
     ]);
     expect(await faultsOf(good.httpCertFile, old.httpKeyFile, "read")).toEqual([
       expect.stringContaining("does not match"),

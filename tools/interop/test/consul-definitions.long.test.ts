@@ -192,14 +192,14 @@ it("takes no folder with a broken check in serf register, or at a reload of serf
   const registered = await agent.command(ourProgram(), ["register", lab.folder]);
   const flags = [`-rpc-addr=${agent.rpc}`, `-config-dir=${lab.folder}`];
   const checker = lab.run(executable, [...words, "check", ...flags]);
-  await checker.sees("Checking for the member");
+  await checker.sees("Running health checks for member");
   checker.signal("SIGHUP");
 
   expect(registered).toMatchObject({
     exitCode: 1,
     stdout: expect.stringContaining("up.hcl") as string,
   });
-  await checker.sees(/\[ERR\] .*up\.hcl.*may pass without its check/);
+  await checker.sees(/\[ERR\] .*up\.hcl.*may be reported as passing without its health check/);
   await checker.sees(/\[ERR\] Failed to reload: .*up\.hcl/);
 });
 

@@ -88,7 +88,7 @@ describe.each([ours, reference].filter((program) => program !== undefined))(
 
       balancer.signal("SIGSTOP");
       expect(await lists.answer()).toBe("[1]");
-      await lists.render.sees("has not answered for 2 s");
+      await lists.render.sees("has not responded for 2 s");
       expect(await lists.answer()).toBe("[1]");
 
       await balancer.kill();

@@ -108,7 +108,7 @@ it("an agent with a snapshot restarts without its cluster, and all its readers k
     (await agent.command(ours, ["render", "-dry", `-template=${template}:out`])).stdout,
   ).toContain("blue");
   expect((await agent.command(ours, ["services"])).stderr).toMatch(
-    /is not complete[^]*missing since the agent's start: ip-10-0-1-185/,
+    /is incomplete[^]*missing since the agent started: ip-10-0-1-185/,
   );
   expect([...(await agent.members()).keys()]).toEqual(["lb"]);
 

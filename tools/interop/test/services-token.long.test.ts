@@ -114,7 +114,7 @@ describe("the token for services", () => {
         const { exitCode, stdout, stderr } = await serf(program, ...words);
 
         expect([words[0], exitCode]).toEqual([words[0], 1]);
-        expect(stdout + stderr).toContain("The token for services does not allow");
+        expect(stdout + stderr).toContain("The services token does not allow");
       }
     },
   );

@@ -140,7 +140,7 @@ describe.each(reference === undefined ? [ours] : [ours, reference])(
       const said = await serf(agent, "drain", "-service=web", "-reason=new disk", "-wait=1s");
 
       expect(performance.now() - startMs).toBeGreaterThan(1_000);
-      expect(said.includes("Warning: the drain will not last")).toBe(program !== ours);
+      expect(said.includes("Warning: the drain will be lost")).toBe(program !== ours);
       await sees("serf.drain.web", "new disk");
       expect(await serf(watcher, "services", "web")).toMatch(
         program === ours

@@ -338,7 +338,8 @@ describe("a restart", () => {
     // As in earlier releases, the call has no result.
     await expect(services.deregister("green", options)).resolves.toBeUndefined();
 
-    const named = /^the agent cannot write .*s\.(\w+): .+\. It keeps trying.* will undo this\.$/;
+    const named =
+      /^the agent cannot write .*s\.(\w+): .+\. The agent keeps retrying.* will undo this\.$/;
     expect(warnings.map((text) => named.exec(text)?.[1]).join(" ")).toBe(
       "instances drain drain instances instances instances instances",
     );
@@ -379,13 +380,13 @@ describe("a restart", () => {
 
     const { log } = await start({ tagsFile, snapshotPath: join(folder, "s") });
 
-    expect(log()).toMatch(/\[WARN\] .*tags\.instances is not read.* rename it to .*s\.instances/);
+    expect(log()).toMatch(/\[WARN\] .*tags\.instances is ignored.* rename it to .*s\.instances/);
   });
 
   it.runIf(process.platform !== "win32")("finds no file beside the null device", async () => {
     const { services } = await start({ snapshotPath: "/dev/null" });
 
-    expect((await services.drain()).warnings).toEqual([expect.stringContaining("will not last")]);
+    expect((await services.drain()).warnings).toEqual([expect.stringContaining("will be lost")]);
     expect(["drain", "instances"].some((end) => existsSync(`/dev/null.${end}`))).toBe(false);
   });
 });
@@ -486,7 +487,7 @@ describe("a drain", () => {
       await expect(services.drain(target)).rejects.toMatchObject({ code: "not-found" });
       await expect(services.endDrain(target)).rejects.toMatchObject({ code: "not-found" });
     }
-    await expect(services.drain({ service: "" })).rejects.toThrow("the service is empty");
+    await expect(services.drain({ service: "" })).rejects.toThrow("the service must not be empty");
     await services.drain({ service: "WEB" });
     await services.drain({ id: "db" });
 

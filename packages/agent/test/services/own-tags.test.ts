@@ -213,6 +213,6 @@ describe("a drain", () => {
 
       expect([tagsOf(agent), survives(agent)]).toEqual([{ "serf.drain": "maintenance" }, "false"]);
     }
-    expect(broken.log()).toContain("a restart will undo the last changes");
+    expect(broken.log()).toContain("a restart will undo the latest changes");
   });
 });

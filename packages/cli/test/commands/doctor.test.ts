@@ -24,7 +24,7 @@ describe("serf doctor", () => {
 
     expect(await agent.serf(["doctor"])).toEqual({
       exitCode: 0,
-      stdout: "The checks that could be made have passed among 1 member.\n\n" + unchecked(),
+      stdout: "All checks that could run have passed among 1 member.\n\n" + unchecked(),
       stderr: "",
     });
   });
@@ -40,8 +40,8 @@ describe("serf doctor", () => {
     expect(text.stdout).toBe(
       "1 problem found among 1 member:\n\n" +
         "1. This agent is slow or is losing many packets, which delays failure detection.\n" +
-        "   Known from: Its health score is 6; 0 is healthy.\n" +
-        "   What helps: top    # here: check for high CPU load or memory pressure\n\n" +
+        "   Evidence: Its health score is 6; 0 is healthy.\n" +
+        "   Fix: top    # here: check for high CPU load or memory pressure\n\n" +
         `Not checked:\n${HOST_NOTE}`,
     );
     expect(JSON.parse(json.stdout)).toMatchObject({
@@ -54,7 +54,7 @@ describe("serf doctor", () => {
     agent.answers = [ack("a")];
     agent.memberList = [member("a", { tags: { "service.web": "80:passing", role: "db" } })];
 
-    expect((await agent.serf(["doctor"])).stdout).toMatch(/^db {3}1\/1\nweb {2}1\/1\n\nThe checks/);
+    expect((await agent.serf(["doctor"])).stdout).toMatch(/^db {3}1\/1\nweb {2}1\/1\n\nAll checks/);
   });
 
   it("refuses an unknown format, and says that no agent answers", async () => {

@@ -30,7 +30,7 @@ describe("serf top", () => {
     expect(stdout.split("\n")).toEqual([
       "Services web 1/1",
       "Members  1 alive, 1 failed, 0 leaving, 0 left",
-      "Agent    b, in trouble (2)",
+      "Agent    b, degraded (health score 2)",
       "Queues   intent 7, event 0, query 0",
       "",
       "NAME  ADDRESS          STATUS  RTT  TAGS",
@@ -69,7 +69,7 @@ describe("serf top", () => {
     const terminal = agent.terminal({ ...authorized, isInteractive: true });
 
     const ends = runCli(["top"], terminal);
-    await until("the overview is shown", () => terminal.stdout.includes("q ends"));
+    await until("the overview is shown", () => terminal.stdout.includes("Press q to exit"));
     terminal.pressInterrupt();
 
     expect(await ends).toBe(0);
@@ -149,7 +149,7 @@ describe("serf render", () => {
     [[], "At least one -template"],
     [["-template=onlyone"], "expected IN:OUT"],
     [["-template=/nowhere/in:out"], "/nowhere/in"],
-    [["-template=in:out", "-wait=5s:1s"], "-wait=5s:1s: write MIN:MAX"],
+    [["-template=in:out", "-wait=5s:1s"], "-wait=5s:1s: expected MIN:MAX"],
   ])("says what is wrong with %j", async (words, text) => {
     const { exitCode, stdout } = await agent.serf(["render", ...words], authorized);
 

@@ -28,7 +28,7 @@ describe("serf services", () => {
     expect((await agent.serf(["services", "WEB"])).stdout.split("\n")).toEqual([
       "a    127.0.0.1:80  passing",
       "b c  127.0.0.1:80  critical  one two\\x1b[2J",
-      "d    127.0.0.1:80  critical  (no reason from its member)",
+      "d    127.0.0.1:80  critical  (no details from its member)",
       "e    127.0.0.1:80  failed",
       "",
     ]);
@@ -54,18 +54,18 @@ describe("serf services", () => {
 describe("serf drain", () => {
   it.each([
     [["web"], "takes no arguments"],
-    [["-service="], "-service is empty"],
+    [["-service="], "-service must not be empty"],
     [["-service=wep"], 'this member has no service "wep". Did you mean "web"?'],
-    [["-wait=-1s"], "-wait must be from 0s"],
-    [["-id="], "-id is empty"],
+    [["-wait=-1s"], "-wait must be between 0s"],
+    [["-id="], "-id must not be empty"],
     [["-id=a", "-service=web"], "not both"],
     [["-for=0s"], "-for must be at least"],
-    [["-confirm-node="], "-confirm-node is empty"],
+    [["-confirm-node="], "-confirm-node must not be empty"],
     [["-confirm-tag=lb"], "Invalid tag: 'lb'"],
     [["-confirm-tag=role="], "-confirm-tag=role= has no expression"],
     [["-confirm-tag=role=(lb"], "Failed to compile regex"],
-    [["-off", "-confirm-node=lb-1"], "-off takes no -confirm-node"],
-    [["-for=2h"], "needs this program's agent"],
+    [["-off", "-confirm-node=lb-1"], "-off cannot be combined with -confirm-node"],
+    [["-for=2h"], "is not supported by this agent"],
   ])("changes nothing for %j", async (words, text) => {
     agent.statsGroups = { tags: { "service.web": "80:passing" } };
 
@@ -80,18 +80,18 @@ describe("serf drain", () => {
 
     const { stderr } = await agent.serf(["drain", "-wait=0s"]);
 
-    expect(stderr).toContain("will not last if the agent restarts");
+    expect(stderr).toContain("will be lost if the agent restarts");
   });
 });
 
 describe("the commands for an agent's own instances", () => {
   it.each([
     [["register"], "A file or -service must be specified"],
-    [["register", "-id=a"], "-id needs exactly one -service"],
+    [["register", "-id=a"], "-id requires exactly one -service"],
     [["register", "-service=web", "-id=a"], "expected NAME:PORT"],
     [["register", "/no/such/file"], "no such file"],
-    [["register", "-service=web:80"], "needs this program's agent"],
-    [["deregister"], "One id must be specified"],
+    [["register", "-service=web:80"], "is not supported by this agent"],
+    [["deregister"], "Exactly one instance ID must be specified"],
     [["heartbeat", "job", "-state="], "-state must be"],
     [["heartbeat", "job", "-stat=warning"], "-stat"],
   ])("fail for %j", async (words, text) => {

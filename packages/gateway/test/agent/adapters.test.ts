@@ -67,7 +67,7 @@ describe.each(["of this process", "over RPC"])("the agent %s", (name) => {
     expect(await adapter().call("config", null)).toMatchObject({ node_name: "own" });
     await expect(adapter().call("reload", null)).rejects.toMatchObject({
       code: "remote",
-      message: "the program that runs this agent has no reload",
+      message: "the application that embeds this agent does not support reloading",
     });
   });
 

@@ -134,7 +134,7 @@ describe("a certificate", () => {
   it("that has expired is served with a warning, until its file is renewed", async () => {
     const files = mount(expired);
     const { port, warnings } = await serve({ ...(await read(files)), limits });
-    expect(warnings).toEqual([expect.stringMatching(/has expired on \d{4}-.*renew/)]);
+    expect(warnings).toEqual([expect.stringMatching(/expired on \d{4}-.*renew/)]);
 
     files.renew(renewed);
 
@@ -143,7 +143,7 @@ describe("a certificate", () => {
   });
 
   it.each([
-    ["has expired", expired],
+    ["expired on", expired],
     ["does not match", { ...renewed, httpKeyFile: old.httpKeyFile }],
   ])("stays in use if that in its files %s", async (fault, next) => {
     const files = mount(old);
@@ -173,7 +173,7 @@ describe("a reload", () => {
     const { server, port } = await serve(await read(old));
     const secrets = await read(expired);
 
-    expect(() => server.reload({ names: [], ...secrets })).toThrow(/expired\.crt has expired on/);
+    expect(() => server.reload({ names: [], ...secrets })).toThrow(/expired\.crt expired on/);
 
     expect(await shows(port, old)).toBe(true);
   });

@@ -142,7 +142,7 @@ it("a program's instance takes the place of the agent's with its id, and says so
 
   await served(node).toBe("db-1 web:v1");
   expect(said()).toEqual(Array(2).fill(expect.stringMatching(/overrides the agent's/)));
-  expect(() => setServiceState(node, "cache", "critical")).toThrow(/has announced no instance/);
+  expect(() => setServiceState(node, "cache", "critical")).toThrow(/has not announced an instance/);
 });
 
 it("a program may still take a simple instance over by deleting its tag", async () => {
@@ -165,17 +165,17 @@ it.each([followServices, followAny])("followServices takes a node", async (follo
   await expect
     .poll(() => services.service("web")?.serving, { timeout: 10_000 })
     .toMatchObject([{ port: 8080 }]);
-  await expect(follow({} as never)).rejects.toThrow(/give a member of startSerf, or a node/);
+  await expect(follow({} as never)).rejects.toThrow(/must be a member from startSerf or a node/);
 });
 
 it("announceService says what it wants in place of a member", async () => {
   const starting = start(SHOP);
 
   await expect(announceService(starting as never, WEB)).rejects.toThrow(
-    /a promise, which needs an await/,
+    /a promise \(is an await missing\?\)/,
   );
   await expect(announceService(WEB as never, WEB)).rejects.toThrow(
-    /give a member of startSerf, or a node/,
+    /must be a member from startSerf or a node/,
   );
   await (await starting).close();
 });

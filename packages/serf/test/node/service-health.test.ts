@@ -82,7 +82,7 @@ describe("a function as a check", () => {
     });
 
     expect(await seenAfter(10_000)).toBe("web critical");
-    expect(warnings).toEqual(['the check of "web" has failed: no database']);
+    expect(warnings).toEqual(['the health check of "web" failed: no database']);
   });
 
   it("fails while it hangs, passes again afterwards, and ends with its member", async () => {
@@ -101,7 +101,7 @@ describe("a function as a check", () => {
     await network.advance(5_000);
 
     expect(signals).toEqual([]);
-    expect(warnings).toEqual([expect.stringContaining("within 1000 ms")]);
+    expect(warnings).toEqual([expect.stringContaining("timed out after 1000 ms")]);
   });
 });
 
@@ -158,8 +158,10 @@ describe("a state that the program sets", () => {
     const { announce, serf } = await cluster();
     await announce();
 
-    expect(() => setServiceState(serf, "db", "critical")).toThrow('its ids are ["web"]');
-    expect(() => setServiceState(serf, "web", false as never)).toThrow("state is false");
+    expect(() => setServiceState(serf, "db", "critical")).toThrow('its instance IDs are ["web"]');
+    expect(() => setServiceState(serf, "web", false as never)).toThrow(
+      'state must be "passing", "warning" or "critical", got false',
+    );
     await serf.close();
     setServiceState(serf, "web", "critical");
     expect(warnings).toEqual([]);
@@ -191,7 +193,7 @@ describe("several instances", () => {
       "main passing",
       undefined,
     ]);
-    expect(warnings).toEqual([expect.stringContaining("give each an id")]);
+    expect(warnings).toEqual([expect.stringContaining("give each instance a unique id")]);
   });
 
   it("leave the document of another program alone", async () => {
