@@ -47,6 +47,7 @@ export class JoinSample<Target extends { readonly endpoint: Endpoint; readonly g
       if (group === undefined) return target;
       const { answerCount, waiting } = group;
       if (answerCount >= ANSWERS_PER_GROUP) continue;
+      if (waiting.length === 1) return waiting.pop();
       return waiting.splice(randomIndex(this.#context.random, waiting.length), 1)[0];
     }
   }
