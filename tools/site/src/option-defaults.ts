@@ -45,6 +45,8 @@ const DEFAULT_SENTENCE =
 /** The text of the "Default" cell. */
 export function defaultText(option: Option): string {
   if (FROM_ADDRESS.has(option.name)) return "depends on `bind` and `advertise`";
+  // The description of a listener says what happens without it.
+  if (/^on[A-Z]/.test(option.name) && !option.isRequired) return "";
   const fallback = option.isRequired ? "required" : DEFAULT_SENTENCE.exec(option.description)?.[1];
   const stated = fallback?.replace(
     /^(?:[\d, ]+|true|false)$/,
@@ -57,7 +59,7 @@ function resolvedText({ name, owner }: Option): string | undefined {
   const key = name.split(".").at(-1) ?? name;
   const values = (RESOLVED[owner] ?? []).map((each = {}): unknown => Reflect.get(each, key));
   const [first] = values;
-  if (first === undefined) return undefined;
+  if (first === undefined || key === "profile") return undefined;
   if (typeof first === "object" && !Array.isArray(first)) return "see below";
   const texts = values.map(
     (value) => `\`${typeof value === "number" ? value : JSON.stringify(value)}\``,

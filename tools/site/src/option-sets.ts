@@ -20,6 +20,8 @@ export interface OptionSet {
   readonly options: readonly Option[];
 }
 
+type Call = readonly [name: string, declaration: ts.SignatureDeclaration];
+
 const OPTIONS_TYPE = /^\w*(Options|OptionsInput|Settings|Timed)\b/;
 /** Options of these types are listed field by field. */
 const NESTED_TYPE = /^(Partial<\w+Limits|DefenceOptions|RefinementOptions|CoalescePeriods)\b/;
@@ -44,11 +46,11 @@ export function optionSets({ entries }: Library): readonly OptionSet[] {
   return [...new Map([...sets.values()].map((set) => [set.calls.join(), set])).values()];
 }
 
-function callsOf(name: string, symbol: ts.Symbol): (readonly [string, ts.SignatureDeclaration])[] {
-  return (symbol.declarations ?? []).flatMap((node) => {
-    if (ts.isFunctionDeclaration(node)) return [[name, node] as const];
+function callsOf(name: string, symbol: ts.Symbol): Call[] {
+  return (symbol.declarations ?? []).flatMap((node): Call[] => {
+    if (ts.isFunctionDeclaration(node)) return [[name, node]];
     if (!ts.isClassDeclaration(node) && !ts.isInterfaceDeclaration(node)) return [];
-    return [...node.members].flatMap((member): [string, ts.SignatureDeclaration][] => {
+    return [...node.members].flatMap((member): Call[] => {
       if (!isPublic(member) || !ts.isFunctionLike(member)) return [];
       return [[member.name ? `${name}.${member.name.getText()}` : `new ${name}`, member]];
     });

@@ -66,12 +66,11 @@ function section({ calls, options }: OptionSet, all: readonly OptionSet[]): read
   const rows = options
     .filter((each) => !inherited.has(JSON.stringify(each)))
     .map((each) => [
-      `\`${each.name}\``,
-      `\`${each.type}\``,
+      `\`${each.name}\`<br>\`${each.type}\``,
       defaultText(each),
       each.description || (UNDOCUMENTED[each.name]?.[1] ?? ""),
     ]);
-  const table = markdownTable(["Option", "Type", "Default", "Description"], rows);
+  const table = markdownTable(["Option and type", "Default", "Description"], rows);
   // Padding the columns would triple the size of the page.
   return [`### ${title}`, "", ...notes, "", "<!-- prettier-ignore -->", ...table, ""];
 }

@@ -21,10 +21,12 @@ it("prints signatures without bodies or private members", () => {
 it("lists the library options with their types and defaults", async () => {
   const page = optionsPage();
 
-  expect(page).toContain("| `probeIntervalMs` | `number` | lan `1000`, wan `5000`, local `1000` |");
-  expect(page).toContain("| `refinement.memorySize` | `number` | `128` |");
+  expect(page).toContain(
+    "| `probeIntervalMs`<br>`number` | lan `1000`, wan `5000`, local `1000` |",
+  );
+  expect(page).toContain("| `refinement.memorySize`<br>`number` | `128` |");
   // This default comes from a docstring.
-  expect(page).toContain("| `bind` | `string` | `0.0.0.0:7946` |");
+  expect(page).toContain("| `bind`<br>`string` | `0.0.0.0:7946` |");
   const { code } = await format("page.md", page);
   await expect(code).toMatchFileSnapshot("../../../docs/library-options.md");
 });
