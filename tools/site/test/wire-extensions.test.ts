@@ -18,6 +18,7 @@ import { documentTag } from "../../../packages/services/src/announcement/state-t
 import { instanceFields } from "../../../packages/services/src/instance/instance-fields.ts";
 import { hashedDocument } from "../../../packages/services/src/node/hashed-document.ts";
 import { MemberRecordPool } from "../../../packages/swim/src/members/member-record.ts";
+import { encodeMessage } from "../../../packages/swim/src/wire/message-codec.ts";
 import { MsgpackWriter } from "../../../packages/swim/src/wire/msgpack-writer.ts";
 
 const SESSION = 0x01_02_03_04_05_06;
@@ -113,6 +114,13 @@ const EXAMPLES: Readonly<Record<string, Uint8Array | readonly string[]>> = {
     ),
   ],
   page: [textOf(pageRequest), "", textOf(documentAnswer(pageRequest, document, 40))],
+  dead: encodeMessage({
+    kind: "dead",
+    from: "web-1",
+    node: "web-2",
+    incarnation: 3,
+    minSuspicionMs: 800,
+  }),
 };
 
 function mergedLineage(): Uint8Array {
