@@ -58,6 +58,13 @@ const EXAMPLES: Readonly<Record<string, Uint8Array | readonly string[]>> = {
     `senderHash("${name}") = 0x${nameHash(name).toString(16)}`,
     `ringHash("${name}") = 0x${new MemberRecordPool().hold(name).hash.toString(16)}`,
   ]),
+  dead: encodeMessage({
+    kind: "dead",
+    from: "web-1",
+    node: "web-2",
+    incarnation: 3,
+    minSuspicionMs: 800,
+  }),
   event: encodeSerfMessage(event),
   lineage: mergedLineage(),
   digest: encodeRepairMessage(digest),
@@ -114,13 +121,6 @@ const EXAMPLES: Readonly<Record<string, Uint8Array | readonly string[]>> = {
     ),
   ],
   page: [textOf(pageRequest), "", textOf(documentAnswer(pageRequest, document, 40))],
-  dead: encodeMessage({
-    kind: "dead",
-    from: "web-1",
-    node: "web-2",
-    incarnation: 3,
-    minSuspicionMs: 800,
-  }),
 };
 
 function mergedLineage(): Uint8Array {
