@@ -1,4 +1,4 @@
-/** Everything that the program uses of its process. */
+/** The process facilities that the agent program depends on. */
 export interface AgentWorld {
   writeOut(text: string): void;
   writeErr(text: string): void;
@@ -7,7 +7,8 @@ export interface AgentWorld {
   /** Calls the handler on INT, TERM, HUP and USR1. @returns a function that stops this. */
   onSignal(handler: (signal: NodeJS.Signals) => void): () => void;
   /**
-   * Lets the process survive uncaught errors of side jobs, and reports them and lost output.
+   * Keeps the process running after uncaught errors in background tasks, and reports those errors
+   * and any lost output.
    *
    * @returns a function that stops this.
    */

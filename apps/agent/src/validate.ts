@@ -6,11 +6,14 @@ import { listenerClashes } from "./listener-clashes.ts";
 import { readConfig } from "./read-config.ts";
 import { runChecks, startChecks } from "./start-checks.ts";
 
-/** What was found in a configuration. */
+/** The errors and warnings found in a configuration. */
 export interface Validation {
-  /** Each with the flag, or the key and file, of its value. Empty if it is valid. */
+  /**
+   * The errors, each with the flag, or the setting and file, that caused it. Empty if the
+   * configuration is valid.
+   */
   readonly faults: readonly string[];
-  /** Warnings. They do not prevent a start, or only one on this machine. */
+  /** Warnings, which either do not prevent startup or prevent it only on this machine. */
   readonly notices: readonly string[];
 }
 

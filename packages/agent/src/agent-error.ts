@@ -10,7 +10,7 @@ export type AgentErrorCode =
   | "listener-failed"
   /** The operation is refused by a rule of the agent. */
   | "refused"
-  /** No address of a join answered. */
+  /** No seed responded to the join. */
   | "join-failed";
 
 /** An operation of the agent failed. The message is the reference's text for operators. */

@@ -8,24 +8,31 @@
 import type { MissingMember } from "@x/serf";
 import type { AddressOutcome } from "@x/swim/node";
 
-/** What an agent knows about its own list. Names and messages in it come from other machines. */
+/**
+ * An agent's readiness, and what it knows about the completeness of its member list. Names and
+ * messages in it come from other machines.
+ */
 export interface Readiness {
-  /** It was told of nobody else, or has met another member, or `ready_timeout` is over. */
+  /** True if the agent has no seeds, has found a peer, or has waited for `ready_timeout`. */
   readonly isReady: boolean;
-  /** One sentence for people while it was told where to join and has met nobody; otherwise empty. */
+  /**
+   * A one-sentence explanation while the agent has seeds but has found no peer. Empty otherwise.
+   */
   readonly reason: string;
-  /** By `retry_join`, `start_join`, `discover`, or members in its snapshot. */
+  /** Whether the agent has seeds from `retry_join`, `start_join`, `discover` or its snapshot. */
   readonly isToldWhereToJoin: boolean;
-  /** At any time since its start. */
+  /** Whether the agent has seen a peer at any time since startup. */
   readonly hasMetOthers: boolean;
   /**
-   * It has met nobody, and either is not ready or some address does not answer. So there may be a
-   * cluster that it cannot see.
+   * Whether there may be a cluster that the agent cannot reach: it has found no peer, and either it
+   * is not ready or a seed is not responding.
    */
   readonly isInDoubt: boolean;
   /** The last outcome at each address of `start_join`, `retry_join` and `discover`. */
   readonly joinAddresses: readonly AddressOutcome[];
-  /** The members that it knew before its start, and that have neither come back nor left. */
+  /**
+   * The members that the agent knew before it restarted, and that have neither returned nor left.
+   */
   readonly missingMembers: readonly MissingMember[];
   /** The names of the members that do not answer, but have not failed yet. */
   readonly suspects: readonly string[];
@@ -37,9 +44,15 @@ export interface AgentKnowledge extends Pick<Readiness, "isReady" | "isInDoubt" 
   readonly hasExchanged?: boolean | undefined;
 }
 
-/** Whether an agent answers its reader, and whether that still waits for a complete list. */
+/**
+ * Whether an agent is responding to a consumer, and whether the consumer is still waiting for a
+ * complete list.
+ */
 export interface AgentLink {
-  /** Whether the agent answers, and the wait is over. That makes no list complete. */
+  /**
+   * Whether the agent is responding and the wait has ended. This does not imply that the list is
+   * complete.
+   */
   readonly isReady: boolean;
   /** Why the agent is not ready; empty if it is. */
   readonly fault: string;
@@ -47,7 +60,10 @@ export interface AgentLink {
   readonly isAnswering?: boolean;
   /** Why there may be a cluster that the agent cannot see, although it is ready. Absent: no such reason. */
   readonly doubt?: string;
-  /** Why the list of services is not complete, and how to end that. Absent: it is complete. */
+  /**
+   * Explains why the service list is incomplete and how to fix that. Absent if the list is
+   * complete.
+   */
   readonly incomplete?: string;
 }
 

@@ -6,7 +6,7 @@
 
 import { encodeText } from "@x/agent/rpc-client";
 
-/** The process as commands see it. */
+/** The process I/O and signals available to commands. */
 export interface Terminal {
   /** For all output of commands, including errors. Source: CLI specification §1. */
   writeOut(text: string): void;

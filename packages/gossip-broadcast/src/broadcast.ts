@@ -23,7 +23,7 @@ export type FinishReason =
   | "too-large";
 
 /**
- * One rumour. There are three kinds:
+ * A message to disseminate by gossip. There are three kinds:
  *
  * - *named* (has a `key`): replaces the waiting rumour with the same key;
  * - *unnamed* (has `invalidates`, but no `key`): replaces the waiting unnamed rumours that `invalidates` chooses;
@@ -38,17 +38,19 @@ export interface Broadcast {
    */
   readonly payload: Uint8Array;
   /**
-   * What the news is about. With an empty key, a rumour may replace unnamed ones, but is never replaced.
+   * Identifies the subject of the broadcast. A broadcast with an empty key can invalidate unnamed
+   * broadcasts, but is never invalidated itself.
    */
   readonly key?: string;
   /**
-   * Whether this rumour replaces `other`, a waiting unnamed one. It is called for every waiting unnamed rumour,
-   * so `enqueue` takes O(unnamed rumours): prefer `key`. It must be a pure function. It is ignored if there
-   * is a `key` that is not empty.
+   * Whether this broadcast invalidates `other`, a queued unnamed broadcast. Prefer `key`, because
+   * `enqueue` calls this for every queued unnamed broadcast, which takes linear time. It must be a
+   * pure function, and is ignored if `key` is non-empty.
    */
   readonly invalidates?: (other: Broadcast) => boolean;
   /**
-   * Called exactly once, after the rumour has left the queue for any reason. It may call the queue.
+   * Called exactly once, after the broadcast leaves the queue for any reason. It may call back into
+   * the queue.
    */
   readonly finished?: (reason: FinishReason) => void;
 }

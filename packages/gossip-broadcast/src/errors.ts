@@ -1,7 +1,8 @@
 /** What can go wrong inside the queue. */
 
 /**
- * The queue is in an impossible state. This is a bug in this package. Please report it.
+ * Thrown when an internal invariant of the queue is violated. This is a bug in this package. Please
+ * report it.
  */
 export class InvariantError extends Error {
   override readonly name = "InvariantError";

@@ -6,46 +6,54 @@
  * Callers branch on the code, never on the text. Later versions may add codes.
  */
 export type SerfErrorCode =
-  /** No address of a `join` answered. `failures` has the reason for each. */
+  /** No seed responded to the `join`. `failures` has the reason for each seed. */
   | "join-failed"
   /** The operation needs a member that has neither left nor been shut down. */
   | "not-alive"
   /** `leave` was called while a leave is running. */
   | "leave-in-progress"
-  /** The news was not sent often enough within the broadcast timeout. */
+  /** The broadcast did not finish retransmitting within the broadcast timeout. */
   | "broadcast-timeout"
   /** Encoded tags exceed 512 bytes. */
   | "tags-too-large"
-  /** A user event exceeds a limit or fits into no packet. */
+  /** A user event exceeds a size limit or does not fit in a packet. */
   | "event-too-large"
-  /** Too many own user events wait for their turn. Wait for room before sending more. */
+  /** The outbound user event queue is full. Wait for capacity before sending more. */
   | "event-limit"
-  /** A query exceeds a limit or fits into no packet. */
+  /** A query exceeds a size limit or does not fit in a packet. */
   | "query-too-large"
-  /** Protocol versions below 4 may not ask queries. */
+  /** Queries require protocol version 4 or later. */
   | "query-unsupported"
-  /** Too many queries of this member are waiting for answers. */
+  /** This member has too many queries in flight. */
   | "query-limit"
   /** A delivered query can be answered only once. */
   | "response-already-sent"
   | "response-too-large"
   /** The query has ended. */
   | "past-deadline"
-  /** The one member that was asked is unknown. */
+  /** The target member is unknown. */
   | "no-such-member"
-  /** It has failed or left. If that was during the call, its handler may have run. */
+  /**
+   * The target member has failed or left. If that happened during the call, its handler may have
+   * run.
+   */
   | "member-failed"
-  /** It has not answered in time. Its handler may have run, or still run. */
+  /**
+   * The target member did not respond in time. Its handler may have run or may still be running.
+   */
   | "query-timeout"
-  /** Its handler has thrown, or it has refused the question. `cause` has that error's name, message and code. */
+  /**
+   * The target's handler threw, or the target rejected the request. `cause` has the remote error's
+   * name, message and code.
+   */
   | "answer-failed"
-  /** Its answer is no MessagePack, or `parseAnswer` has refused it. */
+  /** The response is not valid MessagePack, or `parseAnswer` rejected it. */
   | "answer-undecodable"
   /** No member owns the key that was asked for, or the members disagree about it. */
   | "no-owner"
-  /** Key text that is not base64. */
+  /** The key is not valid base64. */
   | "invalid-base64"
-  /** The own name is empty, too long, or has characters that are not allowed. */
+  /** The local member's name is empty, too long, or contains invalid characters. */
   | "invalid-name";
 
 /** The reference's words for a refused answer. Source: RPC specification §5.1, respond. */

@@ -20,7 +20,7 @@ export type Tags = Readonly<Record<string, string>>;
 export interface Member {
   readonly name: string;
   readonly endpoint: Endpoint;
-  /** The raw IP as announced, 4 or 16 bytes. RPC clients of the reference get these bytes. */
+  /** The raw advertised IP address (4 or 16 bytes), as returned to HashiCorp Serf RPC clients. */
   readonly addressBytes: Uint8Array;
   readonly tags: Tags;
   readonly status: MemberStatus;

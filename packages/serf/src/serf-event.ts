@@ -5,7 +5,7 @@ import type { Member } from "./member.ts";
 /** Lamport times are unsigned 64-bit numbers. */
 export type LamportTime = bigint;
 
-/** What can happen to members. `member-reap`: the member was forgotten after a long absence. */
+/** The kinds of membership change. `member-reap`: the member was forgotten after a long absence. */
 export type MemberEventKind =
   | "member-join"
   | "member-leave"
@@ -13,7 +13,7 @@ export type MemberEventKind =
   | "member-update"
   | "member-reap";
 
-/** Something happened to one or more members. */
+/** A membership change that affects one or more members. */
 export interface MemberEvent {
   readonly kind: MemberEventKind;
   /** At least one. There can be several only with coalescing. */
@@ -29,7 +29,7 @@ export interface UserEvent {
   readonly coalesce: boolean;
 }
 
-/** A member asks all members a question. */
+/** A query received from a member of the cluster. */
 export interface QueryEvent {
   readonly kind: "query";
   readonly lamportTime: LamportTime;
@@ -37,13 +37,19 @@ export interface QueryEvent {
   readonly name: string;
   readonly payload: Uint8Array;
   readonly sourceNode: string;
-  /** `true` if the query names a few members and came straight to this one. Its answer may have 96 KiB. */
+  /**
+   * `true` if the query was addressed to a few named members and sent to this member directly. The
+   * response can then be up to 96 KiB.
+   */
   readonly isDirect?: boolean;
   /** @internal `true` if copies of the answer go through other members. These take only a short one. */
   readonly wantsRelays?: boolean;
-  /** Milliseconds from delivery until answers are refused. */
+  /** Milliseconds from delivery until the response deadline. */
   readonly timeoutMs: number;
-  /** Answers once. @throws {SerfError} `response-already-sent` or `-too-large`, `past-deadline`. */
+  /**
+   * Sends the response. It can be called only once.
+   * @throws {SerfError} `response-already-sent` or `-too-large`, `past-deadline`.
+   */
   respond(this: void, payload: Payload): void;
 }
 

@@ -14,7 +14,7 @@ import type { WireErrorCode } from "@x/swim/wire";
 /** One of the three broadcast queues. Own leaves and force-leaves count as intents. */
 export type QueueName = "intent" | "event" | "query";
 
-/** What happened to a member, as the log says it. */
+/** A membership change, as named in the log. */
 export type MemberChange = "join" | "leave" | "failed" | "update" | "reap";
 
 /** Kinds of messages that arrive from other members. */
@@ -28,13 +28,16 @@ export type ReceivedKind = "leave" | "join" | "user-event" | "query" | "query-re
  */
 export type LossCause = "missed" | "unsent";
 
-/** All reports of a Serf. `serfReportLevel` returns the log level. */
+/** A diagnostic report emitted by `Serf`. `serfReportLevel` returns the log level. */
 export type SerfReport = Readonly<
   /** "EventMemberJoin: bar 127.0.0.1". `forced`: caused by a force-leave. */
   | { kind: "member-changed"; change: MemberChange; member: Member; isForced: boolean }
   /** The member failed and was alive again within the flap timeout. */
   | { kind: "member-flapped"; member: Member }
-  /** It is back after several failures, but stays failed until it was stable for this time. */
+  /**
+   * Flap damping: the member recovered after repeated failures, but stays failed until it has been
+   * stable for this long.
+   */
   | { kind: "flap-held"; member: Member; failureCount: number; stableMs: number }
   /** Many members failed together, so the network is probably split. Reported once. */
   | {
@@ -52,7 +55,7 @@ export type SerfReport = Readonly<
       missingCount: number;
       lastedMs: number;
     }
-  /** Two clusters have become one, because a member of one has joined the other. */
+  /** Two clusters merged because a member of one joined the other. */
   | {
       kind: "clusters-merged";
       /** The members of the other cluster. */
@@ -60,11 +63,14 @@ export type SerfReport = Readonly<
       /** How many members this cluster had. */
       ownCount: number;
     }
-  /** It has joined with this member's own address and port, or with loopback while this one has another address. */
+  /**
+   * A peer joined with the local member's address and port, or with a loopback address while the
+   * local address is not loopback.
+   */
   | { kind: "address-misleads"; name: string; endpoint: Endpoint }
-  /** It does not answer, and has time to say that it is alive. Not told by the reference. */
+  /** The member is suspected and can still refute. HashiCorp Serf does not report this. */
   | { kind: "member-suspected"; member: Member }
-  /** It has said so. */
+  /** The member refuted the suspicion. */
   | { kind: "suspicion-refuted"; member: Member }
   /** "messageJoinType: baz". The subject is the name of a member, an event or a query. */
   | { kind: "message-received"; messageKind: ReceivedKind; subject: string }
@@ -73,14 +79,20 @@ export type SerfReport = Readonly<
       code: WireErrorCode | "clock-jump" | "window-full";
       message: string;
     }
-  /** A clock has followed a time that no honest count reaches. This member goes on as before. */
+  /**
+   * A Lamport clock advanced to an implausibly high value. This member continues to operate
+   * normally.
+   */
   | {
       kind: "clock-jumped";
       clock: "member" | "event" | "query";
       from: LamportTime;
       to: LamportTime;
     }
-  /** A sender's events have skipped more numbers than an honest one can. That counts as a loss without a number. */
+  /**
+   * A sender skipped implausibly many sequence numbers. This is treated as a loss of an unknown
+   * number of events.
+   */
   | { kind: "event-numbers-jumped"; from: number; to: number }
   /** "received old event deploy from time 3 (current: 900)": too old to tell whether it is new. */
   | {
@@ -96,14 +108,14 @@ export type SerfReport = Readonly<
   | {
       kind: "query-filter-unreadable";
       query: string;
-      /** In the reference's words: "failed to compile filter regex (…): …". */
+      /** The error in HashiCorp Serf's wording: "failed to compile filter regex (…): …". */
       message: string;
     }
   /** The push/pull state of another member could not be decoded. */
   | { kind: "remote-state-rejected"; message: string }
-  /** This member has merged the whole state of another one, for the first time since its start. */
+  /** This member merged a peer's full state for the first time since startup. */
   | { kind: "state-exchanged" }
-  /** A member that this one does not list has left, or was forced to. */
+  /** A member that is not in the local member list left or was forced to leave. */
   | { kind: "stranger-left"; name: string }
   /** "Refuting an older leave intent" about this member. */
   | { kind: "leave-refuted"; lamportTime: LamportTime }
@@ -122,7 +134,7 @@ export type SerfReport = Readonly<
   | { kind: "leave-timed-out"; stage: "snapshot" | "intent" | "membership" }
   /** "Shutdown without a Leave". */
   | { kind: "shutdown-without-leave" }
-  /** Two other members use the same name, or another one uses this member's name. */
+  /** Two peers share a name, or a peer uses the local member's name. */
   | {
       kind: "name-conflict";
       name: string;
@@ -132,17 +144,20 @@ export type SerfReport = Readonly<
       existing: Endpoint;
       other: Endpoint;
     }
-  /** Others know this member's name at another address, where nothing answers: probably its earlier run. */
+  /**
+   * Peers know this member's name at a different, unresponsive address, probably its address before
+   * a restart.
+   */
   | { kind: "name-rival-silent"; other: Endpoint }
-  /** The vote about the own name is over. If this member has lost, it shuts down. */
+  /** The name conflict vote has finished. If this member lost, it shuts down. */
   | { kind: "name-conflict-voted"; agreeingCount: number; voteCount: number; hasWon: boolean }
-  /** User events are lost. With `mayBeMore` their number is not known, and `count` is the least it can be. */
+  /** User events were lost. If `mayBeMore` is set, `count` is only a lower bound. */
   | { kind: "events-lost"; cause: LossCause; count: number; mayBeMore?: boolean }
-  /** A push/pull had more events than are merged at a time. The oldest were not looked at. */
+  /** A push/pull contained more events than the merge limit, so the oldest were skipped. */
   | { kind: "state-events-dropped"; droppedCount: number }
   | { kind: "queue-deep"; queue: QueueName; depth: number }
   | { kind: "queue-pruned"; queue: QueueName; droppedCount: number }
-  /** A broadcast that fits into no packet of this member. */
+  /** A broadcast is too large for this member's packets. */
   | { kind: "broadcast-too-large"; queue: QueueName; bytes: number }
   /** An answer to an unknown query, or one that came too late. */
   | {
@@ -157,9 +172,9 @@ export type SerfReport = Readonly<
         | "ack-unwanted"
         | "failure-unwanted";
     }
-  /** Members were asked again because their answer did not come. */
+  /** The query was retried for members that had not responded. */
   | { kind: "query-reasked"; name: string; memberCount: number }
-  /** The same answer was sent again, because the asker repeated its query. */
+  /** A response was retransmitted because the sender retried its query. */
   | { kind: "answer-repeated"; id: number }
   | { kind: "answer-failed"; query: string; asker: Endpoint | undefined; message: string }
   | {
@@ -261,7 +276,7 @@ export const provokedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "key-operation",
 ]);
 
-/** The level of a report in the reference's log. */
+/** Returns the log level of a report, matching HashiCorp Serf. */
 export function serfReportLevel(report: SerfReport): ReportLevel {
   if (report.kind === "key-operation" && report.failure !== undefined) return "error";
   if (report.kind === "name-conflict" && report.isOwn) return "error";

@@ -2,26 +2,30 @@
 import { instancesOf, isDrained, type TaggedMember } from "@x/serf/services";
 import { isSameService } from "@x/services/internal";
 
-/** A member as `@x/swim` lists it, or, with `status` and `tags`, as `@x/serf` does. */
+/** A member as listed by `@x/swim`, or by `@x/serf`, which adds `status` and `tags`. */
 export interface ListedMember extends Partial<TaggedMember> {
   readonly name: string;
 }
 
-/** Who takes part. All members of the group must give the same values. */
+/**
+ * Selects the members that are eligible to own keys. All members of the group must give the same
+ * values.
+ */
 export interface Selection<Member> {
-  /** Only members with exactly these values in these tags. Needs `@x/serf`. */
+  /** Select only members whose tags have exactly these values. Requires `@x/serf`. */
   readonly tags?: Readonly<Record<string, string>>;
   /**
-   * Only members that offer this service, and only its check and its drain count. Without it, a member
-   * owns nothing while any of its services is critical or drained. Needs `@x/serf`.
+   * Select only members that offer this service, and consider only this service's health and drain
+   * state. If omitted, a member owns no keys while any of its services is critical or drained.
+   * Requires `@x/serf`.
    */
   readonly service?: string;
-  /** Only members for which this returns true. It must depend on nothing but the member. */
+  /** A predicate that selects members. It must be a pure function of the member. */
   readonly where?: (member: Member) => boolean;
   /**
-   * While fewer of the selected members are alive, nobody owns anything. So a member that has not found
-   * the others yet, or is cut off from them, does not take all keys. Drained members and those with a
-   * critical service count as alive. Default 1.
+   * The number of selected members that must be alive before any key has an owner. This stops a
+   * member that has not joined yet, or is partitioned, from taking all keys. Members that are
+   * drained or have a critical service count as alive. Default 1.
    */
   readonly minMembers?: number;
 }

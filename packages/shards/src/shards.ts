@@ -12,7 +12,7 @@ import { OwnerQuery, type OwnerQueryOptions } from "./owner-query.ts";
 import { Ownership } from "./ownership.ts";
 import type { PauseGuard } from "./pause-guard.ts";
 
-/** The step from one list of owners to another. */
+/** A change in key ownership. */
 export interface ShardChange {
   readonly before: Ownership;
   readonly after: Ownership;
@@ -22,7 +22,7 @@ export interface ShardChange {
   lost(key: string): boolean;
 }
 
-/** Options of a call that goes on until the shards are closed. */
+/** Options for a call that runs until the shards are closed. */
 export interface Stoppable {
   /** Aborting ends the call earlier. It then rejects with `signal.reason`. */
   readonly signal?: AbortSignal;
@@ -42,8 +42,8 @@ export interface Followed {
 const NOBODY = new Ownership([]);
 
 /**
- * Who owns which key, as far as this member knows. Other members may disagree for a while: a key can
- * have two owners, or none.
+ * The local member's view of key ownership. It is eventually consistent, so a key can temporarily
+ * have two owners or none.
  */
 export class Shards implements Disposable {
   readonly #name: string;
@@ -155,8 +155,8 @@ export class Shards implements Disposable {
   }
 
   /**
-   * The changes from now on. A slow reader misses nothing: it gets one change from what it saw last to
-   * what holds now. In the last change, at `close`, this member loses all its keys.
+   * Yields subsequent ownership changes. For a slow consumer, pending changes are merged into one,
+   * so nothing is missed. On `close`, a final change removes all of this member's keys.
    */
   changes(options: Stoppable = {}): AsyncIterableIterator<ShardChange> {
     checkOptions("changes", options, { signal: argumentKinds.signal });

@@ -34,13 +34,16 @@ export function splitAddress(text: string): AddressParts {
   return { host: withoutBrackets(text.slice(0, colon)), port: text.slice(colon + 1) };
 }
 
-/** The reverse of `splitAddress`: `host:port`, with brackets around an IPv6 address. */
+/**
+ * Formats a host and port as `host:port`, with brackets around an IPv6 address (the inverse of
+ * `splitAddress`).
+ */
 export function joinHostPort(host: string, port: number | string): string {
   return host.includes(":") ? `[${host}]:${port}` : `${host}:${port}`;
 }
 
 /**
- * Writes an endpoint for people.
+ * Formats an endpoint as `host:port`.
  *
  * @returns `address:port`, with brackets around IPv6.
  */

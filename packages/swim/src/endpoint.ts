@@ -8,5 +8,8 @@ export interface Endpoint {
   readonly port: number;
 }
 
-/** A connection. Numbers from the core are odd, those from its driver even. None is used twice. */
+/**
+ * Identifies a connection. The state machine assigns odd IDs and its driver assigns even IDs. IDs
+ * are never reused.
+ */
 export type StreamId = number;

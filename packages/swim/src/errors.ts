@@ -4,15 +4,15 @@ import type { Endpoint } from "./endpoint.ts";
 
 /** Why an operation has failed. Callers branch on the code, never on the text. */
 export type SwimErrorCode =
-  /** `leave`, `updateMeta`, … after `shutdown`. */
+  /** A method such as `leave` or `updateMeta` was called after `shutdown`. */
   | "shut-down"
-  /** Before `start`, or `start` twice. */
+  /** A method was called before `start`, or `start` was called twice. */
   | "not-started"
-  /** No address of a `join` answered. */
+  /** No seed responded to the join. */
   | "no-seed-answered"
-  /** News was not sent often enough in time, or a ping was not answered. */
+  /** A broadcast did not finish retransmitting in time, or a ping timed out. */
   | "timed-out"
-  /** The text given to `join` is not an address. */
+  /** The string passed to `join` is not a valid address. */
   | "invalid-address"
   /** Neither the DNS server nor the system knows the host name. */
   | "unresolved-address"
@@ -27,7 +27,7 @@ export type SwimErrorCode =
   /** `requireNames` is set, but a target has no name. */
   | "name-required";
 
-/** Why one address given to `join` did not lead to a member. */
+/** The reason why `join` failed for one seed address. */
 export type SeedFailure =
   | { readonly kind: "unresolved"; readonly text: string; readonly message: string }
   | {

@@ -1,10 +1,12 @@
 /** What this member knows about another one. Source: behaviour specification §1. */
 import type { Endpoint } from "./endpoint.ts";
 
-/** What a member believes of another one. */
+/** A member's state, as seen by the local member. */
 export type MemberState = "alive" | "suspect" | "dead" | "left";
 
-/** `[pmin, pmax, pcur]` for SWIM itself, `[dmin, dmax, dcur]` for the layer above. */
+/**
+ * The protocol versions of SWIM (`[pmin, pmax, pcur]`) and of its delegate (`[dmin, dmax, dcur]`).
+ */
 export interface ProtocolVersions {
   readonly protocolMin: number;
   readonly protocolMax: number;
@@ -14,8 +16,10 @@ export interface ProtocolVersions {
   readonly delegateCurrent: number;
 }
 
-/** What is known about a member at one moment. Plain data that must not be changed: a change
- * of the member creates a new object. */
+/**
+ * A point-in-time snapshot of a member. Plain data that must not be changed: a change of the member
+ * creates a new object.
+ */
 export interface Member {
   readonly name: string;
   readonly endpoint: Endpoint;

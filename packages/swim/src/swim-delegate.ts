@@ -8,18 +8,25 @@
 import type { Member } from "./member.ts";
 import type { SwimEvent } from "./swim-event.ts";
 
-/** What the layer above says about a user message. */
+/** The delegate's decision on whether a user message should be forwarded. */
 export type NewsVerdict =
-  /** It has queued the message for gossip. If SWIM forwards the packet, it calls `countAsSent` once. */
+  /**
+   * The delegate has queued the message for gossip. If SWIM forwards the packet, it calls
+   * `countAsSent` once.
+   */
   | { readonly kind: "new"; countAsSent(): void }
-  /** It is news that the layer above had already. */
+  /** The delegate has already seen the message. */
   | { readonly kind: "duplicate" }
-  /** It must not be forwarded: it is invalid, too old, for this member alone, or can wait for a round. */
+  /**
+   * The message must not be forwarded: it is invalid, stale, addressed only to this member, or can
+   * wait for a gossip round.
+   */
   | { readonly kind: "refused" };
 
 /**
- * The calls through which a layer above takes part in the protocol. To share state, it needs four:
- * `handleUserMessage`, `takeBroadcasts`, `localState` and `mergeRemoteState`.
+ * The hooks through which an application, or a higher layer such as Serf, takes part in the
+ * protocol. Sharing state takes four hooks: `handleUserMessage`, `takeBroadcasts`, `localState` and
+ * `mergeRemoteState`.
  *
  * A hook that throws is reported as `hook-failed`, and the member goes on without its answer. A veto that throws
  * refuses.
@@ -30,8 +37,9 @@ export interface SwimDelegate {
   /** Each user message, from a datagram or a stream. */
   handleUserMessage?(payload: Uint8Array, nowMs: number): void;
   /**
-   * Called in place of `handleUserMessage`. With its answer, SWIM forwards a packet of news unchanged, and only
-   * to those members that its sender has left to us. Do not call `requestGossip` for a new message.
+   * Called instead of `handleUserMessage`. The verdict lets SWIM forward a gossip packet unchanged,
+   * and only to the members that the sender delegated to this member. Do not call `requestGossip`
+   * for a new message.
    */
   judgeUserMessage?(payload: Uint8Array, nowMs: number): NewsVerdict;
   /**
@@ -42,7 +50,8 @@ export interface SwimDelegate {
    */
   replyToUserMessage?(payload: Uint8Array, nowMs: number): Uint8Array | undefined;
   /**
-   * Called for each user message of a compound packet, which lies in `packet` from `start` to before `end`.
+   * Called for each user message in a compound packet. The message occupies the range [`start`,
+   * `end`) of `packet`.
    *
    * @returns true if it repeats an earlier one. Then it is neither handled, forwarded nor emitted.
    */
@@ -62,8 +71,8 @@ export interface SwimDelegate {
   /** Whether there is a message that `takeBroadcasts` has never returned. Then one more packet is sent. */
   hasFreshBroadcasts?(): boolean;
   /**
-   * As `takeBroadcasts`, but only messages that neither hook has returned before. With it, news that is sent at
-   * once needs smaller packets. It may leave some messages to `takeBroadcasts`.
+   * Like `takeBroadcasts`, but returns only messages that neither hook has returned before, which
+   * keeps eager gossip packets small. It may leave some messages for `takeBroadcasts`.
    *
    * @param copies - each returned message counts as sent this often.
    */
@@ -91,8 +100,9 @@ export interface SwimDelegate {
   /** Bytes to send with the ack of each direct UDP ping. */
   ackPayload?(): Uint8Array | undefined;
   /**
-   * A user message to send with the ack of a ping from a prompt member (`gossip/prompt-members.ts`). Members of
-   * the reference never get it. It is left out if it does not fit into the packet.
+   * Returns a user message to piggyback on the ack to a member that uses eager gossip
+   * (`gossip/prompt-members.ts`). It is never sent to HashiCorp memberlist peers, and is omitted if
+   * it does not fit in the packet.
    */
   messageForPromptMember?(nowMs: number): Uint8Array | undefined;
   /** A direct UDP ping was answered. */

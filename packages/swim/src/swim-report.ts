@@ -10,11 +10,14 @@ import type { Endpoint } from "./endpoint.ts";
 import type { MemberState } from "./member.ts";
 import type { WireErrorCode } from "./wire/index.ts";
 
-/** Why a claim about a member was refused. */
+/** The reason why a membership update was rejected. */
 export type ClaimRefusal =
   /** Invalid protocol versions: a minimum or maximum of 0, or a minimum above the maximum. */
   | "invalid-versions"
-  /** A new member without versions. Members of the reference would refuse every push/pull with its record. */
+  /**
+   * A new member has no protocol versions. HashiCorp memberlist would reject any push/pull that
+   * contains its record.
+   */
   | "missing-versions"
   /** Incarnation 0, which no member announces. */
   | "incarnation-zero"
@@ -28,7 +31,7 @@ export type ClaimRefusal =
   | "network-not-allowed"
   /** The member table has `memberLimit` records. */
   | "table-full"
-  /** `vetoAlive` of the layer above said no. */
+  /** The delegate's `vetoAlive` hook rejected the member. */
   | "vetoed";
 
 /** Why an exchange with a member over TCP failed. */
@@ -49,7 +52,7 @@ export type ExchangeFailureCode =
   | "name-required"
   | "shut-down";
 
-/** A fact for a log, such as a probe that failed. */
+/** A diagnostic report for the log, such as a failed probe. */
 export type SwimReport = Readonly<
   /** "Suspect bar has failed, no acks received". */
   | { kind: "probe-failed"; name: string; endpoint: Endpoint }
@@ -63,7 +66,7 @@ export type SwimReport = Readonly<
   | { kind: "suspicion-timed-out"; name: string; confirmationCount: number }
   /** "Refuting a dead message (from: foo)"; `from` is empty for an alive message. */
   | { kind: "refuting"; claim: "suspect" | "dead" | "alive"; from: string; incarnation: number }
-  /** An accusation has the greatest incarnation, so this member cannot refute it. */
+  /** A suspect or dead message carries the maximum incarnation, so this member cannot refute it. */
   | { kind: "incarnation-exhausted" }
   | { kind: "health-changed"; score: number; previous: number }
   /** In a probe, some relays sent neither an ack nor a nack. */
@@ -74,7 +77,10 @@ export type SwimReport = Readonly<
       name: string;
       endpoint: Endpoint;
       isJoin: boolean;
-      /** Present if this member exchanges state before its time, because it has probably missed news. */
+      /**
+       * Present if the push/pull runs ahead of schedule because this member has probably missed
+       * updates.
+       */
       isExtra?: true;
     }
   | {
@@ -93,7 +99,7 @@ export type SwimReport = Readonly<
       kind: "version-mismatch";
       endpoint: Endpoint;
       name: string;
-      /** The whole exchange was refused, or only this record left out. */
+      /** Whether the whole exchange was rejected or only this record was skipped. */
       scope: "exchange" | "record";
       message: string;
     }
@@ -117,7 +123,7 @@ export type SwimReport = Readonly<
     }
   /** A ping for a member with another name. */
   | { kind: "ping-misaddressed"; source: Endpoint; name: string }
-  /** An ack or nack that no ping waits for, or from an address that was not asked. */
+  /** An ack or nack matched no pending ping, or came from an address that was not pinged. */
   | { kind: "answer-unexpected"; source: Endpoint; reason: "unknown" | "wrong-source" }
   /** A ping was not answered, or not relayed. */
   | {
@@ -147,9 +153,9 @@ export type SwimReport = Readonly<
     }
   /** A dead or left member's name now belongs to another address. */
   | { kind: "address-changed"; name: string; previous: Endpoint; current: Endpoint }
-  /** The layer above returned a broadcast that does not fit into the packet. */
+  /** The delegate returned a broadcast that does not fit in the packet. */
   | { kind: "broadcast-too-large"; bytes: number; limitBytes: number }
-  /** More than `broadcastQueueLimit` pieces of news waited, and some were dropped. */
+  /** The queue exceeded `broadcastQueueLimit`, and some updates were dropped. */
   | { kind: "broadcast-queue-full"; droppedCount: number }
   /** A member that died or left long ago was removed from the table. */
   | { kind: "member-reaped"; name: string }
@@ -160,18 +166,18 @@ export type SwimReport = Readonly<
       kind: "reports-suppressed";
       of: string;
       count: number;
-      /** The level of the dropped reports, and so of this one. Default `warn`. */
+      /** The log level of the dropped reports, which this report inherits. Default `warn`. */
       level?: ReportLevel;
     }
   /** The operating system refused to send a datagram. */
   | { kind: "datagram-failed"; target: Endpoint; message: string }
-  /** A hook of the program's delegate has thrown `error`, or has returned what the member cannot use. */
+  /** A delegate hook threw `error` or returned an invalid value. */
   | { kind: "hook-failed"; hook: string; message: string; error: unknown }
   /** A user message on a stream could not be delivered. */
   | { kind: "user-stream-failed"; endpoint: Endpoint; code: ExchangeFailureCode; message: string }
 >;
 
-/** The log levels of the reference. */
+/** The log levels used by memberlist. */
 export type ReportLevel = "debug" | "info" | "warn" | "error";
 
 const LEVELS: Readonly<Record<SwimReport["kind"], ReportLevel>> = {

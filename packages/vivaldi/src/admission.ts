@@ -14,7 +14,8 @@ import { defaultVivaldiOptions } from "./vivaldi-options.ts";
 export const RTT_MAX_SECONDS = 10;
 
 /**
- * Whether a value, such as the JSON of another member, is a coordinate that a client would accept. It never throws.
+ * Checks whether a value, such as JSON received from a peer, is a coordinate that a client would
+ * accept. It never throws.
  *
  * @param options - those of the client. Default: `defaultVivaldiOptions`.
  *

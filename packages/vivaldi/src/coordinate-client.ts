@@ -23,9 +23,9 @@ import { checkVivaldiOptions, defaultVivaldiOptions } from "./vivaldi-options.ts
 export interface CoordinateStats {
   /** Observations that were accepted. */
   readonly accepted: number;
-  /** Observations, restored and set coordinates that were refused. */
+  /** The number of rejected inputs to `observe`, `restore` and `setCoordinate`. */
   readonly rejected: number;
-  /** How often the own coordinate was not finite any more and was set back to the origin. */
+  /** How many times the local coordinate became non-finite and was reset to the origin. */
   readonly resets: number;
   /** Accepted observations with an RTT of 0. They show that the timer is not exact enough. */
   readonly zeroRtts: number;
@@ -37,7 +37,7 @@ export interface CoordinateStats {
 export let forcePosition: (client: CoordinateClient, coordinate: Coordinate) => void;
 
 /**
- * The coordinate of one member.
+ * Maintains the Vivaldi network coordinate of one member.
  *
  * It needs about 180 bytes per tracked member besides its name, and with the default options 18 kB for
  * remembered samples. It uses no clock and no I/O: the same calls with the same random numbers always give
@@ -84,7 +84,7 @@ export class CoordinateClient {
     });
   }
 
-  /** Where this member is now: a copy, which is the same object until the member moves. */
+  /** A copy of the current coordinate. The same object is returned until the coordinate changes. */
   get coordinate(): Coordinate {
     this.#snapshot ??= this.#position.snapshot();
     return this.#snapshot;
@@ -128,14 +128,17 @@ export class CoordinateClient {
     return ACCEPTED;
   }
 
-  /** Estimated RTT in seconds, cut to nanoseconds. @throws {RangeError} for a vector of another length. */
+  /**
+   * The estimated RTT in seconds, truncated to nanoseconds.
+   * @throws {RangeError} for a vector of another length.
+   */
   distanceTo(other: Coordinate): number {
     return estimatedRttSeconds(this.coordinate, other);
   }
 
   /**
-   * The measured RTT to a member in seconds: the median of its last few observations. Where there is one, it is
-   * better than the estimate of `distanceTo`. It has no age, so measure again regularly.
+   * The measured RTT to a member in seconds, as the median of its recent observations. When
+   * available, it is more accurate than `distanceTo`. Samples do not expire, so measure regularly.
    *
    * @returns `undefined` if the member was never observed, or is forgotten.
    */
@@ -144,8 +147,8 @@ export class CoordinateClient {
   }
 
   /**
-   * Sets the position, if it is valid. Samples are kept. A `defence` limits the error: with 0 the member
-   * would never move again.
+   * Sets the coordinate if it is valid, keeping existing samples. With `defence`, the error
+   * estimate is clamped, because an error of 0 would freeze the coordinate.
    */
   setCoordinate(coordinate: Coordinate): Outcome {
     const reason = this.#judge(coordinate);

@@ -7,7 +7,7 @@
  */
 
 /**
- * Why a coordinate or an RTT was refused. No reasons will be added.
+ * The reason why a coordinate or RTT was rejected. No reasons will be added.
  *
  * - `dimension-mismatch`: the vector is missing, or has another length than ours;
  * - `not-finite`: some number is missing, NaN or infinite, or is no number;

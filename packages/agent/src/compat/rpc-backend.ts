@@ -10,21 +10,24 @@ import type { Backend, Unsubscribe } from "../rpc/server/requests/backend.ts";
 /** What no release has required. */
 type Later = keyof CallHost | "hasRoomForEvent" | "roomForEvent" | "subscribeLosses";
 
-/** What carries out the commands of an RPC server. */
+/** The backend that executes an RPC server's commands. */
 export interface RpcBackend extends Omit<Backend, Later> {
   /** Absent: clients are told that these commands are not supported. */
   readonly operator?: OperatorCommands | undefined;
-  /** Absent: as for `operator`. */
+  /** If absent, clients are told that the service commands are not supported. */
   readonly services?: ServiceCalls | undefined;
-  /** Somebody reads the catalogue, so it has the documents from now on, and the log can use them. */
+  /**
+   * Signals that the catalogue has a consumer, so it holds service documents from now on and the
+   * log can use them.
+   */
   noteCatalogueReader?(): void;
-  /** Whether few events wait for their turn. Absent: there is always room. */
+  /** Whether the outbound event queue is short. If absent, there is no backpressure. */
   readonly hasRoomForEvent?: boolean;
-  /** Resolves as soon as there is room. */
+  /** Resolves as soon as the outbound event queue has capacity. */
   roomForEvent?(): Promise<void>;
   /** Whether the agent still waits for its cluster. Absent or `undefined`: not known. */
   readiness?(): Readiness | undefined;
-  /** As `subscribeEvents`, for user events that have not reached the agent. */
+  /** Like `subscribeEvents`, but reports user events that never reached the agent. */
   subscribeLosses?(handler: (event: LossEvent) => void): Unsubscribe;
   /** For readers in other processes. @internal */
   readonly catalogue?: CallHost["catalogue"] | undefined;

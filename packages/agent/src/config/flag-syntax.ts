@@ -49,12 +49,13 @@ export interface ParsedFlags {
   readonly values: ReadonlyMap<string, boolean | string | number>;
   /** The values of list flags in order, under the flag's name or its `sharedList`. */
   readonly lists: ReadonlyMap<string, readonly string[]>;
-  /** The words after the flags. */
+  /** The positional arguments after the flags. */
   readonly positional: readonly string[];
 }
 
 /**
- * The words do not match the table of flags. `message` is the reference's line for standard error.
+ * Thrown when command-line arguments do not match the flag definitions. `message` matches what
+ * HashiCorp Serf prints to standard error.
  */
 export class FlagError extends Error {
   override readonly name = "FlagError";
@@ -68,7 +69,7 @@ export class FlagError extends Error {
 }
 
 /**
- * Separates the flags of a command line from the other words.
+ * Parses a command line into flags and positional arguments.
  *
  * @throws {FlagError} with the reference's message.
  *

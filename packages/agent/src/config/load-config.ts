@@ -15,7 +15,10 @@ import { type BrokenFile, brokenFileText } from "./hcl-definitions.ts";
 import { ValueOrigins } from "./value-origin.ts";
 import type { LogLevel } from "../log/log-level.ts";
 
-/** Why an agent cannot start. Each text is one line (or block) for the operator. */
+/**
+ * A configuration error that prevents an agent from starting. Each text is one line (or block) for
+ * the operator.
+ */
 export class ConfigError extends Error {
   override readonly name = "ConfigError";
   readonly faults: readonly string[];
@@ -26,13 +29,13 @@ export class ConfigError extends Error {
   }
 }
 
-/** The difference between a reload and a start. */
+/** Options that distinguish a configuration reload from the initial load. */
 export interface LoadOptions {
-  /** For a reload: the current level, which is kept if the configured one is invalid. */
+  /** The current log level, which a reload keeps if the configured level is invalid. */
   readonly keepLevel?: LogLevel;
 }
 
-/** A configuration without faults. */
+/** A validated configuration. */
 export interface LoadedConfig {
   readonly config: CompleteAgentConfig;
   /** Warnings for the operator. They do not prevent the start. */

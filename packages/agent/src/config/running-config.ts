@@ -4,15 +4,15 @@ import type { AgentConfig, CompleteAgentConfig } from "./agent-config.ts";
 import { completeConfig } from "./complete-config.ts";
 import { fieldKeys } from "./config-keys.ts";
 
-/** The keys whose values differ between two configurations. */
+/** The settings that differ between two configurations. */
 export interface ConfigChanges {
-  /** Those that a reload applies. */
+  /** The settings that a reload applies. */
   readonly reloadedKeys: readonly string[];
-  /** Those that keep their old value until a restart. */
+  /** The settings that keep their old value until a restart. */
   readonly restartKeys: readonly string[];
 }
 
-/** What a reload has done. */
+/** The result of a configuration reload. */
 export interface ReloadOutcome extends ConfigChanges {
   /** Warnings about the configuration. */
   readonly notices: readonly string[];

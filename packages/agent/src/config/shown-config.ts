@@ -5,7 +5,7 @@ import type { CompleteAgentConfig } from "./agent-config.ts";
 import { fieldKeys } from "./config-keys.ts";
 import type { Setting } from "./settings/setting.ts";
 
-/** Values by their key in files. */
+/** Configuration values, keyed by their names in configuration files. */
 export type ShownConfig = Readonly<Record<string, JsonValue>>;
 
 /** Stands for a secret that is set. */

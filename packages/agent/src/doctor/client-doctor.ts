@@ -12,8 +12,8 @@ import type { Diagnosis } from "./rules/finding.ts";
 /** Options of `diagnose`. */
 export interface DiagnoseOptions {
   /**
-   * The address of the agent's RPC port. Remedies name it. Beside HashiCorp's agent, files and limits
-   * are checked only if it is on this machine.
+   * The agent's RPC address, which appears in suggested remedies. For a HashiCorp Serf agent, files
+   * and limits are checked only if the address is local.
    */
   readonly rpcAddress?: string;
   readonly signal?: AbortSignal;

@@ -16,8 +16,9 @@ export { fetchPrograms } from "./collect/member-programs.ts";
 export type { AckedQuery, MemberProgram } from "./collect/member-programs.ts";
 
 /**
- * Examines the cluster, which takes some seconds if something is wrong. Our agent does that itself.
- * Beside HashiCorp's, some checks cannot be made, and `unchecked` names them.
+ * Runs diagnostics on the cluster, which takes a few seconds if something is wrong. Our agent runs
+ * the checks itself. With a HashiCorp Serf agent, some checks cannot run, and `unchecked` lists
+ * them.
  *
  * @throws the client's error if the agent does not answer.
  */

@@ -5,14 +5,14 @@
 import type { Member, SerfEvent, SerfReport } from "@x/serf";
 import type { SwimReport } from "@x/swim";
 
-/** A large share of the members failed together, or is back. */
+/** Emitted when a large fraction of the members fail together or recover. */
 export interface PartitionEvent {
   readonly kind: "member-partition" | "member-partition-healed";
   /** The members that failed, or those that are back. */
   readonly members: readonly Member[];
 }
 
-/** A member does not answer and has time to say that it is alive, or has said so. */
+/** Emitted when a member becomes suspected or refutes a suspicion. */
 export interface SuspicionEvent {
   readonly kind: "member-suspected" | "suspicion-refuted";
   readonly members: readonly Member[];

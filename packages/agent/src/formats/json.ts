@@ -18,8 +18,8 @@ export function unicodeJson(value: unknown, indent?: number): string {
 }
 
 /**
- * JSON for people and scripts: indented by two spaces, with `<`, `>`, `&` and the two line separators
- * escaped. The order of keys is kept. There is no newline at the end.
+ * Formats JSON with two-space indentation, escaping `<`, `>`, `&` and the two Unicode line
+ * separators. The order of keys is kept. There is no newline at the end.
  */
 export function jsonText(value: unknown): string {
   return unicodeJson(value, 2).replaceAll(/[<>&\u2028\u2029]/g, (character) => {

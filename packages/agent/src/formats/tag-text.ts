@@ -4,13 +4,13 @@
  * Source: agent specification §1, §2.
  */
 
-/** The text is not a tag. `message` is the reference's. */
+/** Thrown when a string is not a valid tag. `message` matches HashiCorp Serf. */
 export class TagError extends Error {
   override readonly name = "TagError";
 }
 
 /**
- * Reads `NAME=VALUE`.
+ * Parses a tag in the form `NAME=VALUE`.
  *
  * @returns name and value. The value may be empty and may contain further `=`.
  * @throws {TagError} `Invalid tag: 'foo'` without `=` or with an empty name.

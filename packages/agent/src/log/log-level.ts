@@ -4,7 +4,7 @@
  * Source: agent specification §4.
  */
 
-/** The reference's five levels. */
+/** The five log levels of HashiCorp Serf. */
 export type LogLevel = "TRACE" | "DEBUG" | "INFO" | "WARN" | "ERR";
 
 /** In ascending order. */

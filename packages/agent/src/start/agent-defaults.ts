@@ -11,12 +11,13 @@ import { Metrics } from "../telemetry/metrics.ts";
 import { checkPlaces } from "./misplaced-settings.ts";
 
 /**
- * What `Agent.start` takes. By default the network is the one that the configuration names, the log
- * goes to standard error, metrics stay in memory, and a client's request to stop closes the agent.
+ * Options for `Agent.start`. By default the network is the one that the configuration names, the
+ * log goes to standard error, metrics stay in memory, and a client's request to stop closes the
+ * agent.
  */
 export interface AgentStartOptions extends Partial<Omit<AgentParts, "config" | "log">> {
   readonly log?: AgentLog | Logger;
-  /** Fields that are missing get their defaults. */
+  /** The agent's configuration. Omitted fields get their defaults. */
   readonly config?: Partial<AgentConfig>;
   /** @internal The caller applies all other settings, so no warning is needed. */
   readonly isFullNode?: boolean;

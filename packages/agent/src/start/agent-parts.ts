@@ -15,7 +15,9 @@ export interface AgentParts {
   readonly metrics: Metrics;
   /** Called when an RPC client asks the agent to stop. */
   readonly onShutdownRequest: () => void;
-  /** Called when an RPC client asks for a reload. Absent = such a client gets an error. */
+  /**
+   * Called when an RPC client requests a reload. If omitted, reload requests fail with an error.
+   */
   readonly onReloadRequest?: () => Promise<ReloadOutcome>;
   /** @internal Called at the end of `reload`, for the servers that run beside the agent. */
   readonly onReloaded?: (config: CompleteAgentConfig) => Promise<void>;

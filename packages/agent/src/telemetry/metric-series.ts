@@ -4,7 +4,7 @@
  * Source: agent specification §12.
  */
 
-/** The statistics of one name. */
+/** Summary statistics for one metric. */
 export interface MetricSummary {
   readonly count: number;
   readonly sum: number;

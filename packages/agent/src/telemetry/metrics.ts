@@ -31,7 +31,7 @@ class MetricTables implements MetricInterval {
  */
 export type MetricKind = "counter" | "sample" | "gauge";
 
-/** Receives every value at once, for example to send it to a statsd daemon. */
+/** Receives each metric value immediately, for example to forward it to statsd. */
 export interface MetricSink {
   write(kind: MetricKind, name: string, value: number): void;
   close(): void;
@@ -129,8 +129,8 @@ export class Metrics {
   }
 
   /**
-   * As `count` and `sample`, for values that come thousands of times a second: the name is
-   * processed only once.
+   * A fast path for `count` and `sample` that processes the name only once, for metrics recorded
+   * thousands of times a second.
    */
   recorder(kind: "counter" | "sample", parts: readonly string[]): (value: number) => void {
     const name = metricName([SERVICE, ...parts]);

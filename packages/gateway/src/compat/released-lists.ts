@@ -9,30 +9,44 @@ import type {
 } from "../agent/cluster-agent.ts";
 import { requireKnown } from "../agent/service-list.ts";
 
-/** An agent's catalogue, for programs. */
+/** Programmatic access to an agent's catalogue. */
 export interface KeptCatalogue {
-  /** Always the same object. A restart of the agent forgets nothing. */
+  /** Always the same object. Its contents survive an agent restart. */
   readonly catalogue: ClusterCatalogue;
-  /** Whether the list is complete or remembered, so that what it lacks does not exist. */
+  /**
+   * Whether the list is complete or remembered, in which case an unlisted entry can be treated as
+   * non-existent.
+   */
   readonly isTrusted: boolean;
-  /** While the first such list waits for its documents: resolves when that is over. */
+  /**
+   * Set while the first trusted list is waiting for service documents. Resolves when that wait
+   * ends.
+   */
   readonly starting?: Promise<void> | undefined;
-  /** While the list will be complete within about a minute, whatever others do: resolves then. */
+  /**
+   * Set while the list is certain to become complete within about a minute, regardless of peers.
+   * Resolves when it does.
+   */
   readonly completing?: Promise<void> | undefined;
 }
 
-/** A complete or remembered list of members, for programs. */
+/** Programmatic access to a member list whose state is complete or remembered. */
 export interface TrustedList {
   /** All members, sorted by name. */
   readonly members: readonly ClusterMember[];
-  /** The names of alive members that the agent suspects. Only our agents know them. */
+  /**
+   * The names of live members that the agent suspects. HashiCorp Serf agents do not expose these.
+   */
   readonly suspects: ReadonlySet<string>;
   /**
-   * Empty, unless the agent may be cut off: the members that failed lately, with the status
-   * `alive`. They are for answers that would be empty otherwise.
+   * Recently failed members, shown as `alive`, as a fallback for responses that would otherwise be
+   * empty. Populated only while the agent may be partitioned.
    */
   readonly lastResort: readonly ClusterMember[];
-  /** The catalogue that it was made of, which goes on changing. Absent: port tags say everything. */
+  /**
+   * The live catalogue from which this list was built. If absent, port tags are the only source of
+   * service data.
+   */
   readonly catalogue?: ClusterCatalogue;
 }
 

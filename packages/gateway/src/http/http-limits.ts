@@ -1,31 +1,41 @@
 /** The limits for the clients of one gateway. Tests check each of them. */
 export const httpLimits = {
-  /** The longest body of a request, in bytes. */
+  /** The maximum size of a request body in bytes. */
   bodyBytes: 65_536,
-  /** The longest headers of a request, in bytes, with the first line. */
+  /** The maximum size of the request headers in bytes, including the request line. */
   headerBytes: 16_384,
   /**
-   * Connections at the same time. For a further one the oldest is closed that has not shown a
-   * token; if there is none, the new one is.
+   * The maximum number of concurrent connections. At the limit, a new connection evicts the oldest
+   * connection that has not presented a token. If all have presented a token, the new connection is
+   * closed.
    */
   connections: 512,
-  /** Requests on one connection that are not answered yet. With one more it is closed. */
+  /**
+   * The maximum number of pipelined requests awaiting a response. A connection that exceeds it is
+   * closed.
+   */
   pipelinedRequests: 32,
-  /** Bytes that may follow a request which waits behind another one. With more it is closed too. */
+  /**
+   * The maximum number of bytes that may follow a queued pipelined request. A connection that
+   * exceeds it is closed.
+   */
   pipelinedBytes: 32_768,
-  /** Different long answers that the clients of one token have not read yet, in bytes. */
+  /**
+   * The maximum total size in bytes of distinct large responses that clients have not read yet, per
+   * token.
+   */
   unreadBytes: 16_777_216,
-  /** Event streams, log streams and queries at the same time. */
+  /** The maximum number of concurrent event streams, log streams and queries. */
   streams: 200,
   /** How long a client may take to send a request, in milliseconds. */
   requestMs: 30_000,
-  /** How long a connection may be open without a request, or leave an answer unread, in milliseconds. */
+  /** How long a connection may stay idle or leave a response unread, in milliseconds. */
   idleMs: 60_000,
-  /** The longest time in which a stream sends nothing, in milliseconds. */
+  /** The keep-alive interval for idle streams, in milliseconds. */
   keepAliveMs: 15_000,
-  /** How long the answer to a wrong token is delayed, in milliseconds. */
+  /** How long the response to an invalid token is delayed, in milliseconds. */
   wrongTokenMs: 1_000,
-  /** The time between two looks for a renewed certificate, in milliseconds. */
+  /** The interval between checks for a renewed certificate, in milliseconds. */
   renewalMs: 5_000,
 } as const;
 

@@ -8,18 +8,24 @@ export type NodeEnd =
   | "shutdown-requested"
   /** Its member has shut down, for example after a lost name conflict: see `serf.closeReason`. */
   | "member-closed"
-  /** `retryMaxAttempts` attempts have failed, and it is alone. */
+  /** The node still has no peers after `retryMaxAttempts` join attempts. */
   | "retry-exhausted";
 
 /** A running full node. */
 export interface RunningNode extends AsyncDisposable {
   /** For services, readiness and the configuration. */
   readonly agent: Agent;
-  /** Its member, as `startSerf` gives it. */
+  /** The underlying member, as returned by `startSerf`. */
   readonly serf: LocalSerf;
-  /** Resolves when the wait for the cluster is over, and rejects if the node is closed before. */
+  /**
+   * Resolves when the node has finished waiting for its cluster. Rejects if the node is closed
+   * first.
+   */
   readonly ready: Promise<void>;
-  /** With the real port, as are the three below. `undefined` if this server is off. */
+  /**
+   * The RPC address, or `undefined` if the server is disabled. Like the three addresses below, it
+   * has the actual bound port.
+   */
   readonly rpcAddress: string | undefined;
   /** Such as `http://127.0.0.1:8373/`. */
   readonly httpUrl: string | undefined;
@@ -27,8 +33,11 @@ export interface RunningNode extends AsyncDisposable {
   readonly dnsAddress: string | undefined;
   /** Resolves when the node has stopped, with the reason; `requested` after `close`. It never rejects. */
   readonly closed: Promise<NodeEnd | "requested">;
-  /** Tells the others that this node leaves. Its servers answer until `close`. */
+  /** Leaves the cluster gracefully. The node's servers keep responding until `close`. */
   leave(): Promise<void>;
-  /** Closes all ports and files. Without a `leave` before, the others report a failure. Idempotent. */
+  /**
+   * Closes all ports and files. Unless `leave` was called first, peers report a failure.
+   * Idempotent.
+   */
   close(): Promise<void>;
 }

@@ -5,7 +5,7 @@ import { argumentKinds, checkOptions } from "@x/swim/core/internal";
 import { FullNode } from "./full-node.ts";
 import type { RunningNode } from "./running-node.ts";
 
-/** What `startNode` takes. */
+/** Options for `startNode`. */
 export interface StartNodeOptions {
   /** The settings of an agent. Fields that are missing get their defaults. */
   readonly config?: Partial<AgentConfig>;
@@ -16,8 +16,8 @@ export interface StartNodeOptions {
 const KINDS = { config: argumentKinds.record, log: logKind };
 
 /**
- * Starts an agent with all servers that its configuration names, joins `startJoin`, and then looks for
- * `retryJoin` in the background. It handles no signals, and never ends the process.
+ * Starts an agent with all its configured servers, joins the `startJoin` seeds, and then tries the
+ * `retryJoin` seeds in the background. It handles no signals, and never ends the process.
  *
  * @throws {AgentError} with the text for the operator. Nothing stays open then.
  * @throws {TypeError} naming an option or a field of the wrong type, or a key that stands beside `config`.

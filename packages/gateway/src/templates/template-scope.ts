@@ -41,7 +41,7 @@ export interface TemplateInstance {
   readonly weight: number;
   readonly service_tags: readonly Text[];
   readonly meta: Table<Text>;
-  /** Those of the member. */
+  /** The member's tags. */
   readonly tags: Table<Text>;
 }
 

@@ -5,19 +5,25 @@
  */
 import type { SwimQuantity, TrafficQuantity } from "@x/swim";
 
-/** What a number measures. Events count 1 each. */
+/** The metrics emitted by Serf. Events count 1 each. */
 export type SerfQuantity =
   | SwimQuantity
   | TrafficQuantity
   /** Size of a message of this layer, for each packet that carried it. */
   | "message-received-bytes"
   | "message-sent-bytes"
-  /** A user event or query that is new here, including own ones. The subject is its name. */
+  /**
+   * A user event or query seen for the first time, including those sent locally. The subject is its
+   * name.
+   */
   | "user-event"
   | "query"
-  /** How many events are lost: those of the report `events-lost`, and those dropped for a slow reader. */
+  /**
+   * The number of lost events, both those reported as `events-lost` and those dropped for a slow
+   * consumer.
+   */
   | "events-lost"
-  /** An ack or an answer to an own query, the first from its member. */
+  /** The first ack or response from a member to a local query. */
   | "query-ack"
   | "query-response"
   /** Number of waiting broadcasts, measured at each regular check of the queues. */
@@ -25,7 +31,7 @@ export type SerfQuantity =
   | "intents-waiting"
   | "events-waiting"
   | "queries-waiting"
-  /** How far a ping has moved the own coordinate. */
+  /** How far a ping moved the local coordinate. */
   | "coordinate-moved-ms"
   /** The clock measured a round-trip time of zero. */
   | "coordinate-zero-rtt"
@@ -33,5 +39,5 @@ export type SerfQuantity =
   | "snapshot-append-ms"
   | "snapshot-compaction-ms";
 
-/** Receives the numbers that a member measures. It must not throw or call the core. */
+/** Receives a member's metric samples. It must not throw or call the core. */
 export type MeasureListener = (quantity: SerfQuantity, value: number, subject?: string) => void;

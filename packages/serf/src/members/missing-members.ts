@@ -12,7 +12,7 @@ import type { TimerTable } from "@x/swim/core/internal";
 /** How long a lone member still tries members that expired during its downtime, since its network may come up late. */
 const START_GRACE_MS = 600_000;
 
-/** A member that was known before the start, and has not been heard of since. */
+/** A member that was known before the restart and has not been seen since. */
 export interface MissingMember {
   readonly name: string;
   /** `ip:port`, as in the snapshot. */

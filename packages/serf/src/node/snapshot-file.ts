@@ -32,7 +32,7 @@ import {
   type SnapshotHandle,
 } from "./snapshot-filesystem.ts";
 
-/** A problem with the file that the user should know about. The member goes on. */
+/** A diagnostic report about a problem with the snapshot file. The member keeps running. */
 export interface SnapshotReport {
   readonly kind:
     | "append-failed"
@@ -40,9 +40,12 @@ export interface SnapshotReport {
     | "compaction-failed"
     | "compacted"
     | "torn-line-cut"
-    /** Events no longer wait for a hanging write. After a kill they may be delivered again. */
+    /**
+     * A write has stalled, so event delivery no longer waits for it. Events may be redelivered
+     * after a crash.
+     */
     | "delivered-unwritten";
-  /** A text for people. */
+  /** A human-readable message. */
   readonly message: string;
   readonly cause?: unknown;
 }

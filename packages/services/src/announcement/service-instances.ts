@@ -11,7 +11,7 @@ import type { ServiceDocument } from "./service-document.ts";
 import { drainReason, isSameService, readPort, readServiceTag } from "../instance/service-tags.ts";
 import { readDocumentTag, readWithheld, reasonTagName } from "./state-tags.ts";
 
-/** A service with its instances in every state. */
+/** A service with all its instances, regardless of their state. */
 export interface Service<Member extends TaggedMember = TaggedMember> {
   readonly name: string;
   /** Sorted by the name of the member. */
@@ -25,8 +25,9 @@ export function isDrained(member: Pick<TaggedMember, "tags">): boolean {
 }
 
 /**
- * The instances that the port tags of one member show, sorted by name. A tag `role` is a service
- * without a check, at the port of the tag `port`, unless a tag `service.NAME` has the same name.
+ * Returns the instances advertised in a member's port tags, sorted by name. A tag `role` is a
+ * service without a check, at the port of the tag `port`, unless a tag `service.NAME` has the same
+ * name.
  *
  * Only a `Catalogue` also knows the instances in a member's document.
  */

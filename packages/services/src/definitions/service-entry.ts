@@ -1,29 +1,38 @@
 /** An instance of a service as the key `services`, the flag `-service` and `register` declare it. */
 
-/** `NAME:PORT` or `NAME:PORT:/PATH` as in the flag, or an object as in a file. */
+/**
+ * A service definition: `NAME:PORT` or `NAME:PORT:/PATH` as on the command line, or an object as in
+ * a configuration file.
+ */
 export type ServiceInput =
   | string
   | InstanceEntry
-  /** As under Consul's key `service`. It has Consul's defaults. */
+  /** A definition in the format of Consul's `service` setting, with Consul's defaults. */
   | { readonly service: InstanceEntry }
-  /** As under Consul's key `check`: a check for an instance that is there, or for the member. */
+  /**
+   * A health check for an existing instance or for the member, in the format of Consul's `check`
+   * setting.
+   */
   | { readonly check: LoneCheckEntry };
 
-/** The form with a port, which the configuration of a program has. `register` takes all forms. */
+/**
+ * A service definition with a port, as used in programmatic configuration. `register` takes all
+ * forms.
+ */
 export type ServiceEntry = string | (InstanceEntry & { readonly port: number });
 
-/** One instance. */
+/** The definition of a service instance. */
 export interface InstanceEntry {
   /** Letters, digits, `-`, `_` and inner dots. */
   readonly name: string;
-  /** Any text of up to 128 bytes, unique on its member. Default: the name. */
+  /** Any string of up to 128 bytes that is unique on the member. Default: the service name. */
   readonly id?: string;
   /** An IP address or a host name. Default: the member's address. */
   readonly address?: string;
   readonly port?: number;
   readonly tags?: readonly string[];
   readonly meta?: Readonly<Record<string, string>>;
-  /** Further addresses by name, which only Consul's API shows. */
+  /** Additional named addresses, exposed only through the Consul API. */
   readonly tagged_addresses?: Readonly<
     Record<string, { readonly address: string; readonly port?: number }>
   >;
@@ -31,13 +40,16 @@ export interface InstanceEntry {
   readonly weight?: number;
   /** Consul's form of `weight`. Only `passing` has an effect. */
   readonly weights?: { readonly passing?: number; readonly warning?: number };
-  /** Only Consul's API shows it. */
+  /** Exposed only through the Consul API. */
   readonly enable_tag_override?: boolean;
-  /** It gets traffic although it is critical, if its service has no other instance for that. */
+  /**
+   * Fail open: route traffic to this instance even when it is critical, if the service has no
+   * better instance.
+   */
   readonly fail_open?: boolean;
   /** Without a check the instance always passes. */
   readonly check?: CheckEntry;
-  /** The worst state counts. */
+  /** Multiple health checks. The instance takes the worst of their states. */
   readonly checks?: readonly CheckEntry[];
 }
 
@@ -48,22 +60,23 @@ export interface LoneCheckEntry extends CheckEntry {
 }
 
 /**
- * Exactly one of `http`, `tcp`, `grpc`, `script`, `args` and `ttl`, with its settings. The defaults
- * here are ours. An entry in Consul's form has Consul's: see docs/consul.md.
+ * A health check definition, with exactly one of `http`, `tcp`, `grpc`, `script`, `args` and `ttl`.
+ * The defaults below apply to the native format. Definitions in Consul's format use Consul's
+ * defaults (see docs/consul.md).
  */
 export interface CheckEntry {
   /** A URL to request, or only a path, for the instance's address and port. */
   readonly http?: string;
   /** `host:port` to connect to. */
   readonly tcp?: string;
-  /** `host:port` or `host:port/service`, to ask gRPC's health service. */
+  /** The `host:port` or `host:port/service` for a gRPC health check. */
   readonly grpc?: string;
   readonly grpc_use_tls?: boolean;
   /** A command for the shell. */
   readonly script?: string;
   /** A program and its arguments. */
   readonly args?: readonly string[];
-  /** A duration. The check is critical unless a program has reported within that time. */
+  /** A duration. The check is critical unless it has received a heartbeat within this time. */
   readonly ttl?: string;
   /** Default `GET`. */
   readonly method?: string;
@@ -72,15 +85,15 @@ export interface CheckEntry {
   readonly follow_redirects?: boolean;
   /** Accept any certificate in a check with TLS. */
   readonly tls_skip_verify?: boolean;
-  /** The name that a check with TLS asks for, and expects in the certificate. */
+  /** The server name that a TLS check sends (SNI) and expects in the certificate. */
   readonly tls_server_name?: string;
   /** A duration such as `2s`. Default `1s`. */
   readonly interval?: string;
   /** Default `1s`. */
   readonly timeout?: string;
-  /** How many better results in a row improve the state. Default 2. */
+  /** The number of consecutive better results needed to improve the state. Default 2. */
   readonly rise?: number;
-  /** How many worse results in a row worsen it. Default 2. */
+  /** The number of consecutive worse results needed to degrade the state. Default 2. */
   readonly fall?: number;
   /** Consul's name for `rise`. */
   readonly success_before_passing?: number;

@@ -2,7 +2,7 @@
 import { joinHostPort } from "@x/swim/address/internal";
 import { type CheckState, drainReason, drainTagOf, type Tags } from "./service-tags.ts";
 
-/** Any record of a member: that of the library, of the RPC client or of the HTTP API. */
+/** A member record from the library, the RPC client or the HTTP API. */
 export interface TaggedMember {
   readonly name: string;
   readonly status: string;
@@ -19,7 +19,10 @@ export const INSTANCE_STATES = [
   "left",
 ] as const;
 
-/** The first that applies: `failed` or `left`, `draining`, then the state of the check. */
+/**
+ * An instance's state, in order of precedence: `failed` or `left`, then `draining`, then its health
+ * check state.
+ */
 export type InstanceState = (typeof INSTANCE_STATES)[number];
 
 /**
@@ -38,9 +41,12 @@ export const ANNOUNCED_STATES = [
 /** The state that a member announces for an instance. */
 export type AnnouncedState = (typeof ANNOUNCED_STATES)[number];
 
-/** What a member declares of an instance, apart from its checks. `instanceFields` makes one. */
+/**
+ * The fields that a member declares for an instance, excluding health checks. `instanceFields`
+ * makes one.
+ */
 export interface InstanceFields {
-  /** The name of the service. Capitals make no difference. */
+  /** The service name, which is case-insensitive. */
   readonly service: string;
   /** Unique on its member. */
   readonly id: string;
@@ -49,7 +55,7 @@ export interface InstanceFields {
   readonly port: number | undefined;
   readonly serviceTags: readonly string[];
   readonly meta: Readonly<Record<string, string>>;
-  /** Further addresses by name, for programs that read Consul. Absent if it has none. */
+  /** Additional named addresses for Consul API clients. Absent if there are none. */
   readonly taggedAddresses?:
     | Readonly<Record<string, { readonly address: string; readonly port: number }>>
     | undefined;
@@ -59,7 +65,10 @@ export interface InstanceFields {
   readonly warningWeight?: number | undefined;
   /** Consul's `EnableTagOverride`, which only its API shows. Absent unless it is set. */
   readonly enablesTagOverride?: boolean | undefined;
-  /** Whether it gets traffic while it is critical, if its service has nothing better. */
+  /**
+   * Fail open: route traffic to this instance even when it is critical, if the service has no
+   * better instance.
+   */
   readonly failOpen: boolean;
 }
 
@@ -71,14 +80,14 @@ export interface AnnouncedInstance {
   readonly drainReason?: string | undefined;
 }
 
-/** The part of an {@link Instance} that its member's record and port tags decide. */
+/** The fields of an {@link Instance} that derive from its member's record and port tags. */
 export interface ServiceInstance<Member extends TaggedMember = TaggedMember> {
   readonly service: string;
   readonly member: Member;
   /** `undefined` for an instance without a port. */
   readonly port: number | undefined;
   readonly state: InstanceState;
-  /** What its check said last, also while `state` is another one. */
+  /** The latest health check result, even if `state` differs. */
   readonly check: CheckState;
   /** Whether it may get new traffic: `state` is `passing` or `warning`. */
   readonly isUsable: boolean;
@@ -86,19 +95,19 @@ export interface ServiceInstance<Member extends TaggedMember = TaggedMember> {
   readonly drainReason: string | undefined;
 }
 
-/** One instance of a service, as every reader sees it. */
+/** A service instance, as seen by consumers. */
 export interface Instance<Member extends TaggedMember = TaggedMember>
   extends ServiceInstance<Member>, InstanceFields {
   /** Where to connect: its own address, or else its member's. IPv6 has no brackets. */
   readonly host: string;
   /** Why `check` is `critical` although the service may work. */
   readonly withheld: "held" | "standby" | undefined;
-  /** As `drainReason`, without a drain of the whole member. */
+  /** Like `drainReason`, but ignores a drain of the whole member. */
   readonly ownDrainReason: string | undefined;
   /**
-   * Why a usable instance gets traffic only if its service has no other. `suspected`: its member
-   * does not answer. `outdated`: its member has announced a change, and does not send the document.
-   * The list may grow.
+   * Why a usable instance is deprioritised, receiving traffic only if the service has no other
+   * instance. `suspected` means that its member is not responding. `outdated` means that its member
+   * announced a change but has not sent the service document. More values may be added.
    */
   readonly doubt?: "suspected" | "outdated" | undefined;
 }
@@ -147,7 +156,10 @@ export function isUsableState(state: AnnouncedState | InstanceState | undefined)
   return state === "passing" || state === "warning";
 }
 
-/** The word for people: `state`, but `held` or `standby` where that is why it is `critical`. */
+/**
+ * Returns the state to display, which is `state` unless the instance is `critical` because it is
+ * `held` or on `standby`.
+ */
 export function shownState({
   state,
   withheld,
@@ -158,7 +170,10 @@ export function shownState({
   return state === "critical" ? (withheld ?? state) : state;
 }
 
-/** `host:port`, IPv6 in brackets; only the host if there is no port. */
+/**
+ * Formats an instance's address as `host:port` (IPv6 in brackets), or as just the host if it has no
+ * port.
+ */
 export function instanceAddress({ host, port }: Pick<Instance, "host" | "port">): string {
   return port === undefined ? host : joinHostPort(host, port);
 }

@@ -49,7 +49,7 @@ export interface ProgramInstance extends Pick<NewChecks, "host"> {
   readonly first: Readonly<Partial<Record<ProgramSource, CheckState | undefined>>>;
 }
 
-/** One change. The list may grow. */
+/** A change to a member's services. More kinds may be added. */
 export type MemberChange =
   | MemberStart
   | ({ readonly kind: "reload" } & MemberConfig)
@@ -60,13 +60,16 @@ export type MemberChange =
   | ({ readonly kind: "deregister" | "deregister-check"; readonly id: string } & NewChecks)
   | ProgramInstance
   | ({ readonly kind: "program-result" } & ProgramResult)
-  /** Removes an instance of the program. */
+  /** Removes an instance announced by the application. */
   | { readonly kind: "withdraw"; readonly id: string }
   | ({ readonly kind: "drain" } & DrainRequest & Elsewhere)
   | ({ readonly kind: "end-drain" } & DrainTarget & Elsewhere)
   | ({ readonly kind: "heartbeat" } & Heartbeat)
   | ({ readonly kind: "result" } & CheckRun)
-  /** Ends holds, reports and drains whose time is over. It is never refused, and harmless if early. */
+  /**
+   * Expires flap damping holds, heartbeats and drains. This change is never rejected, and is safe
+   * to apply early.
+   */
   | { readonly kind: "time" };
 
 /** One reason why a change is refused. Its text quotes no value that may hold a secret. */
@@ -89,7 +92,7 @@ export interface AcceptedChange {
   readonly added: readonly InstanceDefinition[];
 }
 
-/** The faults, or the next state. */
+/** The result of a change: either errors or the next state. */
 export type ChangeOutcome =
   | AcceptedChange
   | { readonly faults: readonly MemberFault[]; readonly state?: undefined };

@@ -22,13 +22,13 @@ const LISTED_NAME_BYTES = 256;
 
 /** What stays the same during a member's life. */
 export interface MemberSettings {
-  /** `documentHash` of `@x/services/node`. */
+  /** The hash function for service documents. Pass `documentHash` from `@x/services/node`. */
   readonly hash: (bytes: Uint8Array) => string;
-  /** The version of Serf's protocol. Default: one that has tags. */
+  /** The Serf protocol version. Default: a version that supports tags. */
   readonly protocol?: number | undefined;
   /**
-   * What a restart keeps. `drains`: these and `saved`. `tags`: all other tags too, and a reload
-   * leaves them as they are. Default `nothing`.
+   * Which state persists across restarts. `drains` persists drains and `saved`. `tags` also
+   * persists all other tags, which a reload then leaves unchanged. Default `nothing`.
    */
   readonly keeps?: "nothing" | "drains" | "tags" | undefined;
 }
@@ -36,40 +36,53 @@ export interface MemberSettings {
 /** The state of a member's services. A part that a change leaves alone stays the same object. */
 export interface MemberState {
   readonly settings: MemberSettings;
-  /** Where a check finds an instance that has no address of its own. */
+  /** The host that health checks use for an instance without its own address. */
   readonly host: string;
   readonly configuredTags: Tags;
   readonly configured: readonly InstanceDefinition[];
-  /** Each takes the place of a configured one with the same id. */
+  /** Registered instances, each of which overrides a configured instance with the same ID. */
   readonly registered: readonly InstanceDefinition[];
-  /** Those of the program in which the member runs. Each takes the place of any other with its id. */
+  /**
+   * Instances announced by the embedding application, each of which overrides any other instance
+   * with the same ID.
+   */
   readonly announced: readonly InstanceDefinition[];
-  /** The checks that stand by themselves in the configuration. */
+  /** The standalone health checks in the configuration. */
   readonly configuredChecks: readonly LoneCheck[];
-  /** Those that were registered by themselves, or kept from an earlier registration of their instance. */
+  /**
+   * Health checks that were registered standalone, or kept from an earlier registration of their
+   * instance.
+   */
   readonly registeredChecks: readonly LoneCheck[];
-  /** The ids of the registered instances that keep the checks of the configured one in their place. */
+  /**
+   * The IDs of registered instances that inherit the health checks of the configured instance that
+   * they override.
+   */
   readonly heirs: readonly string[];
-  /** The configured ones that their checks have removed. They are back after a reload. */
+  /** Configured instances that were deregistered by their health checks. A reload restores them. */
   readonly expired: readonly InstanceDefinition[];
-  /** The member's tags without those of its instances. Drains of the member and of names are here. */
+  /**
+   * The member's tags, excluding instance tags. They include member-wide and service-wide drains.
+   */
   readonly otherTags: Tags;
-  /** Those in `otherTags`, with their times and accounts, and those of single instances. */
+  /**
+   * The drains in `otherTags` with their times and users, plus the drains of individual instances.
+   */
   readonly drains: readonly Drain[];
   /** In the order of the document. */
   readonly instances: readonly CheckedInstance[];
-  /** The checks of the member itself. They count for all its instances. */
+  /** Member-level health checks, which apply to all of the member's instances. */
   readonly memberChecks: readonly CheckStatus[];
 
   /** All tags that the member should have now. */
   readonly tags: Tags;
-  /** What it answers to readers. */
+  /** The service document that the member serves to consumers. */
   readonly document: HashedDocument;
-  /** What its next start needs. */
+  /** The state to persist for the next start. */
   readonly saved: SavedServices;
 }
 
-/** The state before the change `start`. */
+/** Returns the initial state, before the `start` change is applied. */
 export function emptyMember(settings: MemberSettings): MemberState {
   return {
     settings,
@@ -93,7 +106,9 @@ export function emptyMember(settings: MemberSettings): MemberState {
   };
 }
 
-/** How long until the change `time` is due, in milliseconds; `Infinity` if never. */
+/**
+ * Returns the milliseconds until the next `time` change is due, or `Infinity` if none is scheduled.
+ */
 export function waitMsOf({ instances, memberChecks, drains }: MemberState, now: Now): number {
   const waitsMs = [
     ...instances.map((instance) => instanceDeadlineMs(instance) - now.monotonicMs),

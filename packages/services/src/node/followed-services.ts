@@ -7,16 +7,22 @@ import type {
   TaggedMember,
 } from "../internal.ts";
 
-/** How `followServices` starts, and whom it tells of trouble. */
+/** Startup options and the warning callback for `followServices`. */
 export interface FollowServicesOptions {
-  /** How long to wait for the documents of the living members at the start. Default 9 000. */
+  /**
+   * How many milliseconds to wait at startup for the service documents of live members. Default
+   * 9,000.
+   */
   readonly waitMs?: number | undefined;
   /**
-   * Whether it tries TCP connections to the instances of failed members when a service has no other,
-   * and gives traffic to those that accept. Default `true`, except on a test network.
+   * When a service only has instances on failed members, test TCP connections to those instances
+   * and route traffic to any that accept. Default `true`, except on a test network.
    */
   readonly makesTries?: boolean | undefined;
-  /** Called when a document cannot be had, a last resort begins or ends, or the agent is away. */
+  /**
+   * Called when a service document cannot be fetched, a last-resort fallback starts or ends, or the
+   * agent is unreachable.
+   */
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 
@@ -24,17 +30,20 @@ export interface FollowServicesOptions {
 export interface FollowedServices<Member extends TaggedMember = TaggedMember>
   extends CatalogueView<Member>, AsyncDisposable {
   /**
-   * The changes from this call on, until `close`. Those that come while the loop is busy are joined
-   * into one, so none is lost and none waits in a queue.
+   * Yields subsequent changes until `close`. Changes that arrive while the consumer is busy are
+   * merged, so none is lost and no backlog builds up.
    */
   changes(): AsyncIterable<CatalogueChange>;
   /** The instances of a service that get traffic, by estimated round-trip time; unknown times last. */
   nearest(service: string): Promise<readonly Instance<Member>[]>;
-  /** Whether the list is complete, remembered or unknown. An unknown one may lack anything. */
+  /**
+   * Whether the list is complete, remembered or unknown. Any entry may be missing from an unknown
+   * list.
+   */
   readonly state?: ListState | undefined;
-  /** Why the list is not complete, and how to end that; empty if it is. */
+  /** Explains why the list is incomplete and how to fix that. Empty if the list is complete. */
   readonly incomplete: string;
-  /** Leaves the member or client open. */
+  /** Stops watching. The underlying member or client stays open. */
   close(): Promise<void>;
 }
 

@@ -6,33 +6,48 @@ import type { CatalogueService } from "./traffic-rule.ts";
 
 /** What one call has changed. */
 export interface CatalogueChange {
-  /** In lower case. A service changes with any record of its members, and with its last resort. */
+  /**
+   * The lower-case names of the changed services. A service counts as changed when any of its
+   * members' records or its last resort changes.
+   */
   readonly services: ReadonlySet<string>;
-  /** The names of the members that came, went, or whose record or instances are new. */
+  /** The names of the members that were added or removed, or whose record or instances changed. */
   readonly members: ReadonlySet<string>;
 }
 
-/** The catalogue for those who only read it. Lists are the same objects until they change. */
+/** A read-only view of the catalogue. Lists are the same objects until they change. */
 export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
-  /** The name of the reader's own member; empty if there is none. */
+  /** The name of the consumer's local member, or an empty string if there is none. */
   readonly self: string;
   /** Grows with every change. */
   readonly revision: number;
-  /** Whether every other member is gone or suspected, so that the reader may be cut off. */
+  /**
+   * Whether every other member is gone or suspected, which suggests that the consumer is
+   * partitioned.
+   */
   readonly isAlone: boolean;
-  /** The alive members that the own agent suspects. Their instances are doubtful. */
+  /** The live members that the local agent suspects. Their instances are deprioritised. */
   readonly suspects: ReadonlySet<string>;
-  /** The members that the agent knew before its start, and has not heard of since. They count as failed. */
+  /**
+   * The members that the agent knew before it restarted and has not seen since. They are treated as
+   * failed.
+   */
   readonly missing?: ReadonlySet<string> | undefined;
   /** @deprecated Use `missing`. */
   readonly absent?: ReadonlySet<string> | undefined;
-  /** Such members from the files of another node name, as in a machine's image. They are not in `missing`. */
+  /**
+   * Missing members loaded from files written under another node name, for example in a machine
+   * image. They are not included in `missing`.
+   */
   readonly inherited?: ReadonlySet<string> | undefined;
-  /** Capitals make no difference. @returns `undefined` if no member has an instance of it. */
+  /**
+   * Looks up a service by its case-insensitive name.
+   * @returns `undefined` if no member has an instance of it.
+   */
   service(name: string): CatalogueService<Member> | undefined;
   /** Sorted by name. */
   services(): readonly CatalogueService<Member>[];
-  /** In lower case, in any order. This costs less than `services`. */
+  /** The lower-case service names, in no particular order. This is cheaper than `services`. */
   serviceNames(): Iterable<string>;
   member(name: string): Member | undefined;
   /** In any status, sorted by name. */
@@ -41,7 +56,10 @@ export interface CatalogueView<Member extends TaggedMember = TaggedMember> {
   instancesOn(member: string): readonly Instance<Member>[];
   /** While `isAlone`: the members that failed or went missing in the last hour, by name. They may well be alive. */
   presumedAlive(): readonly Member[];
-  /** The members that announce these have their previous instances, and after a while their port tags. */
+  /**
+   * Service documents that are announced but unavailable. Their members keep their previous
+   * instances, and after a delay their port tags apply.
+   */
   missingDocuments(): Iterable<MissingDocument>;
   /** Calls the listener after each change. @returns a function that ends this. */
   subscribe(listener: (change: CatalogueChange) => void): () => void;

@@ -35,7 +35,10 @@ import type { CatalogueService, LastResort } from "./traffic-rule.ts";
 export interface CatalogueOptions {
   readonly fetchesDocuments?: boolean;
   readonly makesTries?: boolean;
-  /** How many instances one call may make. `handleTimeout` then goes on with the others. Default: all. */
+  /**
+   * The maximum number of instances built per call. `handleTimeout` processes the remainder.
+   * Default: unlimited.
+   */
   readonly sliceSize?: number;
 }
 
@@ -89,32 +92,35 @@ export class Catalogue<
     return this.#members.inherited;
   }
 
-  /** Set it while the agent has not heard from its cluster: no missing member goes by time then. */
+  /**
+   * Set this until the agent has heard from its cluster. While it is set, missing members do not
+   * expire.
+   */
   set keepsMissing(keepsMissing: boolean) {
     this.#members.keepsMissing = keepsMissing;
   }
 
-  /** The members whose instances are left out, since the catalogue has as many as it may. */
+  /** The members whose instances are omitted because the catalogue is at its instance limit. */
   get leftOut(): ReadonlySet<string> {
     return this.#members.leftOut;
   }
 
-  /** Whether instances may be missing that are on their way: in a document, or in the next slice. */
+  /** Whether instances may still be pending, in a service document or in the next batch. */
   get isWaiting(): boolean {
     return this.#members.awaited.size > 0 || this.isBehind;
   }
 
-  /** Whether instances wait for the next slice. */
+  /** Whether instances are waiting for the next batch. */
   get isBehind(): boolean {
     return this.#members.behind.size > 0;
   }
 
-  /** The living members whose newest document is neither here nor given up. */
+  /** The live members whose latest service document has been neither received nor abandoned. */
   get awaited(): ReadonlySet<string> {
     return this.#members.awaited;
   }
 
-  /** Whether the document of one of them is not late yet. */
+  /** Whether any awaited service document is not yet overdue. */
   get expectsDocument(): boolean {
     for (const name of this.awaited)
       if (this.#members.get(name)?.heard.isLate !== true) return true;
@@ -169,13 +175,13 @@ export class Catalogue<
     return this.#members.shelf.bytesOf(hash);
   }
 
-  /** The bytes of the document that a member's instances are made of. */
+  /** The encoded service document from which a member's instances were built. */
   shownDocument(member: string): Uint8Array | undefined {
     const hash = this.#members.get(member)?.heard.shown?.hash;
     return hash === undefined ? undefined : this.documentBytes(hash);
   }
 
-  /** The instances to which the driver should try a TCP connection, now and then again. */
+  /** The instances whose TCP connectivity the driver should test periodically. */
   wantedTries(): Iterable<Instance<Member>> {
     return this.#services.tries.wanted;
   }
@@ -186,7 +192,7 @@ export class Catalogue<
     return Math.min(this.#members.nextMs, this.#services.nextMs);
   }
 
-  /** Takes in what the reader's agent knows now. Records that say nothing new cost little. */
+  /** Applies the agent's current view of the cluster. Unchanged records are cheap to process. */
   update(news: MemberNews<Member>, nowMs: number): void {
     const entries = this.#members;
     entries.self = news.self ?? entries.self;
@@ -206,13 +212,18 @@ export class Catalogue<
     this.#publish();
   }
 
-  /** The agent may have restarted: what its next whole list lacks is missing. The first time has no effect. */
+  /**
+   * Signals that the agent may have restarted, so members absent from its next full list are marked
+   * as missing. The first call has no effect.
+   */
   noteRestart(_lastHeardMs: number, nowMs: number): void {
     this.#hasRestarted = true;
     this.#services.restartUsableTimes(nowMs);
   }
 
-  /** What it knows of those of these members that it has, for `memories` of another catalogue. */
+  /**
+   * Exports the state of the given members, where known, for use as another catalogue's `memories`.
+   */
   memoriesOf(names: Iterable<string>, nowMs: number): Memories<Member> {
     const { shelf } = this.#members;
     const documents = new Map<string, string>();
@@ -236,7 +247,7 @@ export class Catalogue<
   }
 
   /**
-   * Takes in the bytes of a document. The caller has compared them with the hash.
+   * Adds an encoded service document. The caller must have verified its hash.
    *
    * @returns why it is refused, if it is.
    */
@@ -247,20 +258,26 @@ export class Catalogue<
     return refusal;
   }
 
-  /** The driver has asked a member for this document. Only from now on can it be late. */
+  /**
+   * Records that the driver requested this document from a member. A document can only become
+   * overdue after this call.
+   */
   noteQuestion(hash: string, nowMs: number): void {
     this.#change(this.#members.shelf.note(hash, { isAsked: true }), nowMs);
   }
 
-  /** That question has brought no document. Members that have a newer one no longer wait for it. */
+  /**
+   * Records that a request returned no document. Members that have a newer document stop waiting
+   * for the requested document.
+   */
   noteSilence(hash: string, nowMs: number): void {
     const members = this.#members.shelf.note(hash, { isAsked: false });
     this.#change(members, nowMs, (heard) => withoutEarlier(heard, hash));
   }
 
   /**
-   * Ends the wait for a document, until `addDocument` brings it. The previous instances of its members
-   * are doubtful, and their port tags count too.
+   * Stops waiting for a document. Until `addDocument` supplies it, its members' previous instances
+   * are deprioritised and their port tags also apply.
    *
    * @param refusal - why it cannot be used; `undefined` if it has only not arrived.
    */
@@ -271,7 +288,7 @@ export class Catalogue<
     });
   }
 
-  /** One of `wantedTries` has failed. */
+  /** Records a failed connection test for an entry of `wantedTries`. */
   noteFailedTry(instance: Instance<Member>): void {
     const { name } = instance.member;
     const { heard, instances = [], refused = [] } = this.#members.get(name) ?? {};
@@ -281,7 +298,7 @@ export class Catalogue<
     this.#publish();
   }
 
-  /** Ends waits and last resorts whose time is over, and makes the next slice. Calling it early is harmless. */
+  /** Expires waits and last resorts, and processes the next batch. It is safe to call early. */
   handleTimeout(nowMs: number): void {
     this.#services.forgetReplaced(this.#members.change, nowMs);
     for (const name of this.#spareInherited()) this.#members.remove(name, nowMs);

@@ -12,7 +12,7 @@ export function portTagCatalogue<Member extends TaggedMember>(
   return catalogue;
 }
 
-/** The services that the port tags of these members show, sorted by name. */
+/** Returns the services advertised in these members' port tags, sorted by name. */
 export function servicesOf<Member extends TaggedMember>(
   members: readonly Member[],
 ): readonly Pick<CatalogueService<Member>, "name" | "instances" | "usableCount">[] {

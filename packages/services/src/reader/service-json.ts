@@ -16,10 +16,13 @@ import type { CatalogueService, LastResort } from "./traffic-rule.ts";
 /** A member with its IP address as text. */
 export type AddressedMember = TaggedMember & { readonly address: string };
 
-/** What an instance's member tells only when it is asked. Times are milliseconds since 1970. */
+/**
+ * Instance details that must be fetched from the instance's member on demand. Times are
+ * milliseconds since 1970.
+ */
 export interface ShownDetails {
   readonly output?: string | undefined;
-  /** Since when its check has not passed. */
+  /** When the health check stopped passing. */
   readonly sinceMs?: number | undefined;
   readonly heldUntilMs?: number | undefined;
   readonly drain?:
@@ -32,7 +35,7 @@ export interface ShownDetails {
     | undefined;
 }
 
-/** One instance. Times are those of RFC 3339, in UTC. */
+/** The JSON representation of an instance. Times are those of RFC 3339, in UTC. */
 export interface InstanceJson {
   /** The name of the member. */
   readonly name: string;
@@ -45,26 +48,34 @@ export interface InstanceJson {
   readonly state: InstanceState;
   /** Why its check counts as `critical` although the service may work. */
   readonly withheld?: "held" | "standby";
-  /** Whether it gets traffic: it is usable, or its service's last resort. */
+  /**
+   * Whether the instance receives traffic, because it is usable or is the service's last resort.
+   */
   readonly serving: boolean;
-  /** Why it gets traffic only if its service has no other usable instance. The list may grow. */
+  /**
+   * Why the instance is deprioritised, receiving traffic only if the service has no other usable
+   * instance. More values may be added.
+   */
   readonly doubt?: NonNullable<Instance["doubt"]>;
   readonly weight: number;
   readonly service_tags: readonly string[];
   readonly meta: Readonly<Record<string, string>>;
-  /** Those of the member. */
+  /** The member's tags. */
   readonly tags: Readonly<Record<string, string>>;
   /** Why it is drained, if it is. */
   readonly reason?: string;
-  /** The last output of its check. This and the following are there only if they were fetched. */
+  /**
+   * The latest health check output. This field and those below are present only if they were
+   * fetched.
+   */
   readonly output?: string;
-  /** Since when its check has not passed. */
+  /** When the health check stopped passing. */
   readonly since?: string;
   readonly held_until?: string;
   readonly drain?: { readonly since?: string; readonly until?: string; readonly account?: string };
 }
 
-/** A service with its instances in every state. */
+/** A service with all its instances, regardless of their state. */
 export interface ServiceJson {
   readonly name: string;
   readonly usable: number;

@@ -5,7 +5,7 @@
  */
 import type { Endpoint, StreamId } from "../endpoint.ts";
 
-/** What a core asks its driver to do. */
+/** A side effect that the sans-I/O state machine asks its driver to perform. */
 export type Directive<Event, Report> =
   /** Send one UDP packet. The bytes are never changed afterwards. */
   | {
@@ -13,8 +13,9 @@ export type Directive<Event, Report> =
       readonly target: Endpoint;
       readonly bytes: Uint8Array;
       /**
-       * One of the extra copies that make news faster. If it cannot be sent, the driver need not say so: pings
-       * and rounds go to the same members, and their failures are reported.
+       * Marks a redundant copy sent to speed up gossip. The driver need not report a failure to
+       * send it, because pings and gossip rounds go to the same members and their failures are
+       * reported.
        */
       readonly isCopy?: true;
     }
@@ -30,7 +31,7 @@ export type Directive<Event, Report> =
   | { readonly kind: "close-stream"; readonly streamId: StreamId }
   /** Close the connection at once, even if some bytes are not sent yet. No event follows. */
   | { readonly kind: "reset-stream"; readonly streamId: StreamId }
-  /** Give an event to the user. */
+  /** Deliver an event to the application. */
   | { readonly kind: "emit"; readonly event: Event }
-  /** Give a fact to the operator, for the log and the counters. */
+  /** Emit a diagnostic report for logs and metrics. */
   | { readonly kind: "report"; readonly report: Report };

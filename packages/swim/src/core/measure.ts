@@ -5,9 +5,9 @@
  * protocol does not depend on them.
  */
 
-/** What the membership layer measures. For an event the value is 1. */
+/** The metrics emitted by the membership layer. For an event the value is 1. */
 export type SwimQuantity =
-  /** A new claim about a member was accepted. */
+  /** A membership update was accepted. */
   | "alive-accepted"
   | "suspect-accepted"
   | "dead-accepted"
@@ -20,7 +20,7 @@ export type SwimQuantity =
   /** A gossip round began and ended, within one call of the core. The value of both is 0. */
   | "gossip-begun"
   | "gossip-ended"
-  /** How long an exchange of state took that this member began, with the merge. */
+  /** The duration of a push/pull initiated by this member, including the merge. */
   | "push-pull-ms"
   /** The size of an encoded state that was sent or received. */
   | "state-sent-bytes"
@@ -31,7 +31,7 @@ export type SwimQuantity =
   | "dead-members"
   | "left-members";
 
-/** What the sockets measure. */
+/** The metrics emitted by the sockets. */
 export type TrafficQuantity =
   | "datagram-sent-bytes"
   | "datagram-received-bytes"

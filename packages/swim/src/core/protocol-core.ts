@@ -25,7 +25,7 @@ export interface Datagram {
 /** Why a stream could not be opened, or broke. */
 export interface StreamFailure {
   readonly code: "refused" | "timed-out" | "unreachable" | "reset" | "aborted";
-  /** For people. Programs branch on `code`. */
+  /** A human-readable message. Use `code` for programmatic handling. */
   readonly message: string;
 }
 
@@ -34,9 +34,9 @@ export type StreamEvent =
   | { readonly kind: "accepted"; readonly streamId: StreamId; readonly remote: Endpoint }
   | { readonly kind: "opened"; readonly streamId: StreamId }
   | { readonly kind: "data"; readonly streamId: StreamId; readonly bytes: Uint8Array }
-  /** The other side will write nothing more. We still can. */
+  /** The peer has half-closed the connection. Writing is still possible. */
   | { readonly kind: "ended"; readonly streamId: StreamId }
-  /** The connection is closed. No event with its number follows. */
+  /** The connection is closed. No further events follow for this stream ID. */
   | { readonly kind: "failed"; readonly streamId: StreamId; readonly failure: StreamFailure };
 
 /** The operating system refused to send a datagram. */
@@ -45,7 +45,10 @@ export interface DatagramFailure {
   readonly message: string;
 }
 
-/** What a driver needs from a core. The `handle…` methods never throw because of data from the network. */
+/**
+ * The interface that a sans-I/O state machine exposes to its driver. The `handle…` methods never
+ * throw because of data from the network.
+ */
 export interface ProtocolCore<Event, Report> {
   /** @param nowMs - monotonic milliseconds, with fractions; never less than in the previous call. */
   handleDatagram(datagram: Datagram, nowMs: number): void;

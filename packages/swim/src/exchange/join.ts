@@ -32,7 +32,7 @@ export interface JoinTarget {
 export interface JoinFailure {
   readonly target: JoinTarget;
   readonly code?: ExchangeFailureCode;
-  /** Why one side refused the bytes of the other, if that is known. */
+  /** The reason why either side rejected the other's data, if known. */
   readonly wireCode?: WireErrorCode;
   readonly message: string;
 }

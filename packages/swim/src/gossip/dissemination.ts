@@ -48,7 +48,7 @@ export class Dissemination {
     this.spread = spread;
   }
 
-  /** How many pieces of news about members wait to be sent. */
+  /** The number of queued membership updates. */
   get depth(): number {
     return this.#news.depth;
   }

@@ -1,4 +1,6 @@
-/** The AES-GCM functions that the codecs need; for Node in `node/runtime/aes-gcm.ts`. */
+/**
+ * The AES-GCM functions that the codecs need, implemented for Node.js in `node/runtime/aes-gcm.ts`.
+ */
 export interface Aead {
   /**
    * @param key - 16, 24 or 32 bytes.

@@ -1,5 +1,5 @@
 /**
- * Why received bytes were refused. Programs branch on the code, not on the text.
+ * The reason why received data was rejected. Programs branch on the code, not on the text.
  *
  * - `empty`: an empty datagram, part or plaintext instead of a message.
  * - `truncated`: the bytes end too early.
@@ -43,7 +43,7 @@ export type WireErrorCode =
 
 /** Received bytes are not a valid message. Decoders throw only this error. */
 export class WireError extends Error {
-  /** Programs branch on this. */
+  /** A machine-readable error code. */
   readonly code: WireErrorCode;
 
   /** @param message - for people. It must not contain received text. */

@@ -6,31 +6,55 @@
  * Source: wire specification §4.3, §7, §11, §13.
  */
 export interface WireLimits {
-  /** Bytes one compressed stream message may expand to. The reference's 40 MiB. */
+  /**
+   * The maximum decompressed size of a stream message in bytes. The default matches memberlist's 40
+   * MiB.
+   */
   readonly decompressedBytes: number;
-  /** Bytes all compressed envelopes of one datagram together may expand to. The reference has 40 MiB each. */
+  /**
+   * The maximum total decompressed size of a datagram's envelopes in bytes. HashiCorp memberlist
+   * allows 40 MiB per envelope.
+   */
   readonly datagramExpandedBytes: number;
-  /** Envelopes (compound or compress) within each other in one datagram. The reference has no limit. */
+  /**
+   * The maximum nesting depth of compound and compress envelopes in a datagram. HashiCorp
+   * memberlist has no limit.
+   */
   readonly nestingDepth: number;
-  /** Messages and envelopes that are read per datagram, in all levels. The reference has no limit. */
+  /**
+   * The maximum number of messages and envelopes read from a datagram, across all nesting levels.
+   * HashiCorp memberlist has no limit.
+   */
   readonly partsPerDatagram: number;
-  /** Length of an encrypted stream frame; also of a compressed stream message before it is expanded. */
+  /**
+   * The maximum size in bytes of an encrypted stream frame, or of a compressed stream message
+   * before decompression.
+   */
   readonly frameBytes: number;
-  /** One record on a stream (a header, a member), compress envelopes excepted. The reference has no limit. */
+  /**
+   * The maximum size in bytes of a stream record, such as a header or a member. Compress envelopes
+   * are exempt. HashiCorp memberlist has no limit.
+   */
   readonly recordBytes: number;
-  /** A whole push-pull message, envelopes removed. The reference has no limit when nothing is compressed. */
+  /**
+   * The maximum size in bytes of a push/pull message without its envelopes. HashiCorp memberlist
+   * has no limit for uncompressed messages.
+   */
   readonly pushPullBytes: number;
-  /** Members in one push-pull message. */
+  /** The maximum number of members in a push/pull message. */
   readonly pushPullNodes: number;
-  /** State of the layer above in one push-pull message. */
+  /** The maximum size in bytes of the delegate's state in a push/pull message. */
   readonly userStateBytes: number;
-  /** A user message on a stream. */
+  /** The maximum size in bytes of a user message on a stream. */
   readonly userMessageBytes: number;
-  /** Error texts sent and received, in bytes. */
+  /** The maximum size in bytes of an error message, sent or received. */
   readonly errorTextBytes: number;
-  /** A member's metadata. A message with more is dropped. */
+  /** The maximum size in bytes of a member's metadata. A message that exceeds it is dropped. */
   readonly metaBytes: number;
-  /** A member's name. A ping has two of them and must fit into a datagram. The reference has no limit. */
+  /**
+   * The maximum size in bytes of a member name. A ping carries two names and must fit in a
+   * datagram. HashiCorp memberlist has no limit.
+   */
   readonly nameBytes: number;
 }
 

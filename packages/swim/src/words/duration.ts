@@ -4,7 +4,7 @@
  * Source: agent specification §1 (Go's duration text).
  */
 
-/** The text is not a duration. `message` is the reference's. */
+/** Thrown when a string is not a valid duration. `message` matches HashiCorp Serf. */
 export class DurationError extends Error {
   override readonly name = "DurationError";
 }

@@ -6,16 +6,21 @@ import {
   type VersionAnswer,
 } from "../../telemetry/version-query.ts";
 
-/** What a member has said about itself. All texts come from that member. */
+/** A member's self-reported software details. All texts come from that member. */
 export interface MemberProgram {
-  /** Absent if it did not say: it is HashiCorp's agent, an older release, or uses the library. */
+  /**
+   * Absent if the member did not report it, because it runs HashiCorp Serf, an older release or the
+   * library.
+   */
   readonly program?: string;
   readonly version?: string;
   readonly runtime?: string;
   readonly packetSizeBytes?: number;
   /** Tells builds of one version apart. */
   readonly build?: string;
-  /** What a restart does to its keys: `file`, `configured` or `unsaved`. */
+  /**
+   * How the member's encryption keys persist across a restart: `file`, `configured` or `unsaved`.
+   */
   readonly keys?: KeyKeeping;
 }
 

@@ -29,12 +29,18 @@ export type FindingKind =
   | "certificate"
   | "system-limit";
 
-/** One problem. Its texts are single lines, in which text from other members is escaped. */
+/**
+ * A problem found by the diagnostics. Its texts are single lines, in which text from other members
+ * is escaped.
+ */
 export interface Finding {
   readonly kind: FindingKind;
   /** The affected member, or an address if it is not a member. */
   readonly member: string;
-  /** Set if the problem is one of a service on that member. Of several, the first that failed. */
+  /**
+   * The affected service on that member, if any. If several are affected, this is the first that
+   * failed.
+   */
   readonly service?: string;
   /** The problem in one sentence. */
   readonly problem: string;
@@ -57,12 +63,15 @@ export interface ServiceCount {
   readonly last_resort?: LastResort;
 }
 
-/** The result of an examination. */
+/** The result of running the diagnostics. */
 export interface Diagnosis {
   /** One for each cause, the most likely first. */
   readonly findings: readonly Finding[];
   readonly memberCount: number;
   readonly services?: readonly ServiceCount[];
-  /** One sentence for each check that could not be made. Without findings, it is all that is left in doubt. */
+  /**
+   * One sentence for each check that could not be run. If there are no findings, these are the only
+   * open questions.
+   */
   readonly unchecked?: readonly string[];
 }

@@ -5,7 +5,8 @@ import type { Cancellable } from "./rpc-session.ts";
 /** The options of a client's stream, such as `events`. */
 export interface SubscribeOptions extends Cancellable {
   /**
-   * How many items may wait for a slow reader. Further ones are dropped and counted. Default 1024.
+   * The maximum number of items buffered for a slow consumer. Excess items are dropped and counted.
+   * Default 1024.
    */
   readonly bufferLimit?: number;
 }

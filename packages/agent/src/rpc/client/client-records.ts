@@ -38,13 +38,21 @@ export type RpcMemberEventKind =
   | "member-failed"
   | "member-update"
   | "member-reap"
-  /** A large share of the members failed together. Only filters with this name receive it. */
+  /**
+   * A large fraction of the members failed together. Delivered only if the filter lists this event.
+   */
   | "member-partition"
   | "member-partition-healed"
-  /** A member does not answer, or has said that it is alive: only for those who name it. */
+  /**
+   * A member is suspected or has refuted a suspicion. Delivered only if the filter lists this
+   * event.
+   */
   | "member-suspected"
   | "suspicion-refuted"
-  /** User events have not reached the agent: only for those who name it. It lists no members. */
+  /**
+   * Some user events never reached the agent. This event has no members, and is delivered only if
+   * the filter lists it.
+   */
   | "user-events-lost";
 
 /** One event of a stream. */

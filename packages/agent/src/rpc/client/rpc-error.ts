@@ -4,24 +4,24 @@ import { NO_ROOM, UNSUPPORTED_COMMAND } from "../commands/command.ts";
 export type RpcErrorCode =
   /** The connection could not be opened. */
   | "dial-failed"
-  /** Nothing was received or sent within the time limit. */
+  /** A read or write timed out. */
   | "timed-out"
   /** The connection has ended, or `close()` was called. Text: `client closed`. */
   | "client-closed"
   /** The connection ended before a stream, monitor or query was accepted. Text: `Stream closed`. */
   | "stream-closed"
-  /** The agent refused. The text is exactly the agent's. */
+  /** The agent rejected the request. The message is the agent's, verbatim. */
   | "remote"
   /** The agent sent bytes that are not valid RPC messages. */
   | "protocol"
   /** Too many calls are waiting for their answers. */
   | "too-many-calls";
 
-/** The refusals of an agent that a client can act on. Later versions may add more. */
+/** The rejection reasons that a client can handle programmatically. Later versions may add more. */
 export type RpcRefusal =
-  /** Events come faster than the agent can send them. Send this one again later. */
+  /** Events are arriving faster than the agent can send them. Retry this event later. */
   | "no-room"
-  /** The agent does not have the command. */
+  /** The agent does not support the command. */
   | "unsupported-command";
 
 /** The protocol carries only the text of a refusal. This is the one place that reads it. */

@@ -6,21 +6,21 @@
  */
 import { AwaitedQueue } from "@x/swim/queue/internal";
 
-/** How much a `Subscription` keeps for its reader. */
+/** Buffering options for a `Subscription`. */
 export interface SubscriptionOptions {
-  /** How many items may wait for the reader. Further ones are dropped. */
+  /** The maximum number of items buffered for the consumer. Excess items are dropped. */
   readonly bufferLimit: number;
   /** Called once when the subscription ends, whichever side ended it. */
   readonly onEnd: () => void;
   /**
-   * Called after `onEnd` if this side has ended it, so that the other side can be told. At most
-   * once.
+   * Called at most once, after `onEnd`, if the subscription was closed locally. Use it to notify
+   * the remote side.
    */
   readonly onClose: () => void;
 }
 
 /**
- * A stream of a client.
+ * A stream of items that an RPC client has subscribed to.
  *
  * Iterate it to get the items; leaving the loop closes it. The iteration ends when the query is
  * over or either side closes the subscription. It throws if the agent refuses or the connection is

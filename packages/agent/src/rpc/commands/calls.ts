@@ -35,7 +35,10 @@ export interface CallHost {
     page(cursor: string): Required<Page>;
     waitAfter(cursor: string): Promise<void>;
   };
-  /** Somebody reads the catalogue, so it has the documents from now on, and the log can use them. */
+  /**
+   * Signals that the catalogue has a consumer, so it holds service documents from now on and the
+   * log can use them.
+   */
   noteCatalogueReader(): void;
   readiness(): Readiness;
 }

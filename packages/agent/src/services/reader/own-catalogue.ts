@@ -72,7 +72,7 @@ export class OwnCatalogue {
     return this.#isRead || !this.#reader.core.isWaiting;
   }
 
-  /** The members that the agent knew before its start, and has not heard of since. */
+  /** The members that the agent knew before it restarted and has not seen since. */
   get missingMembers(): readonly MissingMember[] {
     this.#feed?.flush();
     return this.#reader === undefined ? [] : missingMembersOf(this.#reader.catalogue);

@@ -15,7 +15,8 @@ export type { TestNetworkOptions } from "@x/swim/testing";
 export type SerfTestNetwork = TestNetwork<LocalSerf, StartSerfOptions>;
 
 /**
- * A network with virtual time, in which a test starts members and cuts them off.
+ * Creates a simulated network with virtual time, on which tests can start members and inject
+ * partitions.
  *
  * @example
  * const network = createTestNetwork();

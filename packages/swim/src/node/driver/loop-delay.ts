@@ -7,12 +7,12 @@
  * Source: behaviour specification §14 ("measure loop delay").
  */
 
-/** How many milliseconds late timers ran. */
+/** Event loop delay, measured as how many milliseconds late timers fire. */
 export interface LoopDelay {
   readonly lastMs: number;
-  /** A moving mean. Each new value counts for an eighth. */
+  /** An exponentially weighted moving average, in which each new sample has a weight of 1/8. */
   readonly meanMs: number;
-  /** The greatest since the start. */
+  /** The maximum delay since startup. */
   readonly maxMs: number;
   /** How many timers were measured. */
   readonly sampleCount: number;

@@ -4,23 +4,23 @@ import type { JoinFailure, JoinOutcome, JoinTarget } from "../../exchange/join.t
 import type { WireErrorCode } from "../../wire/index.ts";
 import { addressKey } from "../../exchange/address-key.ts";
 
-/** What happened at one address. */
+/** The possible results of contacting a seed address. */
 export type AddressOutcomeKind =
   /** Another member answered. */
   | "joined"
   /** This member itself answered. */
   | "only-itself"
-  /** The text led to no address. */
+  /** The seed did not resolve to any address. */
   | "unresolved"
   /** No answer in time, or no route. */
   | "unanswered"
-  /** The machine is there, but nothing listens on the port. */
+  /** The host is reachable, but nothing is listening on the port. */
   | "refused"
   /** One side could not decrypt the other, or only one side encrypts. */
   | "wrong-key"
-  /** The other side hung up without a word, as a member with another label does. */
+  /** The peer closed the connection without responding, as happens when labels differ. */
   | "other-label"
-  /** Any other reason; the message has it. */
+  /** Any other failure. See `message` for the reason. */
   | "failed";
 
 const KEY_FAULTS: ReadonlySet<WireErrorCode | undefined> = new Set([
@@ -32,12 +32,12 @@ const KEY_FAULTS: ReadonlySet<WireErrorCode | undefined> = new Set([
 
 /** The result of contacting one address. */
 export interface AddressOutcome {
-  /** As it was given. One host name may have several outcomes. */
+  /** The seed as the caller specified it. A host name may have several outcomes. */
   readonly text: string;
   /** `ip:port`; empty if `unresolved`. */
   readonly address: string;
   readonly kind: AddressOutcomeKind;
-  /** Why it failed; otherwise empty. It may hold text from the other side. */
+  /** The failure reason, or an empty string. It may contain text sent by the peer. */
   readonly message: string;
 }
 

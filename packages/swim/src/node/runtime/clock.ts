@@ -4,7 +4,7 @@ import { performance } from "node:perf_hooks";
 import { startLongTimer, type LongTimer } from "./long-timer.ts";
 import { SleepMeter } from "./sleep-meter.ts";
 
-/** A time, and timers that follow it. */
+/** A time source with its timers. */
 export interface Clock {
   /** Monotonic milliseconds, with fractions. */
   nowMs(): number;

@@ -14,7 +14,8 @@ export { TestNetwork, type TestNetworkOptions } from "./test-network.ts";
 export type SwimTestNetwork = TestNetwork<RunningSwim, StartSwimOptions>;
 
 /**
- * A network with virtual time, in which a test starts members and cuts them off.
+ * Creates a simulated network with virtual time, on which tests can start members and inject
+ * partitions.
  *
  * @example
  * const network = createTestNetwork();

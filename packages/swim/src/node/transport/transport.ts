@@ -32,7 +32,7 @@ export interface TransportHandler {
   handleTransportReport(report: TransportReport): void;
 }
 
-/** A fact about the sockets for the operator's log and counters. */
+/** A diagnostic report about the sockets, for logs and metrics. */
 export type TransportReport =
   /** A connection was closed unread because a limit was reached. */
   | {
@@ -45,28 +45,33 @@ export type TransportReport =
   /** The UDP socket has an error. It may still send and receive datagrams. */
   | { readonly kind: "datagram-socket-failed"; readonly message: string };
 
-/** What a simulated network gives a member in place of the system's time, chance and name servers. */
+/**
+ * The clock, random number generator and DNS resolver that a simulated network substitutes for the
+ * system's.
+ */
 export interface TransportSimulation {
   readonly clock: Clock;
-  /** A number from 0 to below 1. Keys and nonces never come from here. */
+  /** Returns a random number in [0, 1). It is never used for keys or nonces. */
   readonly random: () => number;
   /** @throws {SwimError} if `[name/]host[:port]` is no address of the network. */
   resolve(text: string): readonly JoinTarget[];
 }
 
-/** What carries a member's datagrams and streams. */
+/** The network transport for a member's datagrams and streams. */
 export interface Transport {
   /** Absent on a real network. */
   readonly simulation?: TransportSimulation;
   /** The address, and the port for both datagrams and streams. */
   readonly localEndpoint: Endpoint;
-  /** Sets the handler, which is not called before. `start` is called once. */
+  /** Sets the handler and starts delivering to it. Called once. */
   start(handler: TransportHandler): void;
   /** @param isCopy - if true, a failure need not be reported (`core/directive.ts`). */
   sendDatagram(target: Endpoint, bytes: Uint8Array, isCopy?: boolean): void;
-  /** Answered by `opened` or `failed`. */
+  /** Opens a connection. An `opened` or `failed` event follows. */
   openStream(streamId: StreamId, target: Endpoint, timeoutMs: number): void;
-  /** Ignores unknown numbers, because the stream may have failed in the meantime. */
+  /**
+   * Writes to a stream. Unknown stream IDs are ignored, because the stream may already have failed.
+   */
   writeStream(streamId: StreamId, bytes: Uint8Array): void;
   /** Sends all written bytes, then closes the connection. */
   closeStream(streamId: StreamId): void;

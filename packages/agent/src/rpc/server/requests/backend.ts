@@ -42,7 +42,7 @@ export type BackendStats = Readonly<Record<string, Readonly<Record<string, strin
 /** Ends a subscription. It may be called again. */
 export type Unsubscribe = () => void;
 
-/** What carries out the commands of an RPC server. */
+/** The backend that executes an RPC server's commands. */
 export interface Backend extends CallHost {
   readonly keys: BackendKeys;
   /** All members, including those that failed or left. */
@@ -63,7 +63,7 @@ export interface Backend extends CallHost {
   userEvent(name: string, payload: Uint8Array, options: { readonly coalesce: boolean }): void;
   /** Whether few events wait for their turn. */
   readonly hasRoomForEvent: boolean;
-  /** Resolves as soon as there is room. */
+  /** Resolves as soon as the outbound event queue has capacity. */
   roomForEvent(): Promise<void>;
   query(query: BackendQuery): RunningQuery;
   /** Answers a query that this agent has received. Each can be answered once. */

@@ -1,19 +1,25 @@
 /** The limits of one RPC connection. Source: RPC specification §10 and §15. */
 export const defaultConnectionLimits = {
-  /** Time limit for the handshake, and for `auth` if needed, in milliseconds. */
+  /** The timeout in milliseconds for the handshake, and for `auth` if it is required. */
   openTimeoutMs: 30_000,
-  /** Time limit for receiving a message that has begun, in milliseconds. */
+  /** The timeout in milliseconds for receiving the rest of a partial message. */
   messageTimeoutMs: 30_000,
-  /** How many commands may run at the same time. Further ones wait in the socket. */
+  /** The maximum number of concurrent commands. Additional commands wait in the socket. */
   inFlightLimit: 64,
-  /** If this many bytes of responses are not sent yet, further commands wait in the socket. */
+  /**
+   * The number of unsent response bytes at which the server applies backpressure, leaving further
+   * commands in the socket.
+   */
   unsentBytesLimit: 262_144,
-  /** Number of event streams. The reference has no limit. */
+  /** The maximum number of event streams. HashiCorp Serf has no limit. */
   streamLimit: 256,
   queryLimit: 256,
-  /** How many records may wait in each stream, monitor and query. */
+  /** The maximum number of records buffered for each stream, monitor and query. */
   recordLimit: 512,
-  /** How many received queries can still be answered. A further one replaces the oldest. */
+  /**
+   * The maximum number of received queries awaiting a response. At the limit, the oldest query is
+   * evicted.
+   */
   pendingQueryLimit: 4096,
 } as const;
 
