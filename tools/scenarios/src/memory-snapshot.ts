@@ -72,6 +72,7 @@ export class MemorySnapshot {
       recordClock: (memberTime) => write((nowMs) => log.recordClock(memberTime, nowMs)),
       recordCoordinate: (coordinate) => write((nowMs) => log.recordCoordinate(coordinate, nowMs)),
       recordGone: (name) => write((nowMs) => log.recordGone(name, nowMs)),
+      recordAbsent: (name) => write((nowMs) => log.recordAbsent(name, nowMs)),
       recordRun: (position) => write((nowMs) => log.recordRun(position, nowMs)),
       recordCluster: (id) => write((nowMs) => log.recordCluster(id, nowMs)),
       recordArrival: (eventTime) => write((nowMs) => log.recordArrival(eventTime, nowMs)),

@@ -74,7 +74,7 @@ export const memberSettings: Settings<MemberConfig> = {
     help:
       "The [services](services.md) of this member. Each entry is an instance definition, or a " +
       "string in the syntax of the flag. Consul's `service`, `check` and `checks` settings " +
-      "[are also accepted](consul.md#consuls-files).",
+      "[are also accepted](consul.md#json-and-hcl-files).",
     flagHelp:
       "Service to announce. Its health check is a TCP connection, or an HTTP GET if a path is given.",
     isReloaded: true,
@@ -100,7 +100,7 @@ export const memberSettings: Settings<MemberConfig> = {
     help: "File that contains the RPC auth token.",
   }),
   servicesToken: setting("services_token", "text", "", {
-    help: "Restricted token that allows only reads, and [registrations, heartbeats and drains](rpc.md#the-token-for-services) on this agent.",
+    help: "Restricted token that allows only reads, and [registrations, heartbeats and drains](rpc.md#services-token) on this agent.",
     isSecret: true,
   }),
   servicesTokenFile: setting("services_token_file", "text", "", {
