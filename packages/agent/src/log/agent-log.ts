@@ -20,9 +20,11 @@ export interface LogSink {
 export interface AgentLogOptions {
   /** The lowest level that the terminal shows. Monitors choose their own. */
   readonly level: LogLevel;
+  /** The format of log lines. */
   readonly format: "text" | "json";
   /** Writes one formatted line, including its newline, to the terminal. */
   readonly writeTerminal: (text: string) => void;
+  /** Returns the current time, for timestamps. */
   readonly now: () => Date;
 }
 

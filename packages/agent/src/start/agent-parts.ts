@@ -10,8 +10,10 @@ import type { Metrics } from "../telemetry/metrics.ts";
  */
 export interface AgentParts {
   readonly config: AgentConfig;
+  /** The agent's resolved addresses. */
   readonly network: AgentNetwork;
   readonly log: AgentLog;
+  /** The store for the agent's metrics. */
   readonly metrics: Metrics;
   /** Called when an RPC client asks the agent to stop. */
   readonly onShutdownRequest: () => void;

@@ -13,6 +13,7 @@ export const defaultConnectionLimits = {
   unsentBytesLimit: 262_144,
   /** The maximum number of event streams. HashiCorp Serf has no limit. */
   streamLimit: 256,
+  /** The maximum number of concurrent queries. */
   queryLimit: 256,
   /** The maximum number of records buffered for each stream, monitor and query. */
   recordLimit: 512,
