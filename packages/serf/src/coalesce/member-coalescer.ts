@@ -6,11 +6,12 @@
  * it differs from the last one delivered, so a member that failed and came back within one window
  * causes no event. Each event carries the newest record. A member that joined and was updated in
  * one window gets both events, since programs may wait for either. A member that came back at another
- * address gets its departure and its join, since many programs handle only these.
+ * address gets its departure and its join, since many programs handle only these. For the same reason, a
+ * member that is reaped right after it departs (`force-leave -prune`) gets its departure first.
  *
  * Deviation: in the reference an update hides a join or a failure of the same window, and is
  * delivered again at every later flush; both of its maps grow for ever; and a member that restarts
- * with other tags within one window causes no event at all.
+ * with other tags within one window causes no event at all. A reap also hides a departure there.
  * Source: Serf specification §13, §20 item 13.
  */
 import { setBounded } from "../core/bounded-map.ts";
@@ -77,7 +78,7 @@ export class MemberCoalescer implements CoalescePolicy {
     const updated: Member[] = [];
     const departures: MemberEvent[] = [];
     for (const [name, pending] of this.#pending) {
-      if (pending.departure !== undefined && this.#hasMoved(name, pending)) {
+      if (pending.departure !== undefined && this.#hidesDeparture(name, pending)) {
         departures.push(pending.departure);
         this.#delivered.delete(name);
       }
@@ -110,10 +111,11 @@ export class MemberCoalescer implements CoalescePolicy {
     });
   }
 
-  /** Whether users know the member at one address, and it has joined at another. */
-  #hasMoved(name: string, { change, member: { endpoint } }: PendingMember): boolean {
+  /** Whether users believe the member is present, but it was reaped or has rejoined at another address. */
+  #hidesDeparture(name: string, { change, member: { endpoint } }: PendingMember): boolean {
     const told = this.#delivered.get(name);
-    if (change !== "member-join" || told?.change !== "member-join") return false;
+    if (told?.change !== "member-join") return false;
+    if (change !== "member-join") return change === "member-reap";
     const { address, port } = told.member.endpoint;
     return address !== endpoint.address || port !== endpoint.port;
   }

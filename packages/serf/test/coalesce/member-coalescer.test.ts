@@ -190,6 +190,34 @@ describe("MemberCoalescer", () => {
     expect(told(coalescer, memberEvent("member-join", a))).toEqual(["member-join a"]);
   });
 
+  it.each(["member-leave", "member-failed"] as const)(
+    "delivers %s before a reap in the same window",
+    (kind) => {
+      const coalescer = new MemberCoalescer();
+      told(coalescer, memberEvent("member-join", a), memberEvent("member-failed", b));
+
+      expect(
+        told(
+          coalescer,
+          memberEvent("member-reap", b),
+          memberEvent(kind, a),
+          memberEvent("member-reap", a),
+        ),
+      ).toEqual([`${kind} a`, "member-reap b a"]);
+      expect(coalescer.rememberedCount).toBe(0);
+    },
+  );
+
+  it("delivers no second departure when a member that is known to have failed is pruned", () => {
+    const coalescer = new MemberCoalescer();
+    told(coalescer, memberEvent("member-join", a));
+    told(coalescer, memberEvent("member-failed", a));
+
+    expect(told(coalescer, memberEvent("member-leave", a), memberEvent("member-reap", a))).toEqual([
+      "member-reap a",
+    ]);
+  });
+
   it("is full at its limit of members, not of events", () => {
     const coalescer = new MemberCoalescer(2);
     coalescer.add(memberEvent("member-join", a));
@@ -291,7 +319,7 @@ describe("MemberCoalescer, whatever happens", () => {
     );
   });
 
-  it("tells each member at most one change and one update per window, and nothing when nothing came", () => {
+  it("tells each member at most one change, one update and one reap per window, and nothing when nothing came", () => {
     fc.assert(
       fc.property(windows, (changes) => {
         const coalescer = new MemberCoalescer();
@@ -301,12 +329,17 @@ describe("MemberCoalescer, whatever happens", () => {
           }
           const events = coalescer.take();
           const changed = new Set<string>(window.map(({ name }) => name));
-          const namesOf = (isUpdate: boolean): string[] =>
+          const namesOf = (...wanted: readonly MemberEventKind[]): string[] =>
             events
-              .filter(({ kind }) => (kind === "member-update") === isUpdate)
+              .filter(({ kind }) => wanted.includes(kind))
               .flatMap(({ members }) => members.map(({ name }) => name));
 
-          for (const names of [namesOf(false), namesOf(true)]) {
+          // A departure is the only change that may accompany a reap.
+          for (const names of [
+            namesOf("member-join", "member-leave", "member-failed"),
+            namesOf("member-join", "member-reap"),
+            namesOf("member-update"),
+          ]) {
             expect(new Set(names).size).toBe(names.length);
             for (const name of names) expect(changed.has(name)).toBe(true);
           }
