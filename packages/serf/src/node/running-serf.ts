@@ -71,6 +71,8 @@ export interface QueryOptions extends Cancellable {
   readonly wantsFailures?: boolean;
   /** @internal A `relayFactor` does not make it a gossiped query. For documents, which every member may ask for. */
   readonly staysDirect?: boolean;
+  /** @internal Runs again on a member that restarts before it responds. For `askMember`. */
+  readonly rerunsAfterRestart?: boolean;
 }
 
 /**

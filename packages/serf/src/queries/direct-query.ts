@@ -24,6 +24,7 @@ import { encodeSerfMessage } from "../wire/message-codec.ts";
 import { hasDone, type OutstandingQuery } from "./outstanding-query.ts";
 import type { QueryParameters } from "./query-parameters.ts";
 import { drawRelays, relayMessage } from "./relays.ts";
+import { retransmissionTo } from "./retransmission.ts";
 import { fitsDatagram, type Sending, sendToMember } from "./send-to-member.ts";
 
 /** A query that names more members is gossiped. */
@@ -105,8 +106,7 @@ export class DirectQueries {
   ): void {
     const context = this.#context;
     const { options, registry, timers } = context;
-    this.#transmit(names, encoded, { path: "any", nowMs });
-    const isWanted = (): boolean => !query.isEnded;
+    for (const name of names) this.#transmit(name, encoded, { path: "any", nowMs });
     const stepMs = Math.min(
       options.swim.gossipIntervalMs || Infinity,
       (query.deadlineMs - nowMs) / 5,
@@ -124,10 +124,16 @@ export class DirectQueries {
       timers.move(timer, atMs + stepMs);
       const isDue = Number.isInteger(Math.log2(steps)) || steps % LONGEST_WAIT_STEPS === 0;
       if (!isDue || options.reaskMemberLimit === 0) return;
-      this.#transmit(silent, encoded, { path: "any", nowMs: atMs, isWanted });
-      if (steps >= DETOUR_STEP && fitsDatagram(context, encoded)) {
-        this.#transmit(silent, encoded, { path: "stream", nowMs: atMs, isWanted });
-        this.#relay(silent, query.message, atMs);
+      for (const name of silent) {
+        const copy = retransmissionTo(name, query);
+        const bytes = copy === query.message ? encoded : encodeSerfMessage(copy);
+        // A copy that still waits for its connection is obsolete once the member acks.
+        const hadAcked = query.acked.has(name);
+        const isWanted = (): boolean => !query.isEnded && query.acked.has(name) === hadAcked;
+        this.#transmit(name, bytes, { path: "any", nowMs: atMs, isWanted });
+        if (steps < DETOUR_STEP || !fitsDatagram(context, bytes)) continue;
+        this.#transmit(name, bytes, { path: "stream", nowMs: atMs, isWanted });
+        this.#relay(name, copy, atMs);
       }
       context.report({
         kind: "query-reasked",
@@ -152,37 +158,23 @@ export class DirectQueries {
   }
 
   /** The copy has the serial of the query, so it does not run twice. */
-  #relay(names: readonly string[], message: QueryMessage, nowMs: number): void {
+  #relay(name: string, message: QueryMessage, nowMs: number): void {
     const context = this.#context;
-    const copy = encodeSerfMessage({ ...message, relayFactor: ANSWER_RELAY_COUNT });
-    for (const name of names) {
-      const member = context.registry.find(name)?.swimMember;
-      if (member === undefined || name === context.name) continue;
-      const relay = relayMessage(
-        { name, address: member.addressBytes, endpoint: member.endpoint },
-        copy,
-      );
-      for (const courier of drawRelays(context, name, RELAY_COUNT)) {
-        sendToMember(context, courier, relay, { path: "any", nowMs, failed: () => {} });
-      }
+    const member = context.registry.find(name)?.swimMember;
+    if (member === undefined || name === context.name) return;
+    const relay = relayMessage(
+      { name, address: member.addressBytes, endpoint: member.endpoint },
+      encodeSerfMessage({ ...message, relayFactor: ANSWER_RELAY_COUNT }),
+    );
+    for (const courier of drawRelays(context, name, RELAY_COUNT)) {
+      sendToMember(context, courier, relay, { path: "any", nowMs, failed: () => {} });
     }
   }
 
-  #transmit(
-    names: Iterable<string>,
-    encoded: Uint8Array,
-    { isWanted, nowMs, path }: Omit<Sending, "failed">,
-  ): void {
-    for (const name of names) {
-      const endpoint = this.#context.registry.find(name)?.swimMember.endpoint;
-      if (endpoint === undefined || name === this.#context.name) continue;
-      // A failure shows as a missing answer.
-      sendToMember(this.#context, { name, endpoint }, encoded, {
-        path,
-        nowMs,
-        isWanted,
-        failed: () => {},
-      });
-    }
+  #transmit(name: string, encoded: Uint8Array, sending: Omit<Sending, "failed">): void {
+    const endpoint = this.#context.registry.find(name)?.swimMember.endpoint;
+    if (endpoint === undefined || name === this.#context.name) return;
+    // A failure shows as a missing answer.
+    sendToMember(this.#context, { name, endpoint }, encoded, { ...sending, failed: () => {} });
   }
 }

@@ -1,6 +1,6 @@
 /** A query of this member that waits for answers, and who has sent what. */
 import type { Timer } from "@x/swim/core/internal";
-import { QueryFlag, type QueryMessage } from "../wire/message.ts";
+import type { QueryMessage } from "../wire/message.ts";
 
 /** This query has no answers, only acks. */
 const PING_QUERY = "_serf_ping";
@@ -26,20 +26,19 @@ export interface OutstandingQuery {
   answerBytes: number;
   readonly listener: QueryListener;
   readonly endsEarly: boolean;
+  /** Whether the caller asked for acks. A query that `runsOnce` may request them on the wire anyway. */
+  readonly wantsAcks: boolean;
+  /** Whether retransmissions must not run the query on a restarted member (`retransmission.ts`). */
+  readonly runsOnce: boolean;
   readonly wantsFailures: boolean;
   isEnded: boolean;
   /** They are cancelled at its end. */
   readonly timers: Timer[];
 }
 
-/** Whether the members were asked for acks. */
-export function wantsAcks(query: OutstandingQuery): boolean {
-  return (query.message.flags & QueryFlag.ack) !== 0;
-}
-
 /** Whether this member has sent everything that is expected of it. */
 export function hasDone(query: OutstandingQuery, name: string): boolean {
-  if (wantsAcks(query) && !query.acked.has(name)) return false;
+  if (query.wantsAcks && !query.acked.has(name)) return false;
   return query.message.name === PING_QUERY || query.answered.has(name);
 }
 
@@ -48,7 +47,7 @@ export function isComplete(query: OutstandingQuery): boolean {
   const { expected, acked, answered } = query;
   if (expected.size === 0) return false;
   // Comparing the counts first avoids a search through a large cluster at every answer.
-  if (wantsAcks(query) && acked.size < expected.size) return false;
+  if (query.wantsAcks && acked.size < expected.size) return false;
   if (query.message.name !== PING_QUERY && answered.size < expected.size) return false;
   for (const name of expected) if (!hasDone(query, name)) return false;
   return true;

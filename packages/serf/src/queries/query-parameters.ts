@@ -6,6 +6,11 @@ import type { PathProbe } from "./path-probe.ts";
 /** Queries whose names have this prefix do not reach the application. */
 export const INTERNAL_QUERY_PREFIX = "_serf_";
 
+/** Whether members answer this query themselves, without a handler from the user. */
+export function isBuiltInQuery(name: string): boolean {
+  return name.startsWith(INTERNAL_QUERY_PREFIX) || name.startsWith("serf.");
+}
+
 /** The parameters of a query. */
 export interface QueryParameters {
   readonly filterNodes?: readonly string[];
@@ -23,6 +28,8 @@ export interface QueryParameters {
   readonly wantsFailures?: boolean;
   /** @internal A `relayFactor` does not make it a gossiped query. For documents, which every member may ask for. */
   readonly staysDirect?: boolean;
+  /** @internal Runs again on a member that restarts before it responds. For `askMember`. */
+  readonly rerunsAfterRestart?: boolean;
 }
 
 const { flag, number, texts, unchecked } = argumentKinds;
@@ -37,6 +44,7 @@ const PARAMETER_KINDS: Readonly<Record<keyof QueryParameters, ArgumentKind>> = {
   probe: unchecked,
   wantsFailures: flag,
   staysDirect: flag,
+  rerunsAfterRestart: flag,
 };
 
 /** The field is a signed 64-bit number. Source: Serf specification §3.5. */

@@ -23,7 +23,7 @@ import { FILTER_WORK_PER_SECOND, FilterBudgetSpent, payFrom } from "./filter-bud
 import { LongAnswers } from "./long-answers.ts";
 import { PauseWatch } from "./pause-watch.ts";
 import { QueryFilterMatcher } from "./query-filter.ts";
-import { timeoutMsOf } from "./query-parameters.ts";
+import { isBuiltInQuery, timeoutMsOf } from "./query-parameters.ts";
 import { Reply, type SendReply } from "./reply.ts";
 import { fitsDatagram } from "./send-to-member.ts";
 import type { SerfContext } from "../serf-context.ts";
@@ -38,9 +38,6 @@ export const RELAYED_REPEAT_LIMIT = 6;
 
 /** The most bytes of answers that are kept for this. */
 const RECENT_BYTES_LIMIT = 8 * 1_048_576;
-
-/** The names of the queries that members answer without a handler of their operator. */
-const BUILT_IN = /^(serf\.|_serf_)/;
 
 /** A direct query without a serial is remembered this much longer than its timeout, since a copy may be slow. */
 const LATE_COPY_MS = 2_000;
@@ -191,7 +188,7 @@ export class QueryResponder {
     if (serial && isDirect(message)) this.#context.snapshot?.recordCall(serial);
     const deadlineMs = nowMs + timeoutMsOf(message);
     const asker = this.#keptAsker(message);
-    const call = asker && { asker, deadlineMs, isBuiltIn: BUILT_IN.test(name) };
+    const call = asker && { asker, deadlineMs, isBuiltIn: isBuiltInQuery(name) };
     const repeatsLeft = { direct: REPEAT_LIMIT, relayed: RELAYED_REPEAT_LIMIT };
     const kept = call && { call, ack: undefined, answer: undefined, repeatsLeft };
     if (kept !== undefined) this.#recent.add(key, kept, deadlineMs, nowMs);

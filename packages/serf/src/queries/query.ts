@@ -27,7 +27,6 @@ import {
   type OutstandingQuery,
   type QueryEnd,
   type QueryListener,
-  wantsAcks,
 } from "./outstanding-query.ts";
 import { sendProbe } from "./path-probe.ts";
 import {
@@ -38,6 +37,7 @@ import {
   timeoutMsOf,
 } from "./query-parameters.ts";
 import { planReasks } from "./reask.ts";
+import { runsOnce } from "./retransmission.ts";
 import type { SerfContext } from "../serf-context.ts";
 import type { LamportTime } from "../serf-event.ts";
 import type { SerfReport } from "../serf-report.ts";
@@ -81,6 +81,12 @@ export type LocalDelivery = (message: QueryMessage, encoded: Uint8Array, nowMs: 
 
 /** Answers accepted beyond two for each known member, since some members may be unknown here. */
 const UNKNOWN_ANSWER_ALLOWANCE = 32;
+
+/**
+ * With this many queries outstanding, a new query requests acks only if its caller does. In a burst of
+ * queries, the extra acks would crowd responses out of the receive buffer.
+ */
+const HIDDEN_ACK_QUERY_LIMIT = 64;
 
 const NO_PAYLOAD = new Uint8Array(0);
 
@@ -164,8 +170,11 @@ export class Queries {
       this.#direct.noteUsedTime(message.lamportTime, nowMs);
     }
     const isAck = (message.flags & QueryResponseFlag.ack) !== 0;
-    if (isAck && !wantsAcks(query)) {
-      return this.#drop(message, "ack-unwanted");
+    if (isAck && !query.wantsAcks) {
+      if (!query.runsOnce) return this.#drop(message, "ack-unwanted");
+      // This ack only decides what is retransmitted, so the caller and the metrics never see it.
+      if (query.expected.has(message.from)) query.acked.add(message.from);
+      return;
     }
     if (!isAck && !query.wantsFailures && isFailure(message.payload ?? NO_PAYLOAD)) {
       return this.#drop(message, "failure-unwanted");
@@ -219,7 +228,7 @@ export class Queries {
         tags: filterTags && plainTags("filterTags", filterTags),
       }),
       flags:
-        (parameters.ack === true ? QueryFlag.ack : 0) |
+        (this.#requestsAcks(name, parameters) ? QueryFlag.ack : 0) |
         flags |
         (parameters.probe === undefined ? 0 : QueryFlag.noBroadcast),
       relayFactor,
@@ -228,6 +237,13 @@ export class Queries {
       payload: payload && new Uint8Array(payload),
       serial: isDirect({ flags }) ? this.#direct.takeSerial() : undefined,
     };
+  }
+
+  /** Retransmission needs acks even if the caller does not (`retransmission.ts`). */
+  #requestsAcks(name: string, parameters: QueryParameters): boolean {
+    if (parameters.ack === true) return true;
+    if (this.#context.options.reaskMemberLimit === 0) return false;
+    return runsOnce(name, parameters) && this.#outstanding.size < HIDDEN_ACK_QUERY_LIMIT;
   }
 
   /** Counts from a random start. Among thousands of direct queries with one time, random numbers would repeat. */
@@ -317,6 +333,8 @@ export class Queries {
       answerBytes: 0,
       listener,
       endsEarly: parameters.endEarly !== false,
+      wantsAcks: parameters.ack === true,
+      runsOnce: runsOnce(message.name, parameters),
       wantsFailures: parameters.wantsFailures === true,
       isEnded: false,
       timers: [],
@@ -337,7 +355,7 @@ export class Queries {
         return [...query.expected];
       },
       missing: () => {
-        const seen = wantsAcks(query) ? query.acked : query.answered;
+        const seen = query.wantsAcks ? query.acked : query.answered;
         return [...query.expected].filter((name) => !seen.has(name));
       },
       close: () => this.#end(query, "closed"),

@@ -11,7 +11,8 @@ import { FEW_MEMBERS } from "@x/swim/core/internal";
 import { QueryFlag } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
 import { INTERNAL_QUERY_PREFIX } from "./query-parameters.ts";
-import { hasDone, type OutstandingQuery, wantsAcks } from "./outstanding-query.ts";
+import { hasDone, type OutstandingQuery } from "./outstanding-query.ts";
+import { retransmissionTo } from "./retransmission.ts";
 
 /** How many members are asked again, to learn whether a query has no handlers or its answers are lost. */
 const SAMPLE_COUNT = 4;
@@ -40,13 +41,13 @@ export function planReasks(context: SerfContext, query: OutstandingQuery, nowMs:
 }
 
 /**
- * Without acks, a lost answer looks like a member that has no answer. If most of many members are silent, they may
+ * A lost answer looks like a member that has no answer. If most of many members are silent, they may
  * have no handler for this query, and asking them all again would double the traffic. So only a few are asked, until
  * one of these answers. Every member answers an internal query, such as a key operation.
  */
 function mayBeUnhandled(query: OutstandingQuery): boolean {
   const { expected, answered, message } = query;
-  if (wantsAcks(query) || message.name.startsWith(INTERNAL_QUERY_PREFIX)) return false;
+  if (query.wantsAcks || message.name.startsWith(INTERNAL_QUERY_PREFIX)) return false;
   return expected.size > 2 * SAMPLE_COUNT && answered.size * 2 < expected.size;
 }
 
@@ -69,7 +70,6 @@ function sample(context: SerfContext, silent: readonly RegistryEntry[]): readonl
   return Array.from({ length: SAMPLE_COUNT }, take).flat();
 }
 
-/** Members that have acked are not asked for another ack. */
 function reask(
   context: SerfContext,
   query: OutstandingQuery,
@@ -77,14 +77,13 @@ function reask(
   nowMs: number,
 ): void {
   if (members.length === 0) return;
-  const { acked, message } = query;
   const many = QueryFlag.askedMany | (isLast ? 0 : QueryFlag.notLast);
   const flags = QueryFlag.noBroadcast | (members.length > FEW_MEMBERS ? many : 0);
-  const copy = encodeSerfMessage({ ...message, flags: message.flags | flags });
-  const withoutAck = encodeSerfMessage({ ...message, flags });
   for (const { name, swimMember } of members) {
     const recipient = { name, endpoint: swimMember.endpoint };
-    context.swim.sendBestEffort(recipient, acked.has(name) ? withoutAck : copy, nowMs);
+    const copy = retransmissionTo(name, query);
+    const encoded = encodeSerfMessage({ ...copy, flags: copy.flags | flags });
+    context.swim.sendBestEffort(recipient, encoded, nowMs);
   }
-  context.report({ kind: "query-reasked", name: message.name, memberCount: members.length });
+  context.report({ kind: "query-reasked", name: query.message.name, memberCount: members.length });
 }

@@ -279,7 +279,7 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
   });
 
   it("drops acks nobody asked for, and answers with another number", () => {
-    const question = new Question(three());
+    const question = new Question(three(), {}, "serf.version");
 
     question.respond("bar", "ack");
     question.respond("bar", "answer", question.handle.id + 1);
@@ -289,6 +289,45 @@ describe("Queries, collecting (Serf specification §10.5)", () => {
     expect(question.parts.reported("response-dropped")).toMatchObject([
       { reason: "ack-unwanted" },
       { reason: "unknown-query" },
+    ]);
+  });
+
+  it("requests acks on the wire, and hides them from a caller that wants none", () => {
+    const question = new Question(three(), { filterNodes: ["bar", "baz"] });
+    const flags = QueryFlag.ack | QueryFlag.noBroadcast | QueryFlag.direct;
+    expect(question.parts.takeSent()[0]).toMatchObject({ message: { flags } });
+
+    question.respond("bar", "ack");
+    question.respond("bar", "ack");
+    expect(question.handle.missing()).toEqual(["bar", "baz"]);
+    question.respond("bar", "answer");
+    question.respond("baz", "answer");
+
+    expect([question.acks, question.ends]).toEqual([[], ["all-answered"]]);
+    expect(question.parts.reported("response-dropped")).toEqual([]);
+  });
+
+  it("requests no hidden acks during a burst of queries, or if retransmission is off", () => {
+    const requestsAcks = (parts: SerfParts, ack = false): boolean => {
+      new Question(parts, { filterNodes: ["bar"], ack });
+      const message = parts.takeSent()[0]?.message;
+      return message?.kind === "query" && (message.flags & QueryFlag.ack) !== 0;
+    };
+    const parts = three();
+
+    expect(Array.from({ length: 65 }, () => requestsAcks(parts)).indexOf(false)).toBe(64);
+    expect(requestsAcks(parts, true)).toBe(true);
+    expect(requestsAcks(three({ options: { reaskMemberLimit: 0 } }))).toBe(false);
+  });
+
+  it("requests a lost ack with a copy that a restarted member filters out", () => {
+    const question = new Question(three(), { ack: true, timeoutMs: 1_000 });
+    question.respond("bar", "answer");
+    const flags = QueryFlag.ack | QueryFlag.noBroadcast;
+
+    expect(question.parts.advance(400).takeSent()).toMatchObject([
+      { to: "bar", message: { flags, filters: encodeFilters({ nodes: ["self"] }) } },
+      { to: "baz", message: { flags, filters: undefined } },
     ]);
   });
 

@@ -41,7 +41,12 @@ export async function askMember<Answer>(
   const absence = absenceOf(serf, member);
   // Before the first join, the query waits.
   if (absence !== undefined && serf.isReady) throw absence;
-  const asking = { ...options, filterNodes: [member], wantsFailures: true };
+  const asking = {
+    ...options,
+    filterNodes: [member],
+    wantsFailures: true,
+    rerunsAfterRestart: true,
+  };
   for await (const answer of serf.query(name, payload, asking)) {
     if (answer.kind === "response" && answer.from === member) return valueOf(answer.payload, call);
   }

@@ -1,0 +1,30 @@
+import { describe, expect, it } from "vitest";
+import type { QueryParameters } from "../../src/queries/query-parameters.ts";
+import { Cluster } from "../support/cluster.ts";
+
+/** m0 sends a query. m1 receives it, and restarts without a snapshot instead of responding. */
+function runCountAfterRestart(name: string, parameters: QueryParameters): number {
+  const cluster = new Cluster({ seed: 1, memberCount: 4 }).form();
+  const { simulation } = cluster;
+  const asking = { ...parameters, timeoutMs: 30_000 };
+  cluster.call("m0", (core, nowMs) => core.query(name, "v2", asking, {}, nowMs));
+  simulation.runFor(4_000);
+  simulation.crash("m1");
+  cluster.restart("m1");
+  cluster.join("m1", "m0");
+  simulation.runFor(30_000);
+  return cluster.told.filter((told) => told.name === "m1" && told.event.kind === "query").length;
+}
+
+describe.each([
+  { kind: "direct", filterNodes: ["m1"] },
+  { kind: "gossiped", filterNodes: [] },
+])("a $kind query whose target restarts before it responds", ({ filterNodes }) => {
+  it.each([true, false])("runs once (ack: %s)", (ack) => {
+    expect(runCountAfterRestart("upgrade", { filterNodes, ack })).toBe(1);
+  });
+
+  it("reaches the new process if it is built in", () => {
+    expect(runCountAfterRestart("serf.version", { filterNodes, ack: true })).toBe(2);
+  });
+});
