@@ -31,14 +31,16 @@ const JOIN_AGAIN_MS = 2_000;
 const JOIN_LIMIT_MS = 120_000;
 
 export class BenchCluster {
-  readonly members: readonly BenchMember[];
+  readonly members: BenchMember[];
   readonly #group: AgentGroup;
+  readonly #flags: readonly string[];
   /** Time from the first join until all members see each other, in milliseconds. */
   joinedMs = Number.NaN;
 
-  private constructor(group: AgentGroup, members: readonly BenchMember[]) {
+  private constructor(group: AgentGroup, members: BenchMember[], flags: readonly string[]) {
     this.#group = group;
     this.members = members;
+    this.#flags = flags;
   }
 
   /** Starts the agents. All others join the first one, up to 15 at the same time. */
@@ -62,8 +64,8 @@ export class BenchCluster {
           )),
         );
       }
-      const cluster = new BenchCluster(group, members);
-      await cluster.#join(options.isJoinTimed ?? false);
+      const cluster = new BenchCluster(group, members, flags);
+      cluster.joinedMs = await cluster.#join(members.slice(1), options.isJoinTimed ?? false);
       return cluster;
     } catch (error) {
       await group.close();
@@ -95,10 +97,21 @@ export class BenchCluster {
     return this.members.at(index % this.members.length) ?? this.first;
   }
 
-  async #join(isTimed: boolean): Promise<void> {
+  /** Kills an agent, restarts it with the same name and ports, and waits until the cluster has converged. */
+  async restart(member: BenchMember): Promise<void> {
+    const { program, node, bindPort, rpcPort } = member.agent;
+    await member.agent.kill();
+    await member.client.close();
+    const agent = await this.#group.start(program, { node, bindPort, rpcPort, flags: this.#flags });
+    const restarted = { agent, client: await connectRpc({ address: agent.rpc }) };
+    this.members[this.members.indexOf(member)] = restarted;
+    await this.#join([restarted], false);
+  }
+
+  /** @returns the milliseconds until every member lists all members as alive. */
+  async #join(joining: BenchMember[], isTimed: boolean): Promise<number> {
     const startMs = performance.now();
     const { length } = this.members;
-    const joining = this.members.slice(1);
     const join = ({ client }: BenchMember): Promise<unknown> => {
       const once = (): Promise<unknown> => client.join([this.first.agent.bind]);
       return isTimed ? once() : once().catch(once).catch(once);
@@ -122,7 +135,7 @@ export class BenchCluster {
       },
       JOIN_LIMIT_MS,
     );
-    this.joinedMs = performance.now() - startMs;
+    return performance.now() - startMs;
   }
 
   /**

@@ -33,19 +33,19 @@ const program = commit === undefined ? ourProgram() : await releasedProgram(comm
 const columns: (readonly string[])[] = [];
 for (const memberCount of MEMBER_COUNTS) columns.push(await measure(memberCount));
 const titles = [
-  `share of a core for ${PER_SECOND} DNS questions a second`,
-  `the same while ${PER_SECOND} members change each second`,
-  "median wait for such an answer",
-  "processor time of `GET /v1/services` when nothing has changed",
-  "longest wait for a DNS answer while it is first made",
-  "a small request to `serf ui` beside that agent",
-  "until a blocked request to Consul's API there has a change",
+  `CPU usage at ${PER_SECOND} DNS queries/s`,
+  `CPU usage at the same query rate, with ${PER_SECOND} member updates/s`,
+  "Median DNS latency during the member updates",
+  "CPU time of `GET /v1/services` with an unchanged catalogue",
+  "Maximum DNS latency during the first `GET /v1/services`",
+  "Latency of a single-service request to a separate `serf ui` process",
+  "Time for a change to wake a Consul blocking query on `serf ui`",
 ];
 const rows = titles.map((title, index) => [title, ...columns.map((cells) => cells[index] ?? "")]);
 const spread = commit === undefined ? await registrationText() : "";
-const catalogue = `${table([["", ...MEMBER_COUNTS.map((count) => `${shown(count)} members`)], ...rows])}
+const catalogue = `${table([["Measurement", ...MEMBER_COUNTS.map((count) => `${shown(count)} members`)], ...rows])}
 
-\`npm run bench:catalogue\` measured this on ${today()} on ${machine()}: one real agent with HTTP and DNS, and members that exist only as messages to it. Each has ${SERVICES_PER_MEMBER} services, and a service has ${INSTANCES_PER_SERVICE} instances. The share is that of the whole agent. ${spread}`;
+\`npm run bench:catalogue\` measured this on ${today()} on ${machine()}. One real agent serves HTTP and DNS, and the other members are simulated by sending it gossip messages. Each member has ${SERVICES_PER_MEMBER} services, and each service has ${INSTANCES_PER_SERVICE} instances. CPU usage covers the whole agent and is a percentage of one core. ${spread}`;
 console.log(catalogue);
 if (commit === undefined) await writeBlocks("docs/bench/gateway.md", { catalogue });
 
@@ -139,7 +139,7 @@ async function registrationText(): Promise<string> {
       await delay(500);
     }
     const [median, longest] = [summarize(timesMs).median, Math.max(...timesMs)].map(Math.round);
-    return `Among ${SMALL_CLUSTER} real agents, an instance with a new document is in another member's DNS ${median} ms after it is registered (median of ${REGISTRATION_COUNT}; the longest took ${longest} ms).`;
+    return `In a separate cluster of ${SMALL_CLUSTER} real agents, a new instance whose service document must be fetched appears in another member's DNS ${median} ms after it is registered (median of ${REGISTRATION_COUNT} runs, maximum ${longest} ms).`;
   } finally {
     await group.close();
   }

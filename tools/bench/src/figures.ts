@@ -1,12 +1,12 @@
-/** The rows of the benchmark. `docs/bench/cluster.md` describes how each is measured. */
+/** The rows of the benchmark. The pages in `docs/bench` describe how each is measured. */
 
 /** One row. */
 export interface Figure {
   /** The table of the page that has it. */
-  readonly section: "news" | "members" | "cost" | "start";
+  readonly section: "dissemination" | "detection" | "services" | "members" | "cost" | "start";
   readonly title: string;
-  /** Empty for a count. */
-  readonly unit: "ms" | "MiB" | "kB" | "";
+  /** As displayed, and empty for a count. Times are always stored in milliseconds. */
+  readonly unit: "ms" | "s" | "MiB" | "kB" | "";
   readonly isMoreBetter?: true;
   /** A value of this size means that the measurement stopped waiting. */
   readonly limitMs?: number;
@@ -18,48 +18,78 @@ export const NEWS_LIMIT_MS = 10_000;
 export const RESTART_LIMIT_MS = 10_000;
 /** How long members may take to notice that another one is gone. */
 export const GONE_LIMIT_MS = 60_000;
+/** How long a load balancer may take to discover a new service. */
+export const DISCOVERY_LIMIT_MS = 20_000;
 
-const news = { section: "news", unit: "ms", limitMs: NEWS_LIMIT_MS } as const;
-const gone = { section: "members", unit: "ms", limitMs: GONE_LIMIT_MS } as const;
+/** A published detection time is the median of at least this many runs. */
+export const DETECTION_RUNS_MIN = 20;
+/** The agent configuration of the subject `tuned`. */
+export const TUNED_CONFIG = { probe_interval: "200ms" } as const;
+
+const spread = { section: "dissemination", unit: "ms", limitMs: NEWS_LIMIT_MS } as const;
+const detection = { section: "detection", unit: "s", limitMs: GONE_LIMIT_MS } as const;
+const services = { section: "services", unit: "s", limitMs: GONE_LIMIT_MS } as const;
 const restart = { section: "members", unit: "ms", limitMs: RESTART_LIMIT_MS } as const;
 const cost = (title: string, unit: Figure["unit"]): Figure => ({ section: "cost", title, unit });
 
 const FIGURES = {
-  event: { ...news, title: "an event reaches 16 members" },
-  "event-of-100": { ...news, title: "an event reaches 100 members" },
-  "event-at-10": { ...news, title: "an event reaches 16 members, at 10 events a second" },
-  "event-at-50": { ...news, title: "an event reaches 16 members, at 50 events a second" },
-  query: { ...news, title: "a query has the acks of 16 members" },
-  tags: { ...news, title: "a new tag reaches 16 members" },
+  event: { ...spread, title: "Event latency, 16 members" },
+  "event-of-100": { ...spread, title: "Event latency, 100 members" },
+  "event-at-10": { ...spread, title: "Event latency at 10 events/s, 16 members" },
+  "event-at-50": { ...spread, title: "Event latency at 50 events/s, 16 members" },
+  query: { ...spread, title: "Query ack latency, 16 members" },
+  tags: { ...spread, title: "Tag update latency, 16 members" },
   "through-crash": {
-    section: "news",
-    title: "events per second delivered to every healthy member while one crashes",
+    section: "dissemination",
+    title: "Event throughput while a member crashes (events/s)",
     unit: "",
     isMoreBetter: true,
   },
 
-  join: { section: "members", unit: "ms", title: "16 members join and agree" },
-  killed: { ...gone, title: "all know that an agent was killed" },
-  frozen: { ...gone, title: "all know that an agent hangs" },
-  leave: { ...gone, title: "all know that a member has left" },
-  restart: { ...restart, title: "16 members restart and agree" },
-  "restart-alone": {
-    ...restart,
-    title: "16 members restart and agree, without an address to join",
+  "killed-of-6": { ...detection, title: "Crash detection, 6 members" },
+  killed: { ...detection, title: "Crash detection, 16 members" },
+  frozen: { ...detection, title: "Hang detection, 16 members" },
+
+  "service-killed": { ...services, title: "Crashed service removed from DNS" },
+  "service-killed-tcp": {
+    ...services,
+    title: "Crashed service removed from DNS (TCP check, `fall` 1)",
+  },
+  "service-500": { ...services, title: "Service returning HTTP 500 removed from DNS" },
+  "service-hangs": { ...services, title: "Hung service removed from DNS" },
+  "machine-killed": { ...services, title: "Dead machine removed from DNS" },
+  "machine-killed-traefik": { ...services, title: "Dead machine removed from Traefik" },
+  "seed-killed": {
+    ...services,
+    title: "New service discovered while a seed (or Consul's only server) is down",
+    limitMs: DISCOVERY_LIMIT_MS,
   },
 
-  "cpu-at-rest": cost("processor time per member and minute, at rest", "ms"),
-  "cpu-at-10": cost("processor time per member and minute, at 10 events a second", "ms"),
-  "memory-at-10": cost("memory per member, at 10 events a second", "MiB"),
-  "datagrams-at-rest": cost("datagrams per member and minute, at rest", ""),
-  "datagrams-at-1": cost("datagrams per member and minute, at 1 event a second", ""),
-  "datagrams-at-10": cost("datagrams per member and minute, at 10 events a second", ""),
-  "bytes-at-10": cost("traffic per member and minute, at 10 events a second", "kB"),
-  calls: { ...cost("`members` calls per second over RPC", ""), isMoreBetter: true },
+  join: { section: "members", unit: "ms", title: "Convergence after 16 members join" },
+  leave: {
+    section: "members",
+    unit: "ms",
+    title: "Graceful leave propagation",
+    limitMs: GONE_LIMIT_MS,
+  },
+  restart: { ...restart, title: "Convergence after 16 members restart" },
+  "restart-alone": {
+    ...restart,
+    title: "Convergence after 16 members restart without a join address",
+  },
 
-  start: { section: "start", unit: "ms", title: "start of an agent" },
-  command: { section: "start", unit: "ms", title: "one run of `serf members`" },
-  memory: { section: "start", unit: "MiB", title: "memory of an idle agent" },
+  "cpu-at-rest": cost("CPU time per member per minute, idle", "ms"),
+  "cpu-at-10": cost("CPU time per member per minute at 10 events/s", "ms"),
+  "memory-at-10": cost("Memory per member at 10 events/s", "MiB"),
+  "datagrams-at-rest": cost("Datagrams per member per minute, idle", ""),
+  "datagrams-at-1": cost("Datagrams per member per minute at 1 event/s", ""),
+  "datagrams-at-10": cost("Datagrams per member per minute at 10 events/s", ""),
+  "bytes-at-10": cost("Traffic per member per minute at 10 events/s", "kB"),
+  calls: { ...cost("RPC throughput (`members` calls/s)", ""), isMoreBetter: true },
+
+  start: { section: "start", unit: "ms", title: "Agent startup time" },
+  command: { section: "start", unit: "ms", title: "Run time of `serf members`" },
+  memory: { section: "start", unit: "MiB", title: "Memory of an idle agent" },
 } as const satisfies Readonly<Record<string, Figure>>;
 
 export type FigureName = keyof typeof FIGURES;
@@ -68,11 +98,18 @@ export type FigureName = keyof typeof FIGURES;
 export const figures: Readonly<Record<FigureName, Figure>> = FIGURES;
 export const figureNames = Object.keys(FIGURES) as readonly FigureName[];
 
-/** The rows that the README and the comparison repeat. */
+export function sectionRows(section: Figure["section"]): readonly FigureName[] {
+  return figureNames.filter((name) => figures[name].section === section);
+}
+
+/** The rows of the README's performance table. */
 export const headline: readonly FigureName[] = [
   "event",
   "through-crash",
   "killed",
+  "machine-killed",
+  "service-killed",
+  "seed-killed",
   "cpu-at-rest",
   "cpu-at-10",
   "memory",

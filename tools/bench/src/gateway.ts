@@ -38,15 +38,15 @@ const agent = await AgentProcess.start(program, { node: "own", flags });
 try {
   const moreMib = await moreMemoryMib();
   const rows = [
-    ["answers per second", "gateway", "the other", "gateway ÷ the other"],
-    row("DNS, beside dnsmasq", await dnsRates()),
-    row("`GET /v1/members/NAME`, beside the same call over RPC", await requestRates()),
+    ["Responses per second", "Gateway", "Baseline", "Ratio"],
+    row("DNS (baseline: dnsmasq)", await dnsRates()),
+    row("`GET /v1/members/NAME` (baseline: the same call over RPC)", await requestRates()),
   ];
   const gateway = `${table(rows)}
 
-An idle agent needs ${moreMib.toFixed(0)} MiB more memory with HTTP and DNS than [without them](cluster.md#start-and-memory).
+An idle agent needs ${moreMib.toFixed(0)} MiB more memory with HTTP and DNS than [without them](cluster.md#startup-time-and-memory).
 
-\`npm run bench:gateway\` measured this on ${today()} on ${machine()}: the installed package on loopback, medians of ${ROUND_COUNT} rounds in turns. \`dnsperf\` asks for one address. HTTP and RPC each have ${CLIENT_COUNT} connections, with one request at a time on each.`;
+\`npm run bench:gateway\` measured this on ${today()} on ${machine()}, using the npm package over loopback. Results are medians of ${ROUND_COUNT} alternating rounds. \`dnsperf\` queries a single A record. HTTP and RPC each use ${CLIENT_COUNT} connections, with one request in flight per connection.`;
   console.log(gateway);
   await writeBlocks("docs/bench/gateway.md", { gateway });
 } finally {

@@ -22,54 +22,54 @@ interface Comparison {
 
 const comparisons: readonly Comparison[] = [
   {
-    what: "coordinate update, default options",
+    what: "Update a coordinate, default options",
     ours: ["vivaldi", "1,000 observations", "default options, 100 members"],
     batch: 1_000,
     go: "CoordinateUpdate",
   },
   {
-    what: "coordinate update, the reference's options",
+    what: "Update a coordinate, HashiCorp's options",
     ours: ["vivaldi", "1,000 observations", "reference options, 100 members"],
     batch: 1_000,
     go: "CoordinateUpdate",
   },
   {
-    what: "fill a packet, 100 rumours wait",
+    what: "Fill a packet from 100 queued broadcasts",
     ours: ["gossip-broadcast", "100 rumours wait", "fill one packet of 1400 bytes"],
     go: "TakePacket100",
   },
   {
-    what: "fill a packet, 100,000 rumours wait",
+    what: "Fill a packet from 100,000 queued broadcasts",
     ours: ["gossip-broadcast", "100000 rumours wait", "fill one packet of 1400 bytes"],
     go: "TakePacket100000",
   },
   {
-    what: "alive message, encode",
+    what: "Encode an alive message",
     ours: ["packet-codec", "one alive message", "encode"],
     go: "AliveEncode",
   },
   {
-    what: "alive message, decode",
+    what: "Decode an alive message",
     ours: ["packet-codec", "one alive message", "decode"],
     go: "AliveDecode",
   },
   {
-    what: "LZW of 100 kB, compress",
+    what: "Compress 100 kB with LZW",
     ours: ["lzw", "LZW of 100 kB, members", "compress"],
     go: "LzwCompress",
   },
   {
-    what: "LZW of 100 kB, expand",
+    what: "Decompress 100 kB with LZW",
     ours: ["lzw", "LZW of 100 kB, members", "expand"],
     go: "LzwExpand",
   },
   {
-    what: "seal a packet of 1,400 bytes",
+    what: "Encrypt a 1,400-byte packet",
     ours: ["sealing", "AES-256-GCM, 1400", "seal a packet"],
     go: "Seal1400",
   },
   {
-    what: "open a packet of 1,400 bytes",
+    what: "Decrypt a 1,400-byte packet",
     ours: ["sealing", "AES-256-GCM, 1400", "open a packet"],
     go: "Open1400",
   },
@@ -134,7 +134,7 @@ const rows = comparisons.map((comparison) => {
   const theirs = summarize(rounds.flatMap(({ go }) => go.get(comparison.go) ?? [])).median / 1_000;
   return [comparison.what, shown(ours), shown(theirs), (ours / theirs).toFixed(2)];
 });
-const head = ["operation", "this project, µs", "HashiCorp's, µs", "our time ÷ theirs"];
-const libraries = `${table([head, ...rows])}\n\nMeasured on ${today()} on ${machine()}, ${goVersion}: medians of ${ROUND_COUNT} rounds in turns.`;
+const head = ["Operation", "This project (µs)", "HashiCorp's Go library (µs)", "Ratio"];
+const libraries = `${table([head, ...rows])}\n\nMeasured on ${today()} on ${machine()}, ${goVersion}. Results are medians of ${ROUND_COUNT} alternating rounds.`;
 console.log(libraries);
 await writeBlocks("docs/bench/libraries.md", { libraries });

@@ -5,24 +5,24 @@
  *     npm run bench:cluster -- restart leave   # measures these again, and keeps the other values
  *     npm run bench:cluster -- --report        # only writes the pages, from the saved values
  *     npm run bench:cluster -- --short         # a quick trial that prints its tables and saves nothing
+ *
+ * `npm run bench:detection` does the same for failure detection, and saves `docs/bench/detection.json`.
  */
-import { execFileSync, spawnSync } from "node:child_process";
-import { realpathSync, writeFileSync } from "node:fs";
-import { join } from "node:path";
+import { spawnSync } from "node:child_process";
 import { fileURLToPath } from "node:url";
 import { parseArgs } from "node:util";
 import { type Program, referenceProgram } from "../../interop/src/programs.ts";
 import type { Programs } from "./alternate.ts";
+import { currentConditions } from "./conditions.ts";
 import { installedProgram, oneFileProgram, useNodeDefaults } from "./installed.ts";
 import { measureIsolated } from "./isolated.ts";
+import { detectionMeasurements } from "./measure/detection.ts";
 import type { Measurement } from "./measure/measurement.ts";
 import { measurements, secondsOf } from "./measurements.ts";
-import { machine, root, today, writeBlocks } from "./pages.ts";
-import { busyPercent } from "./process-figures.ts";
-import { newsPlot, pagesOf } from "./report.ts";
-import { readResults, type Results, writeResults } from "./results.ts";
+import { machine, root } from "./pages.ts";
+import { pagesOf, writePages } from "./report.ts";
+import { readAllResults, readResults, type Results, writeResults } from "./results.ts";
 
-const RESULTS_FILE = join(root, "docs/bench/cluster.json");
 /** The files that the measured program is made of. */
 const SOURCES = [":(glob)packages/*/src/**", ":(glob)apps/*/src/**"];
 /** A measurement is ended when it has taken twice its estimate and this much more. */
@@ -30,21 +30,23 @@ const RESERVE_S = 180;
 
 const { positionals: names, values: options } = parseArgs({
   allowPositionals: true,
-  options: { report: { type: "boolean" }, short: { type: "boolean" } },
+  options: {
+    detection: { type: "boolean" },
+    report: { type: "boolean" },
+    short: { type: "boolean" },
+  },
 });
 const isShort = options.short === true;
+const suite = options.detection === true ? "detection" : "cluster";
 
 // Runs the handlers of "exit", which end the agents.
 for (const signal of ["SIGINT", "SIGTERM"]) process.once(signal, () => process.exit(1));
 
-const results = options.report === true ? readResults(RESULTS_FILE) : await measureAll();
+const results = options.report === true ? readResults(suite) : await measureAll();
 if (isShort) {
-  console.log(Object.values(pagesOf(results)["docs/bench/cluster.md"] ?? {}).join("\n\n"));
-} else {
-  writeFileSync(join(root, "docs/bench/news.svg"), newsPlot(results));
-  for (const [path, blocks] of Object.entries(pagesOf(results))) await writeBlocks(path, blocks);
-  console.log(`Wrote ${Object.keys(pagesOf(results)).join(", ")}.`);
-}
+  const pages = pagesOf({ ...readAllResults(), [suite]: results });
+  console.log(Object.values(pages["docs/bench/cluster.md"] ?? {}).join("\n\n"));
+} else await writePages();
 
 /** Goes on after a measurement has failed, and sets the exit code. */
 async function measureAll(): Promise<Results> {
@@ -64,7 +66,7 @@ async function measureAll(): Promise<Results> {
       const limitMs = 1_000 * (2 * estimateS + RESERVE_S);
       const values = await measureIsolated({ name, programs, isShort }, limitMs);
       all = { ...all, values: { ...all.values, ...values } };
-      if (!isShort) writeResults(RESULTS_FILE, all);
+      if (!isShort) writeResults(suite, all);
       const tookS = Math.round((performance.now() - startMs) / 1_000);
       console.log(`${name}: ${tookS} s${isShort ? "" : ` (estimate: ${estimateS} s)`}`);
     } catch (error) {
@@ -72,44 +74,27 @@ async function measureAll(): Promise<Results> {
       failed.push(name);
     }
   }
-  if (failed.length > 0) warn(`To try again: npm run bench:cluster -- ${failed.join(" ")}`);
+  if (failed.length > 0) warn(`To try again: npm run bench:${suite} -- ${failed.join(" ")}`);
   return all;
 }
 
 function chosenMeasurements(): readonly Measurement[] {
-  const known = measurements.map(({ name }) => name);
+  const all = suite === "detection" ? detectionMeasurements : measurements;
+  const known = all.map(({ name }) => name);
   const unknown = names.find((name) => !known.includes(name));
   if (unknown !== undefined) fail(`No measurement ${unknown}; there are: ${known.join(" ")}`);
-  return measurements.filter(({ name }) => names.length === 0 || names.includes(name));
+  return all.filter(({ name }) => names.length === 0 || names.includes(name));
 }
 
 async function newResults(reference: Program): Promise<Results> {
-  const commit = outputOf("git", "rev-parse", "--short=8", "HEAD");
-  if (!isShort && !isProgramOf(commit))
-    fail("Commit your changes first: the page names the commit.");
-  return {
-    commit,
-    date: today(),
-    machine: machine(),
-    busyPercent: await busyPercent(),
-    reference: referenceVersion(reference),
-    values: {},
-  };
-}
-
-/** The version of its Debian package, if it has one: several releases call themselves 0.8.2-dev. */
-function referenceVersion({ executable }: Program): string {
-  const query = (...words: string[]): string =>
-    spawnSync("dpkg-query", words, { encoding: "utf8" }).stdout ?? "";
-  const [owner = ""] = query("--search", realpathSync(executable)).split(":");
-  const packaged = owner && query("--show", "--showformat=${source:Upstream-Version}", owner);
-  // Debian marks sources that it has repacked, as in 0.9.4~ds1.
-  return packaged.replace(/[~+].*/, "") || (outputOf(executable, "version").split("\n")[0] ?? "");
+  if (!isShort && !isProgramOf("HEAD"))
+    fail("Commit your changes first: the results record the commit.");
+  return { ...(await currentConditions(reference)), values: {} };
 }
 
 /** New values may only join those of the same program and machine. */
 function earlierResults(): Results {
-  const earlier = readResults(RESULTS_FILE);
+  const earlier = readResults(suite);
   if (earlier.machine !== machine() || !isProgramOf(earlier.commit)) {
     fail(
       `The saved values are those of commit ${earlier.commit} on ${earlier.machine}. ` +
@@ -128,7 +113,8 @@ function isProgramOf(commit: string): boolean {
 function programsFor(chosen: readonly Measurement[], reference: Program): Programs {
   const bareNode = fileURLToPath(new URL("bare-node.cjs", import.meta.url));
   const node = { name: "ours", executable: process.execPath, words: [bareNode] } as const;
-  let programs: Programs = { ours: installedProgram(), reference, node };
+  const ours = installedProgram();
+  let programs: Programs = { ours, tuned: ours, reference, node };
   if (chosen.some(({ subjects }) => subjects?.includes("one-file"))) {
     try {
       programs = { ...programs, "one-file": oneFileProgram() };
@@ -138,10 +124,6 @@ function programsFor(chosen: readonly Measurement[], reference: Program): Progra
   }
   useNodeDefaults();
   return programs;
-}
-
-function outputOf(executable: string, ...words: readonly string[]): string {
-  return execFileSync(executable, words, { cwd: root, encoding: "utf8" }).trim();
 }
 
 function warn(message: string): void {

@@ -1,5 +1,5 @@
-/** All measurements, in the order in which they run. */
-import { failures } from "./measure/failures.ts";
+/** The measurements of `npm run bench:cluster`, in the order in which they run. */
+import { join } from "./measure/join.ts";
 import { leave } from "./measure/leave.ts";
 import type { Measurement } from "./measure/measurement.ts";
 import { memberCalls } from "./measure/member-calls.ts";
@@ -14,7 +14,7 @@ export const measurements: readonly Measurement[] = [
   memory,
   spread,
   throughCrash,
-  failures,
+  join,
   leave,
   restart,
   memberCalls,

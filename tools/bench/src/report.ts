@@ -1,8 +1,24 @@
 /** Turns the results of the benchmark into the tables and lists of the pages. */
-import { type Figure, type FigureName, figureNames, figures, headline } from "./figures.ts";
-import { type Blocks, shown, table } from "./pages.ts";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import {
+  type Figure,
+  type FigureName,
+  figureNames,
+  figures,
+  headline,
+  sectionRows,
+  TUNED_CONFIG,
+} from "./figures.ts";
+import { type Blocks, root, shown, table, writeBlocks } from "./pages.ts";
 import { rangePlot } from "./range-plot.ts";
-import type { Results, Subject, Values } from "./results.ts";
+import {
+  type AllResults,
+  readAllResults,
+  type Results,
+  type Subject,
+  type Values,
+} from "./results.ts";
 import { summarize } from "./statistics.ts";
 
 /** Two medians within this factor count as the same. */
@@ -23,27 +39,52 @@ export interface Verdict {
   readonly text: string;
 }
 
+/** Regenerates the chart and the generated blocks of all pages from the saved results. */
+export async function writePages(): Promise<void> {
+  const all = readAllResults();
+  writeFileSync(join(root, "docs/bench/latency.svg"), latencyPlot(all));
+  for (const [path, blocks] of Object.entries(pagesOf(all))) {
+    await writeBlocks(path, blocks);
+    console.log(`Wrote ${path}.`);
+  }
+}
+
 /** @returns the marked places of each page, by its path from the root of the repository. */
-export function pagesOf(results: Results): Readonly<Record<string, Blocks>> {
-  const { values } = results;
+export function pagesOf(all: AllResults): Readonly<Record<string, Blocks>> {
+  const values = valuesOf(all);
   return {
     "docs/bench/cluster.md": {
-      setup: setup(results),
+      setup: setup(all.cluster),
       summary: summary(values),
-      news: comparison(values, rowsOf("news"), withRange),
-      members: comparison(values, rowsOf("members"), withRange),
-      cost: comparison(values, rowsOf("cost"), withRange),
+      dissemination: comparison(values, "dissemination"),
+      detection: `${comparison(values, "detection")}\n\n${detectionSetup(all.detection)}`,
+      members: comparison(values, "members"),
+      cost: comparison(values, "cost"),
       start: startTable(values),
     },
-    "README.md": {
-      news: newsReason(results),
-      headline: headlineTable(results),
+    "docs/bench/fault-injection.md": {
+      detection: `${serviceDetectionTable(values)}\n\n${detectionSetup(all["fault-injection"])}`,
     },
+    "README.md": { headline: headlineTable(all) },
   };
 }
 
-/** The picture of how soon news arrives, as SVG. */
-export function newsPlot({ values }: Results): string {
+/** The values of all suites together. */
+export function valuesOf(all: AllResults): Values {
+  return { ...all.cluster.values, ...all.detection.values, ...all["fault-injection"].values };
+}
+
+/** The detection times of the fault-injection benchmark. */
+export function serviceDetectionTable(values: Values): string {
+  return table([
+    ["Measurement", "This project", `${REFERENCE} with \`serf check\``, "Consul"],
+    ...sectionRows("services").flatMap((name) => productRows(values, name, withRange)),
+  ]);
+}
+
+/** The latency chart, as SVG. */
+export function latencyPlot(all: AllResults): string {
+  const values = valuesOf(all);
   const rows = PLOTTED.flatMap((name) => {
     const { ours, reference } = values[name] ?? {};
     return ours && reference ? [{ title: figures[name].title, ours, reference }] : [];
@@ -52,8 +93,12 @@ export function newsPlot({ values }: Results): string {
 }
 
 /** @returns `undefined` if one of the two programs was not measured. */
-export function verdictOf(values: Values, name: FigureName): Verdict | undefined {
-  const { ours, reference } = values[name] ?? {};
+export function verdictOf(
+  values: Values,
+  name: FigureName,
+  subject: Subject = "ours",
+): Verdict | undefined {
+  const { [subject]: ours, reference } = values[name] ?? {};
   if (ours === undefined || reference === undefined) return undefined;
   const { isMoreBetter = false, limitMs = Infinity } = figures[name];
   const [mine, theirs] = [summarize(ours).median, summarize(reference).median];
@@ -66,71 +111,120 @@ export function verdictOf(values: Values, name: FigureName): Verdict | undefined
   return { kind, text: `${factor.toFixed(factor < 10 ? 1 : 0)} × ${kind}` };
 }
 
-function rowsOf(section: Figure["section"]): readonly FigureName[] {
-  return figureNames.filter((name) => figures[name].section === section);
+function setup({ busyPercent, consul, date, machine, niceness = 0, reference }: Results): string {
+  const peers = `${REFERENCE} ${reference}${consul === undefined ? "" : ` and Consul ${consul}`}`;
+  const priority = niceness === 0 ? "" : `, and the benchmark ran under \`nice -n ${niceness}\``;
+  return (
+    `Measured on ${date} against ${peers}, on ${machine}. ` +
+    `Other processes were using ${busyPercent} % of the CPU at the start${priority}.`
+  );
 }
 
-function setup({ busyPercent, commit, date, machine, reference }: Results): string {
-  return (
-    `Measured on ${date} at commit ${commit}, beside ${REFERENCE} ${reference}, on ${machine}. ` +
-    `Just before the run, other programs used ${busyPercent} % of the processors.`
-  );
+function detectionSetup(results: Results): string {
+  return `Each result is the median and range of at least ${runCount(results)} runs. ${setup(results)}`;
+}
+
+/** The smallest number of runs behind any of these results. */
+export function runCount({ values }: Results): number {
+  const samples = Object.values(values).flatMap((bySubject) => Object.values(bySubject));
+  return Math.min(...samples.map(({ length }) => length));
 }
 
 function summary(values: Values): string {
   const lists = { better: "Better", same: "About the same", worse: "Worse" };
   return Object.entries(lists)
     .flatMap(([kind, heading]) => {
-      const names = figureNames.filter((name) => verdictOf(values, name)?.kind === kind);
+      const names = figureNames.filter(
+        (name) => figures[name].section !== "services" && verdictOf(values, name)?.kind === kind,
+      );
       const items = names.map((name) => `- ${figures[name].title}`);
       return names.length === 0 ? [] : [`**${heading}:**`, items.join("\n")];
     })
     .join("\n\n");
 }
 
-/** The README's third reason. A test checks that the figures support it. */
-function newsReason({ reference, values }: Results): string {
-  const [, ours, theirs] = row(values, "event", ["ours", "reference"], median);
+function headlineTable(all: AllResults): string {
+  const { cluster, detection, "fault-injection": faults } = all;
+  const values = valuesOf(all);
+  const rows = headline.flatMap((name) => {
+    const { section } = figures[name];
+    // HashiCorp Serf has no service discovery. Its results in those rows depend on our own tools.
+    const { reference: _, ...others } = values[name] ?? {};
+    if (section === "services") return productRows({ [name]: others }, name, withRange);
+    return productRows(values, name, section === "detection" ? withRange : median);
+  });
+  const head = [
+    "Measurement",
+    "This project",
+    `${REFERENCE} ${cluster.reference}`,
+    `Consul ${faults.consul}`,
+  ];
   return (
-    "**News arrives sooner than with HashiCorp's Serf.** An event reaches 16 members on one machine " +
-    `in ${ours}. With ${REFERENCE} ${reference} that takes ${theirs}. ` +
-    "[All figures of speed and cost](docs/bench/cluster.md)."
+    `${table([head, ...rows])}\n\n` +
+    `Results are medians, measured on one machine (${cluster.machine}). Brackets show the range of at least ` +
+    `${Math.min(runCount(detection), runCount(faults))} runs. Settings are the defaults except in the tuned rows, ` +
+    "and health checks run every second. Consul ran with one server; with three, it would survive the loss of one. " +
+    "The [cluster benchmark](docs/bench/cluster.md) and the " +
+    "[fault-injection benchmark](docs/bench/fault-injection.md) give the methods, conditions and full results."
   );
-}
-
-function headlineTable({ machine, reference, values }: Results): string {
-  const rows = comparison(values, headline, median, `${REFERENCE} ${reference}`);
-  const source = `Medians of one run of \`npm run bench:cluster\` on ${machine}.`;
-  return `${rows}\n\n${source} [All figures, and how they are measured](docs/bench/cluster.md).`;
 }
 
 type Cell = (figure: Figure, values: readonly number[]) => string;
 
-function comparison(
-  values: Values,
-  names: readonly FigureName[],
-  cell: Cell,
-  peer = REFERENCE,
-): string {
-  const rows = names.map((name) =>
-    row(values, name, ["ours", "reference"], cell).concat(verdictOf(values, name)?.text ?? ""),
+function comparison(values: Values, section: Figure["section"]): string {
+  const rows = sectionRows(section).flatMap((name) =>
+    variantsOf(values, name).map(({ title, subject }) =>
+      [title].concat(
+        cells(values, name, [subject, subject === "ours" ? "reference" : undefined], withRange),
+        verdictOf(values, name, subject)?.text ?? "",
+      ),
+    ),
   );
-  return table([["", "this project", peer, "this project is"], ...rows]);
+  return table([["Measurement", "This project", REFERENCE, "This project is"], ...rows]);
+}
+
+function productRows(values: Values, name: FigureName, cell: Cell): readonly string[][] {
+  return variantsOf(values, name).map(({ title, subject }) => {
+    const peers = subject === "ours" ? (["reference", "consul"] as const) : [undefined, undefined];
+    return [title].concat(cells(values, name, [subject, ...peers], cell));
+  });
+}
+
+/** A result has one row for the default settings, and a second row if it was also measured tuned. */
+function variantsOf(
+  values: Values,
+  name: FigureName,
+): readonly { title: string; subject: Subject }[] {
+  const { title } = figures[name];
+  const standard = { title, subject: "ours" } as const;
+  if (values[name]?.tuned === undefined) return [standard];
+  const setting = `\`probe_interval\` ${TUNED_CONFIG.probe_interval}`;
+  return [standard, { title: `${title} (tuned: ${setting})`, subject: "tuned" }];
 }
 
 function startTable(values: Values): string {
-  const rows = rowsOf("start").map((name) =>
-    row(values, name, ["ours", "one-file", "node", "reference"], withRange),
+  const rows = sectionRows("start").map((name) =>
+    [figures[name].title].concat(
+      cells(values, name, ["ours", "one-file", "node", "reference"], withRange),
+    ),
   );
-  return table([["", "installed package", "one file", "Node alone", REFERENCE], ...rows]);
+  return table([
+    ["Measurement", "npm package", "Standalone binary", "Node.js baseline", REFERENCE],
+    ...rows,
+  ]);
 }
 
-function row(values: Values, name: FigureName, subjects: readonly Subject[], cell: Cell): string[] {
-  const cells = subjects.map((subject) => {
-    const measured = values[name]?.[subject];
-    return measured === undefined ? "not measured" : cell(figures[name], measured);
+/** A column without a subject or without values gets a dash. */
+function cells(
+  values: Values,
+  name: FigureName,
+  columns: readonly (Subject | undefined)[],
+  cell: Cell,
+): string[] {
+  return columns.map((subject) => {
+    const measured = subject && values[name]?.[subject];
+    return measured === undefined ? "–" : cell(figures[name], measured);
   });
-  return [figures[name].title, ...cells];
 }
 
 function median(figure: Figure, values: readonly number[]): string {
@@ -143,6 +237,7 @@ function withRange(figure: Figure, values: readonly number[]): string {
   return low === high ? median(figure, values) : `${median(figure, values)} (${low} to ${high})`;
 }
 
-function valueText({ limitMs = Infinity }: Figure, value: number): string {
-  return value >= limitMs ? `over ${shown(limitMs)}` : shown(value);
+function valueText({ limitMs = Infinity, unit }: Figure, value: number): string {
+  if (value >= limitMs) return `over ${shown(unit === "s" ? limitMs / 1_000 : limitMs)}`;
+  return unit === "s" ? (value / 1_000).toFixed(2) : shown(value);
 }

@@ -1,12 +1,19 @@
 /** The measured values of one run of the benchmark, and their file. */
 import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import type { FigureName } from "./figures.ts";
+import { root } from "./pages.ts";
 
 /**
- * What is measured: our installed package, HashiCorp's program, our program as one file, or a Node
- * that only opens an agent's sockets.
+ * What is measured: our agent with default settings, with `TUNED_CONFIG` or as a standalone binary,
+ * HashiCorp Serf, Consul, or a Node.js script that only opens an agent's sockets.
  */
-export type Subject = "ours" | "reference" | "one-file" | "node";
+export type Subject = "ours" | "tuned" | "one-file" | "reference" | "consul" | "node";
+
+/** A group of measurements that run together. Each suite has a JSON file in `docs/bench`. */
+export type Suite = "cluster" | "detection" | "fault-injection";
+
+export type AllResults = Readonly<Record<Suite, Results>>;
 
 /** All values of each figure and subject. */
 export type Values = Partial<Record<FigureName, Partial<Record<Subject, readonly number[]>>>>;
@@ -17,21 +24,37 @@ export interface Results {
   readonly machine: string;
   /** The share of the processors that other programs used just before the run. */
   readonly busyPercent: number;
+  /** The scheduling priority of the benchmark, as for `nice`. Default 0. */
+  readonly niceness?: number;
   /** The version of HashiCorp's program, as `referenceVersion` gives it. */
   readonly reference: string;
+  /** The version of Consul, if it was measured. */
+  readonly consul?: string;
   readonly values: Values;
 }
 
 /** @throws {Error} if the file is missing or is not valid JSON. */
-export function readResults(file: string): Results {
-  return JSON.parse(readFileSync(file, "utf8")) as Results;
+export function readResults(suite: Suite): Results {
+  return JSON.parse(readFileSync(fileOf(suite), "utf8")) as Results;
+}
+
+export function readAllResults(): AllResults {
+  return {
+    cluster: readResults("cluster"),
+    detection: readResults("detection"),
+    "fault-injection": readResults("fault-injection"),
+  };
+}
+
+function fileOf(suite: Suite): string {
+  return join(root, `docs/bench/${suite}.json`);
 }
 
 /** Writes each list of values on one line. */
-export function writeResults(file: string, results: Results): void {
+export function writeResults(suite: Suite, results: Results): void {
   const text = JSON.stringify(results, undefined, 1).replaceAll(
     /\[\s+([^[\]"]*?)\s+\]/g,
     (_, values: string) => `[${values.replaceAll(/\s+/g, " ")}]`,
   );
-  writeFileSync(file, `${text}\n`);
+  writeFileSync(fileOf(suite), `${text}\n`);
 }

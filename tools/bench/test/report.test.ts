@@ -1,40 +1,60 @@
 import { readFileSync } from "node:fs";
 import { join } from "node:path";
 import { describe, expect, it } from "vitest";
-import { figureNames } from "../src/figures.ts";
+import { DETECTION_RUNS_MIN, figureNames, figures } from "../src/figures.ts";
 import { filledPage, root, withBlocks } from "../src/pages.ts";
-import { newsPlot, pagesOf, verdictOf } from "../src/report.ts";
-import { readResults, type Values } from "../src/results.ts";
+import { latencyPlot, pagesOf, runCount, valuesOf, verdictOf } from "../src/report.ts";
+import { readAllResults, type Values } from "../src/results.ts";
 
-const saved = readResults(join(root, "docs/bench/cluster.json"));
+const saved = readAllResults();
 const read = (path: string): string => readFileSync(join(root, path), "utf8");
-const blocksOf = (values: Values) => pagesOf({ ...saved, values })["docs/bench/cluster.md"] ?? {};
+
+function blocksOf(values: Values) {
+  const results = { ...saved.cluster, values };
+  const all = { cluster: results, detection: results, "fault-injection": results };
+  return pagesOf(all)["docs/bench/cluster.md"] ?? {};
+}
 
 describe("the manual", () => {
   it.each(Object.entries(pagesOf(saved)))(
-    "has the figures of cluster.json in %s (npm run bench:cluster -- --report)",
+    "has the saved results in %s (npm run bench:cluster -- --report)",
     async (path, blocks) => {
       expect(read(path)).toBe(await filledPage(path, blocks));
     },
   );
 
-  it("has the plot of cluster.json", () => {
-    expect(read("docs/bench/news.svg")).toBe(newsPlot(saved));
+  it("has the plot of the saved results", () => {
+    expect(read("docs/bench/latency.svg")).toBe(latencyPlot(saved));
   });
 
-  it("has figures that support the README's reason about news", () => {
-    expect(verdictOf(saved.values, "event")?.kind).toBe("better");
+  it("has results that support the claim of lower event latency", () => {
+    expect(verdictOf(saved.cluster.values, "event")?.kind).toBe("better");
   });
 
   it("names the version of HashiCorp's program in the README's table", () => {
-    const blocks = pagesOf({ ...saved, reference: "9.8.7" })["README.md"];
+    const blocks = pagesOf({ ...saved, cluster: { ...saved.cluster, reference: "9.8.7" } })[
+      "README.md"
+    ];
 
-    expect(blocks?.["headline"]).toContain("| this project | HashiCorp Serf 9.8.7 |");
+    expect(blocks?.["headline"]).toContain("| This project | HashiCorp Serf 9.8.7 |");
   });
 
-  it("has every figure for both programs", () => {
-    expect(figureNames.filter((name) => verdictOf(saved.values, name) === undefined)).toEqual([]);
+  it("has every result for this project and for a peer", () => {
+    const values = valuesOf(saved);
+    const incomplete = figureNames.filter((name) => {
+      const peer = figures[name].section === "services" ? "consul" : "reference";
+      return values[name]?.ours === undefined || values[name][peer] === undefined;
+    });
+
+    expect(incomplete).toEqual([]);
   });
+
+  it.each(["detection", "fault-injection"] as const)(
+    "has enough runs of each time in %s.json",
+    (suite) => {
+      expect(runCount(saved[suite])).toBeGreaterThanOrEqual(DETECTION_RUNS_MIN);
+    },
+  );
 });
 
 describe("a verdict", () => {
@@ -60,7 +80,7 @@ describe("the page", () => {
     });
 
     expect(summary).toBe(
-      "**Better:**\n\n- an event reaches 16 members\n\n**Worse:**\n\n- start of an agent",
+      "**Better:**\n\n- Event latency, 16 members\n\n**Worse:**\n\n- Agent startup time",
     );
   });
 
@@ -68,7 +88,18 @@ describe("the page", () => {
     const { members } = blocksOf({ restart: { ours: [1_500, 2_500], reference: [10_000] } });
 
     expect(members).toContain("| 2,000 ms (1,500 to 2,500) | over 10,000 ms | better |");
-    expect(members).toContain("| 16 members join and agree | not measured | not measured |");
+    expect(members).toContain("| Convergence after 16 members join | – | – |");
+  });
+
+  it("marks a tuned result, and compares it with HashiCorp Serf's default", () => {
+    const { detection } = blocksOf({
+      killed: { ours: [3_000], tuned: [800, 1_200], reference: [6_000] },
+    });
+
+    expect(detection).toContain("16 members | 3.00 s | 6.00 s | 2.0 × better |");
+    expect(detection).toContain(
+      "(tuned: `probe_interval` 200ms) | 1.00 s (0.80 to 1.20) | – | 6.0 × better |",
+    );
   });
 });
 

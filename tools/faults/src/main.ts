@@ -1,32 +1,42 @@
 /**
- * `npm run faults`: real processes with real faults, on a network of their own. Prints two tables.
+ * `npm run faults`: real processes with real faults, on a network of their own.
  *
  * `--table members`: the same faults for a cluster of our program, one of the reference's, and one
  * of both. With `--results FILE` it adds to what the file has, and measures only what is missing
  * there: a measurement that was ended goes on. `--anew` measures again what is chosen.
  *
- * `--table services`: the requests that a site loses on a bad day, with our agents, with the
- * reference's and `serf check`, and with Consul if it is installed (tools/interop/conda-forge.yml).
- * `--write` puts this table into docs/bench/fault-injection.md, and its figures into the README's reasons.
- * `--report` measures nothing: it only writes those reasons again, from that page.
+ * `--table services`: the requests that fail under fault injection, with our agents, with HashiCorp
+ * Serf and `serf check`, and with Consul if it is installed (tools/interop/conda-forge.yml).
+ *
+ * `--table detection`: how long the same sites take to detect a fault, over 20 runs by default.
+ *
+ * `--write` puts the last two tables into docs/bench/fault-injection.md. It also saves the detection
+ * times in docs/bench/fault-injection.json, and updates the README's table.
  *
  *     npm run faults -- --members 24 --only killed,loss-20 --clusters ours,mixed --seed 7
  *     npm run faults -- --table services --only service-killed,drain --clusters ours,consul --runs 3
  */
 import { execFileSync, spawnSync } from "node:child_process";
-import { mkdirSync, mkdtempSync, readFileSync } from "node:fs";
+import { mkdirSync, mkdtempSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { parseArgs } from "node:util";
-import { machine, root, today, writeBlocks } from "../../bench/src/pages.ts";
+import { currentConditions } from "../../bench/src/conditions.ts";
+import { DETECTION_RUNS_MIN, sectionRows } from "../../bench/src/figures.ts";
+import { machine, today, writeBlocks } from "../../bench/src/pages.ts";
+import { serviceDetectionTable, writePages } from "../../bench/src/report.ts";
+import { writeResults as writeBenchResults } from "../../bench/src/results.ts";
 import { condaProgram } from "../../interop/src/conda-programs.ts";
 import { ourProgram, type Program, referenceProgram } from "../../interop/src/programs.ts";
 import { SeededRandom } from "../../simulator/src/seeded-random.ts";
-import { BAD_DAY_PAGE, badDayReasons } from "./bad-day/bad-day-reasons.ts";
-import { badDayTable } from "./bad-day/bad-day-table.ts";
-import { BAD_DAY_HOST_COUNT, measureBadDay } from "./bad-day/bad-day.ts";
-import { disturbances } from "./bad-day/disturbances.ts";
 import { FaultCluster, pause } from "./cluster.ts";
+import { disturbances } from "./fault-injection/disturbances.ts";
+import {
+  measureDetection,
+  measureRequests,
+  SITES_HOST_COUNT,
+} from "./fault-injection/fault-injection.ts";
+import { requestTable } from "./fault-injection/request-table.ts";
 import { countOf, type FaultResults, readResults, writeResults } from "./fault-results.ts";
 import { faultTable } from "./fault-table.ts";
 import { type Fault, faults } from "./faults.ts";
@@ -39,20 +49,14 @@ const { values: options } = parseArgs({
     members: { type: "string", default: "24" },
     table: { type: "string", default: "members,services" },
     only: { type: "string" },
-    clusters: { type: "string", default: "ours,reference,mixed,consul" },
+    clusters: { type: "string", default: "ours,reference,mixed,consul,tuned" },
     seed: { type: "string", default: "1" },
-    runs: { type: "string", default: "1" },
+    runs: { type: "string" },
     results: { type: "string" },
     anew: { type: "boolean", default: false },
     write: { type: "boolean", default: false },
-    report: { type: "boolean", default: false },
   },
 });
-
-if (options.report) {
-  await writeReasons();
-  process.exit(0);
-}
 
 if (process.env["SERF_FAULTS_INSIDE"] === undefined) {
   // Everything happens in a network and with mounts that vanish with the process.
@@ -73,53 +77,80 @@ if (process.env["SERF_FAULTS_INSIDE"] === undefined) {
 const settleMs = 10_000;
 
 const memberCount = Number(options.members);
-const runs = Number(options.runs);
+const runs = Number(options.runs ?? 1);
 const clusters = options.clusters.split(",");
 const chosen = rowsOf("members", faults);
 const chosenDisturbances = rowsOf("services", disturbances);
+const timed = disturbances.filter(({ name }) =>
+  sectionRows("services").some((row) => row === name),
+);
+const chosenTimed = rowsOf("detection", timed);
 const folder = mkdtempSync(join(tmpdir(), "faults-"));
-if (!(memberCount >= 12 && memberCount <= 200) || chosen.length + chosenDisturbances.length === 0) {
+if (
+  !(memberCount >= 12 && memberCount <= 200) ||
+  chosen.length + chosenDisturbances.length + chosenTimed.length === 0
+) {
   const names = [...faults, ...disturbances].map(({ name }) => name).join();
-  throw new Error(`--members is 12 to 200, --table members or services, --only some of ${names}`);
+  throw new Error(
+    `--members is 12 to 200, --table members, services or detection, --only some of ${names}`,
+  );
 }
 // Asked first, so that a missing Consul shows before the measurement.
 const consul = options.write ? consulVersion() : undefined;
 const ours = ourProgram();
 const reference = referenceProgram();
 let results = earlierResults();
-const hosts = createHosts(Math.max(memberCount, BAD_DAY_HOST_COUNT));
+const hosts = createHosts(Math.max(memberCount, SITES_HOST_COUNT));
 for (let run = 1; run <= runs; run += 1) {
-  for (const kind of clusters.filter((each) => each !== "consul")) {
+  for (const kind of clusters.filter((each) => each !== "consul" && each !== "tuned")) {
     const missing = chosen.filter(({ name }) => countOf(results, kind, name) < run);
     if (missing.length > 0) await measureCluster(kind, missing, join(folder, `${kind}-${run}`));
   }
 }
 if (chosen.length > 0) console.log(`${faultTable(faults, results).join("\n")}\n`);
-if (chosenDisturbances.length > 0) {
-  const day = { hosts, clusters, chosen: chosenDisturbances, runs, folder };
-  const tables = badDayTable(await measureBadDay(day)).join("\n");
-  console.log(`${tables}\n\n${results.machine}\n`);
-  if (consul !== undefined) {
-    const source = `Measured on ${today()} on ${results.machine}, with ${consul}. The three sites ran at the same time.`;
-    await writeBlocks(BAD_DAY_PAGE, { "bad-day": `${tables}\n\n${source}` });
-    await writeReasons();
-  }
-}
+if (chosenDisturbances.length > 0) await reportRequests();
+if (chosenTimed.length > 0) await reportDetection();
 console.log(`Logs of all members: ${folder}`);
 for (const host of hosts) host.close();
 process.exit(0);
 
-async function writeReasons(): Promise<void> {
-  const page = readFileSync(join(root, BAD_DAY_PAGE), "utf8");
-  await writeBlocks("README.md", { "bad-day": badDayReasons(page) });
+async function reportRequests(): Promise<void> {
+  const outcomes = await measureRequests({
+    hosts,
+    clusters,
+    chosen: chosenDisturbances,
+    runs,
+    folder,
+  });
+  console.log(`${requestTable(outcomes).join("\n")}\n\n${results.machine}\n`);
+  if (consul === undefined) return;
+  // In these rows the time would be a single sample of a detection time, which is not published.
+  const untimed = disturbances
+    .filter((each) => timed.includes(each) || each.name === "link-down")
+    .map(({ title }) => title);
+  const source = `Measured on ${today()} against Consul ${consul}, on ${results.machine}.`;
+  const requests = [...requestTable(outcomes, untimed), "", source].join("\n");
+  await writeBlocks("docs/bench/fault-injection.md", { requests });
+}
+
+async function reportDetection(): Promise<void> {
+  const conditions = consul && { ...(await currentConditions(programOf("reference", 0))), consul };
+  const plan = { hosts, clusters, chosen: chosenTimed, folder };
+  const values = await measureDetection({
+    ...plan,
+    runs: Number(options.runs ?? DETECTION_RUNS_MIN),
+  });
+  console.log(`${serviceDetectionTable(values)}\n`);
+  if (!conditions) return;
+  writeBenchResults("fault-injection", { ...conditions, values });
+  await writePages();
 }
 
 function consulVersion(): string {
-  return (
-    execFileSync(condaProgram("consul") ?? "consul", ["version"], { encoding: "utf8" }).split(
-      "\n",
-    )[0] ?? ""
-  );
+  const output = execFileSync(condaProgram("consul") ?? "consul", ["version"], {
+    encoding: "utf8",
+  });
+  return /\d\S*/.exec(output)?.[0] ?? "unknown";
 }
 
 /** The rows of a table that the options choose. */

@@ -70,7 +70,11 @@ export function serf(...words: readonly string[]): CommandLine {
 }
 
 /** The first two web servers are the seeds, as in the recipes. */
-export function serfProduct(program: Program, { webs, balancer }: Machines): Product {
+export function serfProduct(
+  program: Program,
+  { webs, balancer }: Machines,
+  config: object = {},
+): Product {
   const isOurs = program.name === "ours";
   const write = (web: Machine, services = usualServices(web)): void => {
     const quick = { name: "quick", port: 80, check: { tcp: ":80", rise: 1, fall: 1 } };
@@ -83,15 +87,17 @@ export function serfProduct(program: Program, { webs, balancer }: Machines): Pro
     webs.includes(machine) ? ["-config-file=services.json"] : [];
   for (const web of webs) write(web);
   return {
-    title: isOurs ? "ours" : "HashiCorp's",
+    title: isOurs ? "This project" : "HashiCorp Serf",
     domain: "serf",
     hasHaproxy: true,
     hasTraefik: isOurs && traefik !== undefined,
     startAgent(machine) {
+      writeJson(machine, "agent.json", config);
       machine.start("agent", [
         program.executable,
         ...program.words,
         "agent",
+        "-config-file=agent.json",
         "-snapshot=serf.snapshot",
         "-rejoin",
         "-retry-interval=1s",

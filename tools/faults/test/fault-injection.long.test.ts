@@ -1,4 +1,4 @@
-/** The short form of the table of a bad day, with our agents. */
+/** A short fault-injection benchmark, with our agents. */
 import { execFile, spawnSync } from "node:child_process";
 import { rmSync } from "node:fs";
 import { fileURLToPath } from "node:url";
@@ -28,7 +28,7 @@ it.skipIf(
     const rows = stdout.split("\n").filter((line) => line.startsWith("| "));
     const cells = rows.slice(2).map((row) => row.split("|").slice(2, -1));
     // The fault lasts at least five seconds after DNS has noticed it.
-    const endsEarly = expect.stringMatching(/ \d+, [0-5]\.\d s $/) as string;
+    const endsEarly = expect.stringMatching(/ \d+ in [0-5]\.\d s $/) as string;
     const none = expect.stringMatching(/ 0 of \d+ $/) as string;
     expect(cells).toEqual([
       [endsEarly, endsEarly, endsEarly],

@@ -1,4 +1,5 @@
-/** What goes wrong on a bad day, in the order of the table. Each is repaired before it returns. */
+/** The injected faults, in the order of the table. Each is repaired before it returns. */
+import { DISCOVERY_LIMIT_MS, type FigureName, GONE_LIMIT_MS } from "../../../bench/src/figures.ts";
 import { pause, timeUntil } from "../cluster.ts";
 import { switchAddress } from "../test-network.ts";
 import type { Machine } from "./machine.ts";
@@ -7,8 +8,8 @@ import type { Site } from "./site.ts";
 import { serverCountInTraefik, traefikOn } from "./traefik.ts";
 import { answers } from "./traffic.ts";
 
-/** Figures of the second table, by the title of their row. Times are in seconds. */
-export type Extras = Readonly<Record<string, number>>;
+/** Results other than failed requests: detection times in milliseconds, and the number of HAProxy reloads. */
+export type Extras = Readonly<Partial<Record<FigureName | "reloads", number>>>;
 
 /** One row of the table. */
 export interface Disturbance {
@@ -21,7 +22,6 @@ export interface Disturbance {
 
 /** A fault lasts this long after DNS has noticed it, so that every slower list shows in the figures. */
 const LINGER_MS = 5_000;
-const NOTICE_LIMIT_MS = 60_000;
 const FLAP_MS = 3_000;
 const FLAP_COUNT = 20;
 /** Longer than any product needs to declare members failed. */
@@ -29,25 +29,25 @@ const LONG_FAULT_MS = 20_000;
 /** The default of `ready_timeout`. */
 const READY_TIMEOUT_MS = 60_000;
 
-/** @returns the seconds until DNS answers without the machine. */
+/** @returns the milliseconds until DNS answers without the machine. */
 async function goneFromDns(site: Site, service: string, { host }: Machine): Promise<number> {
   const isGone = async (): Promise<boolean> =>
     (await site.lookUp(service))?.includes(host.address) === false;
-  return ((await timeUntil(isGone, NOTICE_LIMIT_MS, 10)) ?? Infinity) / 1_000;
+  return (await timeUntil(isGone, GONE_LIMIT_MS, 10)) ?? GONE_LIMIT_MS;
 }
 
 async function goneFromTraefik({ balancer, product, webs }: Site): Promise<Extras> {
   if (!product.hasTraefik) return {};
   const isGone = async (): Promise<boolean> => (await serverCountInTraefik(balancer)) < webs.length;
-  const goneMs = (await timeUntil(isGone, NOTICE_LIMIT_MS, 50)) ?? Infinity;
-  return { "dead machine gone from Traefik (s)": goneMs / 1_000 };
+  const goneMs = (await timeUntil(isGone, GONE_LIMIT_MS, 50)) ?? GONE_LIMIT_MS;
+  return { "machine-killed-traefik": goneMs };
 }
 
 /** Lets a fault of the victim last until it has been noticed. @returns as `goneFromDns`. */
 async function endure(site: Site, victim: Machine): Promise<number> {
-  const seconds = await goneFromDns(site, "web", victim);
+  const goneMs = await goneFromDns(site, "web", victim);
   await pause(LINGER_MS);
-  return seconds;
+  return goneMs;
 }
 
 /** Blocks gossip between the balancers and the web servers for a time. Consul's server stands with the balancer. */
@@ -117,7 +117,7 @@ async function withServices(
 export const disturbances: readonly Disturbance[] = [
   {
     name: "service-killed",
-    title: "service killed",
+    title: "A service crashes",
     async run(site, victim) {
       const killed = victim.stop("web");
       const [quick, usual] = await Promise.all([
@@ -126,65 +126,70 @@ export const disturbances: readonly Disturbance[] = [
       ]);
       await killed;
       await site.startService(victim);
-      return {
-        "dead service gone from DNS, first failure counts (s)": quick,
-        "dead service gone from DNS, defaults (s)": usual,
-      };
+      return { "service-killed": usual, "service-killed-tcp": quick };
     },
   },
   {
     name: "service-500",
-    title: "service answers 500",
+    title: "A service returns HTTP 500",
     async run(site, victim) {
       victim.signal("web", "SIGUSR2");
-      await endure(site, victim);
+      const goneMs = await endure(site, victim);
       victim.signal("web", "SIGUSR2");
+      return { "service-500": goneMs };
     },
   },
   {
     name: "service-hangs",
-    title: "service hangs",
+    title: "A service hangs",
     async run(site, victim) {
       victim.signal("web", "SIGSTOP");
-      await endure(site, victim);
+      const goneMs = await endure(site, victim);
       victim.signal("web", "SIGCONT");
+      return { "service-hangs": goneMs };
     },
   },
   {
     name: "service-flaps",
-    title: "service flaps for a minute",
+    title: "A service flaps for a minute",
     async run(site, victim) {
       const before = site.reloadCount;
       for (let count = 0; count < FLAP_COUNT; count += 1) {
         victim.signal("web", "SIGUSR2");
         await pause(FLAP_MS);
       }
-      return site.product.hasHaproxy ? { "reloads while it flaps": site.reloadCount - before } : {};
+      return site.product.hasHaproxy ? { reloads: site.reloadCount - before } : {};
     },
   },
   {
     name: "machine-killed",
-    title: "machine killed",
+    title: "A machine dies",
     async run(site, victim) {
       victim.host.setLink("down");
-      const [seconds, inTraefik] = await Promise.all([
+      const [goneMs, inTraefik] = await Promise.all([
         endure(site, victim),
         goneFromTraefik(site),
         victim.killAll(),
       ]);
       victim.host.setLink("up");
       await site.boot(victim);
-      return { "dead machine gone from DNS (s)": seconds, ...inTraefik };
+      return { "machine-killed": goneMs, ...inTraefik };
     },
   },
   {
     name: "seed-killed",
-    title: "a seed killed (Consul: its server), a service added",
+    title: "A seed (or Consul's only server) dies and a service is added",
     suits: ({ hasTraefik }) => hasTraefik,
     async run(site) {
       const { balancer, product, server, webs } = site;
       const [seed, , other] = webs as [Machine, Machine, Machine];
       const victim = product.hasServer ? server : seed;
+      const isFound = (): Promise<boolean> => answers({ ...traefikOn(balancer), path: "/added" });
+      if ((await timeUntil(async () => !(await isFound()))) === undefined) {
+        throw new Error(
+          `${product.title}: Traefik still routes to the service of the previous run`,
+        );
+      }
       victim.host.setLink("down");
       await victim.killAll();
       const url = `http://${other.host.address}/health`;
@@ -192,55 +197,54 @@ export const disturbances: readonly Disturbance[] = [
         other,
         ["web", "added"].map((name) => ({ name, url })),
       );
-      const isFound = (): Promise<boolean> => answers({ ...traefikOn(balancer), path: "/added" });
       const [foundMs] = await Promise.all([
-        timeUntil(isFound, LONG_FAULT_MS, 10),
+        timeUntil(isFound, DISCOVERY_LIMIT_MS, 50),
         pause(LONG_FAULT_MS),
       ]);
       product.declare(other);
       victim.host.setLink("up");
       if (product.hasServer) product.startCompanions(balancer);
       else await site.boot(seed);
-      return { "meanwhile, that service found by Traefik (s)": (foundMs ?? Infinity) / 1_000 };
+      return { "seed-killed": foundMs ?? DISCOVERY_LIMIT_MS };
     },
   },
   {
     name: "link-down",
-    title: "link down",
+    title: "A machine's network link goes down",
     async run(site, victim) {
       victim.host.setLink("down");
       await endure(site, victim);
       victim.host.setLink("up");
     },
   },
-  { name: "drain", title: "drain, then a restart of the service", run: restartService },
+  { name: "drain", title: "A service is drained and restarted", run: restartService },
   {
     name: "services-restart",
-    title: "rolling restart of all services",
+    title: "Rolling restart of all services",
     async run(site) {
       for (const web of site.webs) await restartService(site, web);
     },
   },
   {
     name: "agents-restart",
-    title: "rolling restart of all agents, which leave",
+    title: "Rolling restart of all agents, with a graceful leave",
     async run(site) {
       for (const each of [...site.webs, site.balancer]) await restartAgents(site, [each], "SIGINT");
     },
   },
   {
     name: "balancer-restarts",
-    title: "the balancer's agent killed and started",
+    title: "The load balancer's agent crashes and restarts",
     run: (site) => restartAgents(site, [site.balancer], "SIGKILL"),
   },
   {
     name: "seeds-restart",
-    title: "both seeds' agents killed and started",
+    title: "Both seed agents crash and restart",
     run: (site) => restartAgents(site, site.webs.slice(0, 2), "SIGKILL"),
   },
   {
     name: "four-restarts",
-    title: "four rolling restarts in a row",
+    title: "Four consecutive rolling restarts of all services",
     async run(site) {
       for (let round = 0; round < 4; round += 1) {
         for (const web of site.webs) await restartService(site, web);
@@ -249,7 +253,7 @@ export const disturbances: readonly Disturbance[] = [
   },
   {
     name: "all-busy",
-    title: "all answer checks with 200 and 429 in turn",
+    title: "All health checks alternate between HTTP 200 and 429",
     async run(site) {
       for (let count = 1; count <= 10; count += 1) {
         await site.answerChecks(count % 2 === 0 ? "usual" : "busy");
@@ -259,22 +263,23 @@ export const disturbances: readonly Disturbance[] = [
   },
   {
     name: "gossip-blocked",
-    title: "no gossip between two balancers and the servers",
+    title: "Gossip partition between two load balancers and the web servers",
     run: (site) => cutOff(site, 2, () => pause(LONG_FAULT_MS)),
   },
   {
     name: "restart-in-cut",
-    title: "the same, and one balancer's agent restarts",
+    title: "Gossip partition, during which one of two load balancers restarts its agent",
     run: (site) => cutOff(site, 2, () => restartBalancer(site, LONG_FAULT_MS)),
   },
   {
     name: "restart-alone",
-    title: "the same with one balancer, for over a minute",
+    title:
+      "Gossip partition of over a minute, during which the only load balancer restarts its agent",
     run: (site) => cutOff(site, 1, () => restartBalancer(site, READY_TIMEOUT_MS + LINGER_MS)),
   },
   {
     name: "agents-killed",
-    title: "the agents of all servers killed",
+    title: "The agents of all web servers crash",
     async run(site) {
       await Promise.all(site.webs.map((web) => web.stop("agent")));
       await pause(LONG_FAULT_MS);
@@ -284,12 +289,12 @@ export const disturbances: readonly Disturbance[] = [
   },
   {
     name: "agents-restart-at-once",
-    title: "these agents restarted at once, as by the unit",
+    title: "The agents of all web servers restart at once (SIGTERM, as from systemd)",
     run: (site) => restartAgents(site, site.webs, "SIGTERM"),
   },
   {
     name: "folded-header",
-    title: "a header over two lines",
+    title: "Health check responses contain a folded (multi-line) header",
     async run(site) {
       await site.answerChecks("folded");
       await pause(LINGER_MS);
@@ -298,7 +303,7 @@ export const disturbances: readonly Disturbance[] = [
   },
   {
     name: "name-server-silent",
-    title: "the name server is silent",
+    title: "The DNS resolver used by health checks stops responding",
     async run(site) {
       const named = [1, 2, 3, 4].map((number) => {
         return { name: `other-${number}`, url: `http://other-${number}.test/` };
@@ -318,7 +323,7 @@ export const disturbances: readonly Disturbance[] = [
   },
   {
     name: "answer-101",
-    title: "one answer 101 to a check",
+    title: "Health checks receive a single HTTP 101 response",
     async run(site) {
       await site.answerChecks("upgrade-once");
       await pause(LINGER_MS);
@@ -326,7 +331,7 @@ export const disturbances: readonly Disturbance[] = [
   },
   {
     name: "dependency-fails",
-    title: "a shared dependency fails (`fail_open`)",
+    title: "A shared dependency fails all health checks (`fail_open`)",
     async run(site) {
       const services = ({ host }: Machine): readonly CheckedService[] => [
         { name: "web", url: `http://${host.address}/health`, failsOpen: true },
@@ -341,7 +346,7 @@ export const disturbances: readonly Disturbance[] = [
   },
   {
     name: "blue-green",
-    title: "blue and green on one machine",
+    title: "Blue-green deployment on one machine",
     suits: ({ canRegister }) => canRegister,
     async run(site, victim) {
       const drain = (id: string): Promise<void> =>

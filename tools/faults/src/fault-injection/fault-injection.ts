@@ -1,0 +1,147 @@
+/** Injects faults into one site per product, and measures failed requests or detection times. */
+import { join } from "node:path";
+import { figureNames, TUNED_CONFIG } from "../../../bench/src/figures.ts";
+import type { Values } from "../../../bench/src/results.ts";
+import { condaProgram } from "../../../interop/src/conda-programs.ts";
+import { ourProgram, referenceProgram } from "../../../interop/src/programs.ts";
+import { pause } from "../cluster.ts";
+import type { TestHost } from "../test-network.ts";
+import type { Disturbance, Extras } from "./disturbances.ts";
+import { Machine } from "./machine.ts";
+import { consulProduct, type Machines, type Product, serfProduct } from "./products.ts";
+import type { Outcome } from "./request-table.ts";
+import { Site } from "./site.ts";
+import { withTraffic } from "./traffic.ts";
+
+/** Three web servers, the balancer, and Consul's server. */
+const SITE_HOST_COUNT = 5;
+const KINDS = ["ours", "reference", "consul", "tuned"] as const;
+type Kind = (typeof KINDS)[number];
+/** Each product has a site of its own. */
+export const SITES_HOST_COUNT = KINDS.length * SITE_HOST_COUNT;
+
+/** Requests go on for this long after the servers are back in the lists, since HAProxy still reloads. */
+const AFTER_MS = 1_000;
+/** The minimum pause between timed faults. It keeps each victim below the threshold of flap damping. */
+const SETTLE_MS = 3_000;
+/** A random delay of up to one probe round (three peers) puts a timed fault at a random phase. */
+const JITTER_MS = 3_000;
+
+/** What to measure. */
+export interface Plan {
+  readonly hosts: readonly TestHost[];
+  /** Some of `ours`, `reference`, `consul` and `tuned`. Other names are ignored. */
+  readonly clusters: readonly string[];
+  readonly chosen: readonly Disturbance[];
+  readonly runs: number;
+  /** For the logs. */
+  readonly folder: string;
+}
+
+/** Counts failed requests. Each run has new sites, and logs its outcomes to standard error. */
+export async function measureRequests(plan: Plan): Promise<readonly Outcome[]> {
+  const clusters = plan.clusters.filter((kind) => kind !== "tuned");
+  const all: Outcome[] = [];
+  for (let run = 1; run <= plan.runs; run += 1) {
+    const folder = join(plan.folder, `services-${run}`);
+    const bySite = await withSites({ ...plan, clusters, folder }, async (site) => {
+      const outcomes: Outcome[] = [];
+      for (const [index, disturbance] of plan.chosen.entries()) {
+        if (disturbance.suits?.(site.product) === false) continue;
+        outcomes.push(await measure(site, disturbance, victimOf(site, run + index)));
+        process.stderr.write(`${JSON.stringify(outcomes.at(-1))}\n`);
+      }
+      return outcomes;
+    });
+    all.push(...bySite.flat());
+  }
+  return all;
+}
+
+/** Repeats each fault on the same sites, without client traffic. Logs each result to standard error. */
+export async function measureDetection(plan: Plan): Promise<Values> {
+  const values: Values = {};
+  await withSites({ ...plan, folder: join(plan.folder, "detection") }, async (site, kind) => {
+    for (const disturbance of plan.chosen) {
+      if (disturbance.suits?.(site.product) === false) continue;
+      // The probe interval has no effect on health checks.
+      if (kind === "tuned" && disturbance.name !== "machine-killed") continue;
+      for (let run = 0; run < plan.runs; run += 1) {
+        await pause(SETTLE_MS + JITTER_MS * Math.random());
+        await site.recovery();
+        const times = (await disturbance.run(site, victimOf(site, run))) ?? {};
+        process.stderr.write(`${kind}: ${JSON.stringify(times)}\n`);
+        for (const name of figureNames) {
+          if (times[name] === undefined) continue;
+          const row = (values[name] ??= {});
+          row[kind] = [...(row[kind] ?? []), Math.round(times[name])];
+        }
+        await site.recovery();
+      }
+    }
+  });
+  return values;
+}
+
+/**
+ * Calls `use` with the site of each installed product. The sites run concurrently, since they mostly wait.
+ *
+ * @throws {Error} if a site does not recover, after all sites have been shut down.
+ */
+async function withSites<Result>(
+  { clusters, folder, hosts }: Plan,
+  use: (site: Site, kind: Kind) => Promise<Result>,
+): Promise<readonly Result[]> {
+  const sites = await Promise.allSettled(
+    KINDS.filter((kind) => clusters.includes(kind)).map(async (kind, index) => {
+      const machines = machinesOn(hosts.slice(index * SITE_HOST_COUNT), join(folder, kind));
+      const product = productOf(kind, machines);
+      if (product === undefined) return [];
+      const site = new Site(product, machines);
+      try {
+        await site.start();
+        return [await use(site, kind)];
+      } finally {
+        await site.close();
+      }
+    }),
+  );
+  return sites.flatMap((site) => {
+    if (site.status === "rejected") throw site.reason;
+    return site.value;
+  });
+}
+
+/** The victim rotates, because flap damping would hold a server that failed every time. */
+function victimOf({ webs }: Site, turn: number): Machine {
+  return webs[turn % webs.length] as Machine;
+}
+
+async function measure(site: Site, disturbance: Disturbance, victim: Machine): Promise<Outcome> {
+  // Otherwise a fault would always begin at the same moment between two checks.
+  await pause(1_000 * Math.random());
+  let extras: Extras = {};
+  const routes = await withTraffic(site.routes, async () => {
+    extras = (await disturbance.run(site, victim)) ?? {};
+    await site.recovery();
+    await pause(AFTER_MS);
+  });
+  return { product: site.product.title, disturbance: disturbance.title, routes, extras };
+}
+
+function machinesOn(hosts: readonly TestHost[], folder: string): Machines {
+  const machines = hosts.slice(0, SITE_HOST_COUNT).map((host) => new Machine(host, folder));
+  const [balancer, server] = machines.slice(-2) as [Machine, Machine];
+  return { webs: machines.slice(0, -2), balancer, server };
+}
+
+function productOf(kind: Kind, machines: Machines): Product | undefined {
+  if (kind === "ours") return serfProduct(ourProgram(), machines);
+  if (kind === "tuned") return serfProduct(ourProgram(), machines, TUNED_CONFIG);
+  if (kind === "reference") {
+    const reference = referenceProgram();
+    return reference && serfProduct(reference, machines);
+  }
+  const consul = condaProgram("consul");
+  return consul === undefined ? undefined : consulProduct(consul, machines);
+}
