@@ -55,7 +55,7 @@ export function checkParameters(parameters: QueryParameters): void {
   checkOptions("query", parameters, PARAMETER_KINDS);
   const { relayFactor = 0, timeoutMs = 0 } = parameters;
   if (!(timeoutMs >= 0 && timeoutMs <= Number.MAX_SAFE_INTEGER)) {
-    throw new RangeError(`timeoutMs is ${timeoutMs}: choose a positive number of milliseconds`);
+    throw new RangeError(`timeoutMs must be a positive number of milliseconds, got ${timeoutMs}`);
   }
   checkRelayFactor(relayFactor);
 }
@@ -74,5 +74,5 @@ export function timeoutMsOf({ timeoutNs }: { readonly timeoutNs: bigint }): numb
 /** @throws {RangeError} if it does not fit into one byte. */
 export function checkRelayFactor(relayFactor: number): void {
   if (Number.isInteger(relayFactor) && relayFactor >= 0 && relayFactor <= 255) return;
-  throw new RangeError(`relayFactor is ${relayFactor}: choose a whole number from 0 to 255`);
+  throw new RangeError(`relayFactor must be an integer from 0 to 255, got ${relayFactor}`);
 }

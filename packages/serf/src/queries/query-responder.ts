@@ -168,7 +168,7 @@ export class QueryResponder {
   #reportRefusal({ lamportTime, name }: QueryMessage, verdict: DedupVerdict): void {
     const context = this.#context;
     if (verdict === "full") {
-      const message = `too many messages claim Lamport time ${lamportTime} of the query clock`;
+      const message = `too many queries have the same Lamport time ${lamportTime}`;
       context.report({ kind: "message-rejected", code: "window-full", message });
     }
     if (verdict === "too-old") {
@@ -211,7 +211,7 @@ export class QueryResponder {
   #sender(key: string, call: Call | undefined, relayFactor: number, waitMs: Wait): SendReply {
     return (kind, encoded, nowMs) => {
       if (call === undefined) {
-        const message = "the query names no address to answer to";
+        const message = "the query has no reply address";
         return this.#context.report({
           kind: "answer-failed",
           query: "",
@@ -265,11 +265,11 @@ export class QueryResponder {
       return false;
     };
     if (isLong && !this.#courier.isLiving(asker)) {
-      return refuse("a long answer goes only to a living member");
+      return refuse("a large response can only be sent to a live member");
     }
     if (isLong && isBuiltIn && asker.name !== context.name) {
       const isTaken = this.#long.offer(asker.name, { encoded, deadlineMs, send }, nowMs);
-      return isTaken || refuse("too many long answers wait to be sent");
+      return isTaken || refuse("too many large responses are queued");
     }
     send(nowMs);
     return true;
@@ -293,7 +293,7 @@ export class QueryResponder {
       if (!(error instanceof FilterBudgetSpent)) throw error;
       // Without an ack the asker sees this member as missing, and asks it again.
       setBounded(this.#undecided, keyOf(message), true, UNDECIDED_LIMIT);
-      report("query not answered: the filters of recent queries have needed too much work");
+      report("query ignored: the filters of recent queries were too expensive to evaluate");
       return false;
     }
   }

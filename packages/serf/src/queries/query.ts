@@ -128,7 +128,7 @@ export class Queries {
   ): QueryHandle {
     const { options, state } = this.#context;
     if (state === "shutdown") {
-      throw new SerfError("not-alive", "query after shutdown: start a new member");
+      throw new SerfError("not-alive", "cannot send a query after shutdown: start a new member");
     }
     if (options.protocolVersion < QUERY_PROTOCOL_MIN) {
       throw new SerfError("query-unsupported", "Feature not supported");
@@ -136,10 +136,10 @@ export class Queries {
     if (this.#outstanding.size >= options.outstandingQueryLimit) {
       throw new SerfError(
         "query-limit",
-        `${this.#outstanding.size} queries are waiting for answers: wait or raise outstandingQueryLimit`,
+        `${this.#outstanding.size} queries are waiting for responses: wait or raise outstandingQueryLimit`,
       );
     }
-    checkArgument("name of the query", name, argumentKinds.text);
+    checkArgument("query name", name, argumentKinds.text);
     checkParameters(parameters);
     const { firstMeeting } = this.#context;
     const isHeld = nowMs < firstMeeting.holdsUntilMs && !name.startsWith(INTERNAL_QUERY_PREFIX);
@@ -260,7 +260,7 @@ export class Queries {
     if (bytes > bytesLimit) return `query exceeds limit of ${bytesLimit} bytes`;
     if (isDirect(message) || bytes <= queues.payloadBytesLimit) return undefined;
     // Deviation: the reference accepts a query that fits into no packet, and never sends it.
-    return `query of ${bytes} bytes does not fit into a packet: at most ${queues.payloadBytesLimit} bytes do`;
+    return `query of ${bytes} bytes does not fit into a packet: the limit is ${queues.payloadBytesLimit} bytes`;
   }
 
   /**

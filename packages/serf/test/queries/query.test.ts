@@ -123,7 +123,7 @@ describe("Queries, asking (Serf specification §10.1)", () => {
     const first = new Question(parts);
     new Question(parts);
     const third = (): unknown => new Question(parts);
-    expect(third).toThrow("2 queries are waiting for answers");
+    expect(third).toThrow("2 queries are waiting for responses");
     expect(third).toThrow(expect.objectContaining({ code: "query-limit" }));
 
     first.handle.close();
@@ -132,11 +132,11 @@ describe("Queries, asking (Serf specification §10.1)", () => {
   });
 
   it.each([
-    [{ timeoutMs: -1 }, "timeoutMs is -1"],
-    [{ timeoutMs: Infinity }, "timeoutMs is Infinity"],
-    [{ relayFactor: 256 }, "relayFactor is 256"],
-    [{ relayFactor: -1 }, "relayFactor is -1"],
-    [{ relayFactor: 1.5 }, "relayFactor is 1.5"],
+    [{ timeoutMs: -1 }, "timeoutMs must be a positive number of milliseconds, got -1"],
+    [{ timeoutMs: Infinity }, "timeoutMs must be a positive number of milliseconds, got Infinity"],
+    [{ relayFactor: 256 }, "relayFactor must be an integer from 0 to 255, got 256"],
+    [{ relayFactor: -1 }, "relayFactor must be an integer from 0 to 255, got -1"],
+    [{ relayFactor: 1.5 }, "relayFactor must be an integer from 0 to 255, got 1.5"],
   ])("refuses %o", (parameters, message) => {
     const ask = (): unknown => new Question(three(), parameters);
 
@@ -212,7 +212,7 @@ describe("Queries, asking (Serf specification §10.1)", () => {
     parts.context.state = "shutdown";
 
     expect(() => new Question(parts)).toThrow(
-      new SerfError("not-alive", "query after shutdown: start a new member"),
+      new SerfError("not-alive", "cannot send a query after shutdown: start a new member"),
     );
   });
 });

@@ -53,14 +53,14 @@ export async function askMember<Answer>(
   if (serf.state === "shutdown") {
     throw new SerfError(
       "not-alive",
-      `this member was shut down while it asked ${shownValue(member)}`,
+      `this member was shut down while querying ${shownValue(member)}`,
     );
   }
   throw (
     absenceOf(serf, member) ??
     new SerfError(
       "query-timeout",
-      `${shownValue(member)} has not answered ${shownValue(name)} in time: see that it answers this query, or raise timeoutMs`,
+      `${shownValue(member)} did not respond to ${shownValue(name)} in time: check that it handles this query, or raise timeoutMs`,
     )
   );
 }
@@ -69,7 +69,7 @@ function absenceOf(serf: AskingSerf, name: string): SerfError | undefined {
   const status = serf.member(name)?.status;
   if (status === "alive" || status === "leaving") return undefined;
   return status === undefined
-    ? new SerfError("no-such-member", `no member is called ${shownValue(name)}`)
+    ? new SerfError("no-such-member", `no member is named ${shownValue(name)}`)
     : new SerfError(
         "member-failed",
         `${shownValue(name)} has ${status === "left" ? "left" : "failed"}`,
@@ -82,10 +82,10 @@ function valueOf<Answer>(payload: Uint8Array, { name, member, parse }: MemberCal
     failure = readFailure(payload);
     if (failure === undefined) return decodeValue(payload, parse);
   } catch (cause) {
-    const message = `the answer of ${shownValue(member)} to ${shownValue(name)} is refused: ${messageOf(cause)}`;
+    const message = `invalid response from ${shownValue(member)} to ${shownValue(name)}: ${messageOf(cause)}`;
     throw new SerfError("answer-undecodable", message, { cause });
   }
   const { error: cause, isTooLarge } = failure;
-  const message = `${shownValue(member)} could not answer ${shownValue(name)}: ${cause.message}`;
+  const message = `${shownValue(member)} failed to handle ${shownValue(name)}: ${cause.message}`;
   throw new SerfError(isTooLarge ? "response-too-large" : "answer-failed", message, { cause });
 }
