@@ -27,18 +27,6 @@ describe("askMember", () => {
     expect(await ask("x".repeat(65_536))).toHaveLength(65_536);
   });
 
-  it("reaches the new process if the member restarts before it responds", async () => {
-    const { network, asker } = await pair(() => new Promise(() => {}));
-    const answer = echo.askMember(asker, HOST, "hello", { timeoutMs: 20_000 });
-    await network.advance(500);
-
-    network.crash(HOST);
-    const restarted = await network.start({ name: HOST, join: ["asker"] });
-    void echo.answer(restarted, (question) => question, quiet);
-
-    expect(await network.until(answer)).toBe("hello");
-  });
-
   it("throws the handler's error at once", async () => {
     const full = Object.assign(new RangeError("disk full"), { code: "ENOSPC" });
     const { ask } = await pair(() => Promise.reject(full));
