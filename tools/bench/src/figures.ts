@@ -109,6 +109,7 @@ export const headline: readonly FigureName[] = [
   "killed",
   "machine-killed",
   "service-killed",
+  "service-hangs",
   "seed-killed",
   "cpu-at-rest",
   "cpu-at-10",
