@@ -1,11 +1,11 @@
 /**
- * A rumour: its bytes, which rumours it replaces, and a hook that is called when it leaves the queue.
+ * A broadcast: its bytes, which broadcasts it replaces, and a hook that is called when it leaves the queue.
  *
  * Read next: `transmit-limited-queue.ts`.
  */
 
 /**
- * Why a rumour left the queue.
+ * Why a broadcast left the queue.
  *
  * - `transmitted` – it was taken as often as the retransmit limit says. It may still not have arrived.
  * - `overheard` – others repeated it so often that the limit was reached together with our own transmits.
@@ -25,8 +25,8 @@ export type FinishReason =
 /**
  * A message to disseminate by gossip. There are three kinds:
  *
- * - *named* (has a `key`): replaces the waiting rumour with the same key;
- * - *unnamed* (has `invalidates`, but no `key`): replaces the waiting unnamed rumours that `invalidates` chooses;
+ * - *named* (has a `key`): replaces the waiting broadcast with the same key;
+ * - *unnamed* (has `invalidates`, but no `key`): replaces the waiting unnamed broadcasts that `invalidates` chooses;
  * - *unique* (has neither): replaces nothing and is never replaced.
  *
  * Source: broadcast queue specification §1.
