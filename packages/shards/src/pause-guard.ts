@@ -10,7 +10,7 @@ import type { Clock } from "@x/swim/node";
 const LOOK_INTERVAL_MS = 250;
 /** A lookup does not use an older answer. This is half the lowest pause threshold that a member's options can yield. */
 const ANSWER_AGE_LIMIT_MS = 50;
-/** A longer gap between two looks means that this program was blocked. */
+/** If the timer has not run for this long, the program is blocked and its events are waiting. */
 const BLOCKED_MS = 2 * LOOK_INTERVAL_MS;
 
 /** What a guard watches. */
@@ -32,12 +32,15 @@ export class PauseGuard {
   #isRunning = false;
   #isHolding = false;
   #lookedMs: number;
+  /** When the timer last ran, or `onChange` last made up for a blocked program. */
+  #refreshedMs: number;
 
   constructor(options: PauseGuardOptions) {
     const { clock } = options;
     this.#options = options;
     this.#nowMs = clock === systemClock ? () => Date.now() : () => clock.nowMs();
     this.#lookedMs = this.#nowMs();
+    this.#refreshedMs = this.#lookedMs;
   }
 
   get isHolding(): boolean {
@@ -52,6 +55,7 @@ export class PauseGuard {
     const look = (): void => {
       timer = clock.startTimer(look, LOOK_INTERVAL_MS);
       this.#look();
+      this.#refreshedMs = this.#lookedMs;
     };
     signal.addEventListener("abort", () => {
       this.#isRunning = false;
@@ -63,17 +67,18 @@ export class PauseGuard {
 
   /** Called before each lookup. It usually costs one reading of the clock. */
   check(): void {
-    if (this.#isRunning && this.#answerAgeMs > ANSWER_AGE_LIMIT_MS) this.#look();
+    if (this.#isRunning && this.#ageOf(this.#lookedMs) > ANSWER_AGE_LIMIT_MS) this.#look();
   }
 
-  get #answerAgeMs(): number {
-    return Math.abs(this.#nowMs() - this.#lookedMs);
+  #ageOf(timeMs: number): number {
+    return Math.abs(this.#nowMs() - timeMs);
   }
 
   #look(): void {
     const { lagMs, member, onChange } = this.#options;
-    const [wasHolding, wasBlocked] = [this.#isHolding, this.#answerAgeMs > BLOCKED_MS];
+    const [wasHolding, wasBlocked] = [this.#isHolding, this.#ageOf(this.#refreshedMs) > BLOCKED_MS];
     this.#lookedMs = this.#nowMs();
+    if (wasBlocked) this.#refreshedMs = this.#lookedMs;
     this.#isHolding = (member.catchUp?.() ?? Infinity) < lagMs;
     // A member in a thread has gone on while this program was blocked, and its events still wait.
     if (wasBlocked || this.#isHolding !== wasHolding) onChange();

@@ -3,6 +3,7 @@ import { startSerf } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
 import { followShards, Ownership } from "@x/shards";
 import { createTestNetwork as createSwimNetwork } from "@x/swim/testing";
+import { PauseGuard } from "../src/pause-guard.ts";
 
 const SLEEPER = "ip-10-0-1-185.eu-west-1.compute.internal";
 const NAMES = [SLEEPER, "web-2", "web-3"] as const;
@@ -150,4 +151,21 @@ describe("a member that was paused", () => {
 
     expect(shards.isMine(KEY)).toBe(false);
   });
+});
+
+it("refreshes the owners while a blocked program keeps looking up keys", () => {
+  let nowMs = 0;
+  const clock = { nowMs: () => nowMs, startTimer: () => ({ cancel: () => undefined }) };
+  const onChange = vi.fn<() => void>();
+  const guard = new PauseGuard({
+    member: { catchUp: () => Infinity },
+    clock,
+    lagMs: 1_000,
+    onChange,
+  });
+  guard.start(new AbortController().signal);
+
+  for (; nowMs < 1_300; nowMs += 10) guard.check();
+
+  expect(onChange).toHaveBeenCalledTimes(2);
 });
