@@ -18,6 +18,7 @@ import { UsageError } from "./scenario.ts";
 const USAGE = `Usage: pnpm sim [scenario.json] [flags]         run a scenario
        pnpm sim scale [members …]               time and memory for each size
        pnpm sim evidence [swim|lifeguard|rapid|epidemic|storms|networks …] [--write]
+       pnpm sim tuning                          failure detection at three probe intervals
        pnpm sim explore [--seeds N] [--from SEED]
        pnpm sim explore --exhaustive [--states N]
        pnpm sim fuzz [--cases N]
@@ -35,6 +36,8 @@ async function main(args: readonly string[]): Promise<number> {
       return (await import("./scale.ts")).scaleCommand(rest);
     case "evidence":
       return (await import("./evidence/evidence-command.ts")).evidenceCommand(rest);
+    case "tuning":
+      return (await import("./tuning.ts")).tuningCommand();
     case "explore":
       return (await import("./explore/explore-command.ts")).exploreCommand(rest);
     case "fuzz":
