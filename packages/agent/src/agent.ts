@@ -68,7 +68,7 @@ interface StartedParts {
 /** A running agent. */
 export class Agent {
   readonly backend: AgentBackend;
-  /** Registers, drains and reports to the instances of this member. */
+  /** Registers, drains and sends heartbeats for the agent's local instances. */
   readonly services: ServiceCalls;
   /** @internal For the program that reloads it. */
   readonly files: AgentFiles;
@@ -149,8 +149,9 @@ export class Agent {
   }
 
   /**
-   * Reads the agent's files and starts its member. Discovery, RPC and joins are started by further calls.
-   * A process warning names the settings that stay unused. `startNode` of `@x/gateway/node` uses all.
+   * Reads the agent's files and starts its member. Discovery, RPC and joins need separate calls. A
+   * process warning lists any unused settings. To apply every setting, use `startNode` from
+   * `@x/gateway/node`.
    *
    * @throws {AgentError} `setup-failed` or `start-failed`, with the text for the operator.
    * @throws {TypeError} naming a configuration field that has the wrong type.
@@ -222,12 +223,12 @@ export class Agent {
     return this.#parts.network;
   }
 
-  /** The member, as `startSerf` gives it. */
+  /** The underlying member, as returned by `startSerf`. */
   get serf(): LocalSerf {
     return this.#serf;
   }
 
-  /** Whether it still waits for its cluster, and why. */
+  /** Whether the agent is still waiting for its cluster, and why. */
   get readiness(): Readiness {
     return { ...this.#readiness.readiness, missingMembers: this.#memory.catalogue.missingMembers };
   }
@@ -307,7 +308,7 @@ export class Agent {
   }
 
   /**
-   * Joins the members of `retry_join` in the background, and then keeps looking there for others.
+   * Joins the `retry_join` seeds in the background, then keeps polling them for new members.
    *
    * @param onExhausted - called when all attempts have failed and no other live member is known.
    */

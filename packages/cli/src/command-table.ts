@@ -5,7 +5,7 @@
  */
 import type { CommandEntry } from "./command.ts";
 
-/** In the order of the help text. */
+/** The CLI commands, in the order of the help text. */
 export const commandTable: readonly CommandEntry[] = [
   {
     name: "check",

@@ -37,7 +37,7 @@ export interface Invocation {
   readonly terminal: Terminal;
   readonly flags: ParsedFlags;
   readonly positional: readonly string[];
-  /** All words after the name of the command. */
+  /** All arguments after the command name. */
   readonly words: readonly string[];
 }
 
@@ -52,7 +52,7 @@ export const formatFlag: FlagSpec = valueFlag("text", "format", "format", "Outpu
   choices: ["text", "json"],
 });
 
-/** The value of a text flag; empty if it is absent. */
+/** Returns the value of a string flag, or an empty string if the flag is absent. */
 export function textFlag(flags: ParsedFlags, name: string): string {
   const value = flags.values.get(name);
   return typeof value === "string" ? value : "";

@@ -9,7 +9,7 @@ export interface ConsulApiOptions extends HttpServerOptions {
 }
 
 /**
- * Starts a server for tools that read Consul.
+ * Starts a Consul-compatible API server.
  *
  * @throws as `startHttpServer`.
  */

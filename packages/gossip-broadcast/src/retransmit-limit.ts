@@ -1,7 +1,7 @@
 /** How often a rumour is sent. */
 
 /**
- * How many times a rumour is sent before it is forgotten. That is:
+ * Returns how many times a broadcast is transmitted before it is discarded. That is:
  *
  *     limit(n) = multiplier · ⌈log₁₀(n + 1)⌉
  *

@@ -14,38 +14,40 @@ import { retransmitLimit } from "./retransmit-limit.ts";
 import { QueuedBroadcast, TransmitTier } from "./transmit-tier.ts";
 
 /**
- * The default limit of rumours in a queue. With payloads of 200 bytes, they need about 40 MB.
+ * The default maximum number of broadcasts in a queue. With payloads of 200 bytes, they need about
+ * 40 MB.
  */
 export const DEFAULT_QUEUE_LIMIT: number = 131_072;
 
-/** The default limit of a payload: the longest UDP datagram over IPv4. */
+/** The default maximum payload size, which is the largest UDP payload over IPv4. */
 export const DEFAULT_MAX_PAYLOAD_BYTES: number = 65_507;
 
-/** How often a queue sends each rumour, and how much it holds. */
+/** The retransmit and size limits of a queue. */
 export interface TransmitLimitedQueueOptions {
   /**
-   * λ of {@link retransmitLimit}: a whole number ≥ 0. A higher value reaches more members with more
-   * packets.
+   * The multiplier λ in {@link retransmitLimit}, a non-negative integer. A higher value reaches
+   * more members but sends more packets.
    */
   readonly retransmitMultiplier: number;
   /**
-   * Returns how many members there are. It is called for each packet, so the retransmit limit also changes
-   * for rumours that already wait.
+   * Returns the cluster size. It is called for each packet, so a new retransmit limit also applies
+   * to broadcasts that are already queued.
    */
   readonly memberCount: () => number;
   /**
-   * The most rumours, at least 1; default {@link DEFAULT_QUEUE_LIMIT}. When a new one comes to a full
-   * queue, the last in order is dropped.
+   * The maximum number of queued broadcasts, at least 1. When the queue overflows, the last
+   * broadcast in send order is dropped. Default {@link DEFAULT_QUEUE_LIMIT}.
    */
   readonly limit?: number;
   /**
-   * The longest payload, in bytes; default {@link DEFAULT_MAX_PAYLOAD_BYTES}. Set it to what fits into a
-   * packet: a rumour that does not fit would stay in the queue for ever.
+   * The maximum payload size in bytes. Set it to the space available in a packet, because a
+   * broadcast that never fits would stay queued for ever. Default
+   * {@link DEFAULT_MAX_PAYLOAD_BYTES}.
    */
   readonly maxPayloadBytes?: number;
 }
 
-/** A queue of rumours. Each is sent a limited number of times. */
+/** A queue of broadcasts, each of which is transmitted a limited number of times. */
 export class TransmitLimitedQueue {
   readonly #multiplier: number;
   readonly #memberCount: () => number;
@@ -74,25 +76,26 @@ export class TransmitLimitedQueue {
     this.#maxPayloadBytes = maxPayloadBytes;
   }
 
-  /** How many rumours wait. O(1). */
+  /** The number of queued broadcasts. O(1). */
   get size(): number {
     return this.#size;
   }
 
-  /** How many waiting rumours were never taken. O(1). */
+  /** The number of queued broadcasts that have never been taken. O(1). */
   get freshSize(): number {
     return this.#tiers[0]?.size ?? 0;
   }
 
-  /** Whether a rumour of this key waits. O(1) expected. */
+  /** Whether a broadcast with this key is queued. O(1) expected. */
   has(key: string): boolean {
     return this.#named.has(key);
   }
 
   /**
-   * Adds a rumour, and removes those that it replaces: what comes later is newer. It is sent the full number
-   * of times, even if the older one was sent before. If it is longer than `maxPayloadBytes`, it is not added,
-   * and `finished` gets `too-large`. O(log n), and one call of `invalidates` for each waiting unnamed rumour.
+   * Queues a broadcast and removes the earlier broadcasts that it invalidates. It gets the full
+   * number of transmissions, even if its predecessor was already sent. If it exceeds
+   * `maxPayloadBytes`, it is not queued and `finished` receives `too-large`. O(log n), plus one
+   * `invalidates` call per queued unnamed broadcast.
    *
    * @throws any error of `invalidates` or `finished`. The queue stays consistent.
    */
@@ -118,9 +121,9 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Takes rumours for one packet: first those that were sent least often, then the longest, then the
-   * newest, as long as they fit. Each returned rumour counts as sent, even if the packet is lost.
-   * O((returned + tiers) · log n).
+   * Takes as many broadcasts as fit in one packet, preferring the least transmitted, then the
+   * largest, then the newest. Each counts as transmitted even if the packet is lost. O((returned +
+   * tiers) · log n).
    *
    * @param overheadBytes - how many bytes each rumour needs in the packet besides its own, ≥ 0.
    * @param limitBytes - the most bytes for rumours and their overhead. With 0 or less nothing is taken.
@@ -180,8 +183,8 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Takes rumours that were never sent, the longest first, to send the same packet to several members.
-   * O(new rumours).
+   * Takes broadcasts that have never been sent, largest first, for a packet that goes to several
+   * members. O(new broadcasts).
    *
    * @param choice.isOverheard - true: takes only rumours that others have repeated; false: only the others.
    * @param choice.handOuts - how many members get the packet, >= 1. Each rumour counts as sent this often.
@@ -223,7 +226,8 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Counts the rumour with this key as sent, because its owner has sent it without `take`. O(log n).
+   * Counts the broadcast with this key as transmitted, for callers that sent it without `take`.
+   * O(log n).
    *
    * @param copies - how many members have got it, a whole number >= 1; default 1.
    * @returns whether there was such a rumour.
@@ -243,11 +247,10 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Call it when another member has repeated the rumour with this key. We then send it less often, because
-   * many members know it already. The rumour stays in the queue until its next turn, even if it was sent
-   * often enough. O(1) expected.
-   *
-   * Source: feedback and counters in Demers et al. (1987) §1.4, but without an answer from the receiver.
+   * Call this when a peer retransmits the broadcast with this key. The queue then sends it fewer
+   * times, since many members already have it. It stays queued until its next turn, even if it has
+   * reached the retransmit limit. O(1) expected. Source: feedback and counters in Demers et al.
+   * (1987) §1.4, but without a response from the receiver.
    *
    * @param worth - how many of our transmits this replaces, a whole number >= 0.
    * @param leastTransmits - has no effect if the rumour was sent less often than this; default 0.
@@ -263,8 +266,8 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Drops rumours until at most `keep` are left: first those that were sent most often, then the shortest,
-   * then the oldest. O(p · log n) for p dropped ones.
+   * Drops broadcasts until at most `keep` remain, starting with the most transmitted, then the
+   * smallest, then the oldest. O(p · log n) for p dropped broadcasts.
    *
    * @throws {RangeError} if `keep` is negative or not a number.
    */
@@ -274,7 +277,7 @@ export class TransmitLimitedQueue {
   }
 
   /**
-   * Removes the rumour with this key. Its `finished` gets `invalidated`. O(log n).
+   * Removes the broadcast with this key, and calls its `finished` with `invalidated`. O(log n).
    *
    * @returns whether there was one.
    */
@@ -286,7 +289,7 @@ export class TransmitLimitedQueue {
     return true;
   }
 
-  /** Removes all rumours. `finished` gets `reset`, in the order in which they would have been sent. */
+  /** Removes all broadcasts, and calls each `finished` with `reset`, in send order. */
   reset(): void {
     const items = this.#tiers.flatMap((tier) => [...tier]);
     this.#tiers.length = 0;

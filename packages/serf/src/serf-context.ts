@@ -30,18 +30,18 @@ export interface QuerySighting {
   readonly lamportTime: LamportTime;
 }
 
-/** How far a member has got in the events of one sender's run. */
+/** A member's delivery offset in the events of one sender session. */
 export interface RunPosition {
   readonly id: number;
-  /** The number of the next event to deliver. */
+  /** The sequence number of the next event to deliver. */
   readonly next: number;
-  /** The Lamport time of the run's last event. */
+  /** The Lamport time of the session's last event. */
   readonly lastTime: LamportTime;
-  /** The cluster in which the run began. Absent: that of the snapshot. */
+  /** The cluster in which the session began. Defaults to the snapshot's cluster. */
   readonly home?: number;
 }
 
-/** A direct query: the run of its asker, and its number there. */
+/** Identifies a direct query by its sender's session ID and sequence number. */
 export interface CallPosition {
   readonly run: number;
   readonly number: number;
@@ -54,19 +54,25 @@ export interface SnapshotPort {
   /** Called every half second. */
   recordClock(memberTime: LamportTime): void;
   recordCoordinate(coordinate: Coordinate): void;
-  /** A member of an earlier run is no longer expected. */
+  /** Records that a member known before the restart is no longer expected. */
   recordGone?(name: string): void;
-  /** A member of an earlier run is failed or missing. Stores the current date, unless the absence already has one. */
+  /**
+   * Records that a member known before the restart is failed or missing. Stores the current date,
+   * unless the absence is already dated.
+   */
   recordAbsent?(name: string): void;
-  /** Called before `record` for each event that has a run, and when events are skipped. */
+  /**
+   * Called before `record` for each event that belongs to a sender session, and when events are
+   * skipped.
+   */
   recordRun?(position: RunPosition): void;
-  /** The id of this member's cluster. It is mostly the same as at the last call. */
+  /** Records this member's cluster ID, which is usually unchanged since the previous call. */
   recordCluster?(id: number): void;
-  /** The events up to this time are from before this member came into its cluster. */
+  /** Records that events up to this time predate this member's joining the cluster. */
   recordArrival?(eventTime: LamportTime): void;
   /** Called before a direct query is handled. */
   recordCall?(position: CallPosition): void;
-  /** Called before `record` for an event that a push/pull has brought without its serial. */
+  /** Called before `record` for an event that arrived by push/pull without its event ID. */
   recordCopy?(hash: number): void;
   /** Records a graceful leave. `settled` is called when it is on the disk, or has failed. */
   recordLeave(settled: () => void): void;
@@ -75,11 +81,11 @@ export interface SnapshotPort {
 /** A port with every method, as all parts of the core use it. */
 export type SnapshotRecorder = Required<SnapshotPort>;
 
-/** What the snapshot of an earlier run contains. */
+/** The state recovered from the snapshot after a restart. */
 export interface RecoveredState {
   /** Name (may be empty) → `ip:port` of alive members, in the order first written. */
   readonly alive: ReadonlyMap<string, string>;
-  /** The same for members that had failed. */
+  /** Like `alive`, but for failed members. */
   readonly failed: ReadonlyMap<string, string>;
   /** By name: the time since a member failed or went missing, including downtime. Without it, the timeout starts again. */
   readonly absentForMs?: ReadonlyMap<string, number> | undefined;
@@ -87,22 +93,31 @@ export interface RecoveredState {
   readonly eventLamportTime: LamportTime;
   readonly queryLamportTime: LamportTime;
   readonly coordinate?: Coordinate | undefined;
-  /** What `recordCluster` and `recordRun` have stored, the latest run last. Without them `eventLamportTime` holds. */
+  /**
+   * The data stored by `recordCluster` and `recordRun`, with the newest session last. If absent,
+   * `eventLamportTime` applies.
+   */
   readonly cluster?: number | undefined;
   readonly runs?: readonly RunPosition[] | undefined;
-  /** What `recordArrival` has stored last. */
+  /** The last value stored by `recordArrival`. */
   readonly arrivalTime?: LamportTime | undefined;
-  /** For each run the highest number that `recordCall` has stored, the latest run last. */
+  /**
+   * The highest sequence number stored by `recordCall` for each session, with the newest session
+   * last.
+   */
   readonly calls?: readonly CallPosition[] | undefined;
-  /** What `recordCopy` has stored lately. */
+  /** The recent entries stored by `recordCopy`. */
   readonly copies?: readonly number[] | undefined;
 }
 
-/** What a core needs from outside, besides time and bytes. */
+/** The dependencies injected into the state machine, other than time and network input. */
 export interface SerfEnvironment extends SwimEnvironment {
   readonly snapshot?: SnapshotPort;
   readonly recovered?: RecoveredState;
-  /** Receives numbers for metrics; see `core/measure.ts`. It must not throw or call the core. */
+  /**
+   * Receives metric samples (see `core/measure.ts`). It must not throw or call back into the state
+   * machine.
+   */
   measure?(quantity: SerfQuantity, value: number, subject?: string): void;
   /**
    * Writes the keyring file, primary first. `settled` is called once, with the error text if it
@@ -110,8 +125,8 @@ export interface SerfEnvironment extends SwimEnvironment {
    */
   saveKeyring?(keys: readonly Uint8Array[], settled: (failure?: string) => void): void;
   /**
-   * Runs an action of the user inside the core, at the current time, and takes the directives.
-   * Absent: such an action uses the time of the last call.
+   * Runs an application action inside the state machine at the current time, and collects the
+   * resulting directives. If omitted, such actions use the time of the previous call.
    */
   enter?(action: (nowMs: number) => void): void;
 }
@@ -126,7 +141,7 @@ export interface Clocks {
   readonly query: LamportClock;
 }
 
-/** What a Serf asks its driver to do. */
+/** A side effect that the `Serf` state machine asks its driver to perform. */
 export type SerfDirective = Directive<SerfEvent, SerfReport | SwimReport>;
 
 /** Events and reports that wait for the driver. */

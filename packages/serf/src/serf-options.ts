@@ -29,7 +29,7 @@ export const SERF_PROTOCOL_MIN = 2;
 /** The newest protocol version of Serf that this package speaks. */
 export const SERF_PROTOCOL_MAX = 5;
 
-/** The greatest value for `userEventSizeLimit`. Source: Serf specification §9. */
+/** The maximum value of `userEventSizeLimit`. Source: Serf specification §9. */
 export const USER_EVENT_BYTES_HARD_LIMIT = 9_216;
 
 /** How long events wait to be coalesced. If one of them is 0, coalescing is off. */
@@ -44,53 +44,92 @@ export interface CoalescePeriods {
 export interface SerfOptions {
   /** Unique in the cluster. */
   readonly name: string;
-  /** At most 512 bytes encoded. Below protocol version 3 only `role` is announced. */
+  /**
+   * The member's tags, up to 512 bytes when encoded. Protocol versions below 3 advertise only
+   * `role`.
+   */
   readonly tags: Tags;
-  /** Serf's version, 2 to 5; queries need 4. Default 4, as in the reference's library. */
+  /**
+   * The Serf protocol version, from 2 to 5. Queries require at least version 4. Default 4, as in
+   * the HashiCorp Serf library.
+   */
   readonly protocolVersion: number;
   /** The complete options of the membership layer. */
   readonly swim: SwimOptions;
 
-  /** Wait until a leave, force-leave or tag update was sent often enough. Default 5 s. */
+  /**
+   * How long to wait for a leave, force-leave or tag update to finish retransmitting. Default 5 s.
+   */
   readonly broadcastTimeoutMs: number;
   /**
-   * How long a member that has left still answers probes and gossips. Default 1 s; with eager
-   * gossip a quarter of a gossip interval, since the news of its departure goes out at once.
+   * How long a member keeps answering probes and gossiping after it leaves. The default is a
+   * quarter of the gossip interval with eager gossip, which sends the leave immediately, and 1 s
+   * otherwise.
    */
   readonly leavePropagateDelayMs: number;
-  /** When a member that announced a leave but stays is alive again. Default 60 s; 0 = never. */
+  /**
+   * How long until a member that announced a leave but is still running is marked alive again. 0
+   * means never. Default 60 s.
+   */
   readonly stuckLeavingMs: number;
 
   /**
-   * How many Lamport times of user events a push/pull carries, 1 to 65,536. They are remembered for as long as
-   * they are the last ones, and older events for a minute. Default 512.
+   * How many of the most recent Lamport times of user events are retained and included in a
+   * push/pull, from 1 to 65,536. Older events are remembered for a minute. Default 512.
    */
   readonly eventBufferSlots: number;
   /** How many Lamport times of queries are remembered, 1 to 65,536. Default 512. */
   readonly queryBufferSlots: number;
-  /** Limit for the memory of all remembered user events (`eventBytes`). Default 32 MiB. */
+  /**
+   * The memory limit in bytes for all retained user events, as measured by `eventBytes`. Default 32
+   * MiB.
+   */
   readonly eventBufferBytesLimit: number;
-  /** Limit for the number of all remembered queries. Default 262,144. */
+  /** The maximum total number of remembered queries. Default 262,144. */
   readonly queryBufferLimit: number;
-  /** Limit for name and payload together, and for the encoded event. Default 512, at most 9,216. */
+  /**
+   * The maximum size of a user event in bytes, up to 9,216. It applies both to the name plus
+   * payload and to the encoded event. Default 512.
+   */
   readonly userEventSizeLimit: number;
-  /** Limit for an encoded query. Default 1024. One that names up to 8 members may have 96 KiB. */
+  /**
+   * The maximum size of an encoded query in bytes. Default 1024. A query addressed to at most 8
+   * named members can be up to 96 KiB.
+   */
   readonly querySizeLimit: number;
-  /** Limit for an encoded answer. Default 1024; 96 KiB for such a query. */
+  /**
+   * The maximum size of an encoded response in bytes. Default 1024. If the query is addressed to at
+   * most 8 named members, a response can be up to 96 KiB.
+   */
   readonly queryResponseSizeLimit: number;
-  /** Limit for all answers to one query, including the senders' names, in bytes. Default 64 MiB. */
+  /**
+   * The maximum total size in bytes of the responses to one query, including the senders' names.
+   * Default 64 MiB.
+   */
   readonly answerBytesLimit: number;
-  /** Default timeout = gossip interval · this · ⌈log10(n + 1)⌉. Default 16. */
+  /**
+   * Scales the default query timeout, which is gossip interval · multiplier · ⌈log10(n + 1)⌉ for n
+   * members. Default 16.
+   */
   readonly queryTimeoutMultiplier: number;
-  /** How many own queries may wait for answers at the same time. Default 4096. */
+  /** The maximum number of queries that this member can have in flight. Default 4096. */
   readonly outstandingQueryLimit: number;
-  /** When missing members are asked again, as fractions of the timeout. Default [0.4, 0.6, 0.8]. */
+  /**
+   * When to retry a query to members that have not responded, as fractions of the timeout. Default
+   * [0.4, 0.6, 0.8].
+   */
   readonly reaskAt: readonly number[];
-  /** How many of every 256 members are asked again at each of these times; 0 = none. Default 64. */
+  /**
+   * How many members are retried at each `reaskAt` point, per 256 members expected to respond. 0
+   * disables retries. Default 64.
+   */
   readonly reaskMemberLimit: number;
-  /** Own answers kept in case the asker repeats its query, within 8 MiB. Default 16,384. */
+  /**
+   * The maximum number of this member's responses cached for retried queries. The cache is also
+   * limited to 8 MiB. Default 16,384.
+   */
   readonly recentAnswerLimit: number;
-  /** Relayed answers, and answers to askers that are no members, per second. Default 512. */
+  /** The rate limit per second for relayed responses and responses to non-members. Default 512. */
   readonly relaysPerSecond: number;
 
   /** How often old members and intents are removed. Default 15 s. */
@@ -99,70 +138,110 @@ export interface SerfOptions {
   readonly reconnectTimeoutMs: number;
   /** A member that left is forgotten after this time. Default 24 h. */
   readonly tombstoneTimeoutMs: number;
-  /** Replaces one of the two timeouts above for single members. Must not throw. */
+  /**
+   * Overrides `reconnectTimeoutMs` or `tombstoneTimeoutMs` for individual members. It must not
+   * throw.
+   */
   readonly reapTimeoutFor?: (member: Member, timeoutMs: number) => number;
   /** How long intents about unknown members are kept. Default 5 min. */
   readonly recentIntentTimeoutMs: number;
-  /** For how many unknown names an intent is kept. Default 16,384. */
+  /**
+   * The maximum number of unknown members for which a join or leave intent is buffered. Default
+   * 16,384.
+   */
   readonly intentNameLimit: number;
-  /** How often a failed member is tried again. Default 30 s; 0 = never. */
+  /**
+   * The interval between attempts to reconnect to a failed member. 0 disables reconnects. Default
+   * 30 s.
+   */
   readonly reconnectIntervalMs: number;
   /** A member that fails and is back within this time is reported as flapping. Default 60 s. */
   readonly flapTimeoutMs: number;
   /**
-   * After this many failures in a row, a member that comes back without a join stays `failed` until
-   * it is stable. Two refuted suspicions count as one. Default 2; 0 = show all, as the reference.
+   * The flap damping threshold. After this many consecutive failures, a member that recovers
+   * without a join stays `failed` until it is stable. Two refuted suspicions count as one failure.
+   * 0 disables damping, which matches HashiCorp Serf. Default 2.
    */
   readonly flapFailureLimit: number;
-  /** Failures and suspicions are in a row if at most this time lies between them. Default 2 min. */
+  /**
+   * The maximum gap between failures or suspicions that flap damping counts as consecutive. Default
+   * 2 min.
+   */
   readonly flapWindowMs: number;
-  /** How long a held member must be alive and not suspected. Default 30 s. */
+  /**
+   * How long a member must stay alive and unsuspected before flap damping releases it. Default 30
+   * s.
+   */
   readonly flapStableMs: number;
-  /** For how many members failures are remembered; 1 to 1,048,576. Default 4096. */
+  /**
+   * The maximum number of members whose failure history is tracked, from 1 to 1,048,576. Default
+   * 4096.
+   */
   readonly flapMemberLimit: number;
-  /** Share of members whose common failure is a partition; at most 1. Default 0.3; 0 = never. */
+  /**
+   * The fraction of members, up to 1, that must fail together for a partition to be reported. 0
+   * disables partition detection. Default 0.3.
+   */
   readonly partitionShare?: number;
-  /** When silent addresses of a successful join are tried again. Default 60 s; 0 = never. */
+  /**
+   * The delay before retrying seeds that did not respond during a successful join. 0 disables these
+   * retries. Default 60 s.
+   */
   readonly seedRetryMs?: number;
-  /** Wait between tries to rejoin; it doubles each time, up to 64-fold. Default 2 s. */
+  /**
+   * The initial delay between rejoin attempts. Exponential backoff doubles it up to 64 times the
+   * initial value. Default 2 s.
+   */
   readonly rejoinRetryMs: number;
 
   /** How often the queue lengths are checked. Default 30 s. */
   readonly queueCheckIntervalMs: number;
-  /** A queue of this length is reported. Default 128. */
+  /** The number of messages in a broadcast queue that triggers a warning. Default 128. */
   readonly queueDepthWarning: number;
-  /** The greatest length of a queue. Default 4096. */
+  /** The maximum number of messages in a broadcast queue. Default 4096. */
   readonly maxQueueDepth: number;
-  /** If above 0, a queue may hold max(this, 2 · members) instead of `maxQueueDepth`. Default 0. */
+  /**
+   * If positive, the queue limit is max(`minQueueDepth`, 2 · members) instead of `maxQueueDepth`.
+   * Default 0.
+   */
   readonly minQueueDepth: number;
 
   /** If another member uses the same name, let the others vote on who keeps it. Default true. */
   readonly resolveNameConflicts: boolean;
   /** Neither send nor use network coordinates. Default false. */
   readonly disableCoordinates: boolean;
-  /** Allow only letters, digits, `-` and `.`, and at most 128 bytes. Default false. */
+  /** Restrict member names to letters, digits, `-` and `.`, and to 128 bytes. Default false. */
   readonly validateNames: boolean;
-  /** Gathers member events into batches. Default off. */
+  /** Coalesces member events into batches. Default off. */
   readonly memberCoalesce?: CoalescePeriods;
-  /** Gathers user events that have the coalesce flag into batches. Default off. */
+  /** Coalesces user events that have the coalesce flag into batches. Default off. */
   readonly userCoalesce?: CoalescePeriods;
   /**
-   * Called with all members of the other side at every push/pull of a join, and with one member at
-   * every announcement. A returned text refuses them. Must not throw.
+   * An admission hook. It receives all of the peer's members on each push/pull of a join, and a
+   * single member on each alive message. Return a string to reject those members. It must not
+   * throw.
    */
   readonly vetoMembers?: (members: readonly Member[]) => string | undefined;
 }
 
-/** The options of a caller. All except `name` and `swim` have defaults. */
+/**
+ * The options supplied by the caller, before defaults are applied. All except `name` and `swim`
+ * have defaults.
+ */
 export interface SerfOptionsInput extends Partial<Omit<SerfOptions, "name" | "swim" | "tags">> {
   readonly name: string;
-  /** At most 512 bytes encoded. Below protocol version 3 only `role` is announced. */
+  /**
+   * The member's tags, up to 512 bytes when encoded. Protocol versions below 3 advertise only
+   * `role`.
+   */
   readonly tags?: TagsInput;
   /** `advertiseEndpoint`, `profile`, `keyring` and every other option of the membership layer. */
   readonly swim: Omit<SwimOptionsInput, "name" | "meta">;
 }
 
-/** Options with every field that has a default. A program that lists all fields may leave out newer ones. */
+/**
+ * The options with all defaults applied. A program that lists all fields may leave out newer ones.
+ */
 export type ResolvedSerfOptions = SerfOptions &
   Required<Pick<SerfOptions, "partitionShare" | "seedRetryMs">> & {
     readonly swim: ResolvedSwimOptions;
@@ -239,7 +318,7 @@ export const serfOptionKinds: Readonly<Record<string, ArgumentKind>> = {
 };
 
 /**
- * Completes, checks and freezes the settings of one member.
+ * Applies defaults to a member's options, then validates and freezes them.
  *
  * @throws {RangeError | TypeError} naming the option, its value and the allowed range.
  * @throws {SerfError} `tags-too-large` or `invalid-name`.

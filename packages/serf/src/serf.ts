@@ -154,7 +154,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     new SnapshotMembers(context, this.#membership).rejoin(recovered, nowMs);
   }
 
-  /** This member is going to try until it has joined. Until it has met the cluster, its events and queries wait for a while. */
+  /**
+   * Signals that this member will retry until it joins. Until it finds the cluster, its events and
+   * queries are held for a limited time.
+   */
   expectCluster(nowMs: number): void {
     this.#enter(nowMs).firstMeeting.expect(nowMs);
     this.#joins.sought.expect();
@@ -175,13 +178,19 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#joins.join(targets, options, nowMs, settled);
   }
 
-  /** Hands over the accepted events, and leaves. @throws {SerfError} `leave-in-progress`, `not-alive` after shutdown. */
+  /**
+   * Flushes accepted events, then leaves the cluster.
+   * @throws {SerfError} `leave-in-progress`, `not-alive` after shutdown.
+   */
   leave(nowMs: number, settled: () => void, onUnsent?: UnsentListener): void {
     this.#enter(nowMs);
     this.#departure.leave(nowMs, settled, onUnsent);
   }
 
-  /** Declares that a member has left; with `prune` forgets it. @throws {SerfError} `not-alive`. */
+  /**
+   * Marks a member as left. With `prune`, also removes it from the member list.
+   * @throws {SerfError} `not-alive`.
+   */
   forceLeave(
     name: string,
     options: { readonly prune: boolean },
@@ -203,7 +212,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
   }
 
   /**
-   * Sends an event to all members. Above the rate that the cluster can carry, it waits for its turn.
+   * Broadcasts an event to all members. Events above the cluster's rate limit are queued.
    *
    * @throws {SerfError} `event-too-large`; `event-limit` if 32 MiB of events wait already.
    */
@@ -217,7 +226,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     this.#userEvents.send(name, payload, options.coalesce, nowMs);
   }
 
-  /** Whether few own events wait for their turn. If not, a sender should wait for room. */
+  /**
+   * Whether the outbound event queue is short. If it is not, senders should wait before sending
+   * more.
+   */
   get hasRoomForEvent(): boolean {
     return this.#userEvents.pace.hasRoom;
   }
@@ -240,7 +252,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#queries.ask(name, payload, parameters, listener, nowMs);
   }
 
-  /** Stops at once and for good. Without a leave before, the others report a failure. */
+  /** Stops immediately and permanently. Unless the member left first, peers report a failure. */
   shutdown(nowMs: number, onUnsent?: UnsentListener): void {
     this.#enter(nowMs);
     this.#stop("requested", nowMs, onUnsent);
@@ -310,7 +322,10 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#context.registry.find(name)?.statusTime;
   }
 
-  /** The own coordinate if `name` is absent; `undefined` if unknown or switched off. */
+  /**
+   * Returns a member's coordinate, or the local coordinate if `name` is omitted. Returns
+   * `undefined` if it is unknown or coordinates are disabled.
+   */
   coordinate(name: string = this.#context.name): Coordinate | undefined {
     return this.#coordinates?.of(name);
   }
@@ -329,7 +344,7 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#queries.defaultTimeoutMs();
   }
 
-  /** The same keys and text values as the reference. */
+  /** Returns statistics with the same keys and string values as HashiCorp Serf. */
   statistics(): Readonly<Record<string, string>> {
     return serfStatistics(this.#context, this.#coordinates);
   }

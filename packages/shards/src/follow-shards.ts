@@ -7,7 +7,9 @@ import { candidates, type ListedMember, type Selection } from "./candidates.ts";
 import { PauseGuard } from "./pause-guard.ts";
 import { Shards } from "./shards.ts";
 
-/** What `startSerf` and `startSwim` return, in a thread or on a test network too. */
+/**
+ * A member returned by `startSerf` or `startSwim`, or by their thread and test network variants.
+ */
 export interface RunningMember<Member extends ListedMember> {
   readonly localMember: Member;
   readonly members: readonly Member[];
@@ -19,11 +21,11 @@ export interface RunningMember<Member extends ListedMember> {
   events(options: { readonly signal: AbortSignal }): AsyncIterable<{ readonly kind: string }>;
 }
 
-/** Who takes part, and how quickly changes count. */
+/** Options that select the eligible members and debounce membership changes. */
 export interface FollowShardsOptions<Member = ListedMember> extends Selection<Member> {
   /**
-   * Changes count when no further one has come for this long, and after four times as long at the
-   * latest. So a burst of changes moves keys once. Default 250 ms.
+   * The debounce period, so that a burst of changes moves keys only once. Changes apply after this
+   * long without another change, or after four times this long at most. Default 250 ms.
    */
   readonly settleMs?: number;
 }
@@ -43,8 +45,9 @@ const KINDS = {
 };
 
 /**
- * Shares out keys among the living members of a cluster, until the member or the result is closed.
- * Nobody owns anything until the member is `ready`, nor after a pause until it has heard from the others.
+ * Distributes keys across the live members of a cluster, until the member or the returned object is
+ * closed. Keys have no owner until the member is `ready` or, after a pause, until it has heard from
+ * its peers.
  *
  * @throws {TypeError | RangeError} naming a wrong option.
  *

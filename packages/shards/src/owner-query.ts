@@ -20,7 +20,7 @@ import { argumentKinds, checkArgument, checkOptions, shownValue } from "@x/swim/
 import type { Clock } from "@x/swim/node";
 import type { Ownership } from "./ownership.ts";
 
-/** Checks of received values, as for `defineQuery`. */
+/** Validators for received values, as in `defineQuery`. */
 export interface OwnerQueryOptions<Question, Answer> {
   readonly parseQuestion?: Parse<Question>;
   readonly parseAnswer?: Parse<Answer>;
@@ -29,8 +29,8 @@ export interface OwnerQueryOptions<Question, Answer> {
 /** Options of one call. */
 export interface AskOwnerOptions {
   /**
-   * For the whole call. Default 20,000: long enough to find that an owner has failed, and ask the next, or
-   * for a paused one that returns just then to catch up.
+   * The timeout for the whole call in milliseconds. Default 20,000. That is enough to detect a
+   * failed owner and fail over, or for a paused owner that resumes at that point to catch up.
    */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;
@@ -64,7 +64,10 @@ const CATCH_UP_LAGS = 4;
 
 const { callback, number, signal: signalKind, text } = argumentKinds;
 
-/** Asks the owner of a key, and answers for the keys that this member owns. `shards.query(name)` makes one. */
+/**
+ * A query that is routed to the owner of a key, and that this member can answer for its own keys.
+ * `shards.query(name)` makes one.
+ */
 export class OwnerQuery<Question, Answer> {
   readonly #shards: QueriedShards;
   readonly #query: DefinedQuery<readonly [string, Question], Reply<Answer>>;
@@ -81,7 +84,8 @@ export class OwnerQuery<Question, Answer> {
   }
 
   /**
-   * Answers for the keys of this member from now on. Call it before the member can own any.
+   * Starts handling requests for the keys that this member owns. Call it before the member can own
+   * any key.
    *
    * @returns as `answer` of a typed query.
    */
@@ -105,9 +109,9 @@ export class OwnerQuery<Question, Answer> {
   }
 
   /**
-   * Asks the owner of a key; without the network if that is this member. It waits while the key has no
-   * owner, and follows one move. If the owner fails or leaves before it has answered, the next one is asked:
-   * then the call may run twice.
+   * Sends a request to the key's owner, bypassing the network if that is the local member. It waits
+   * while the key has no owner, and follows one ownership change. If the owner fails or leaves
+   * before responding, the request fails over to the next owner, so the handler may run twice.
    *
    * @throws {SerfError} `no-owner`, or as `askMember` of a typed query.
    */

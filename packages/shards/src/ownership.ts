@@ -21,7 +21,7 @@ const LONGEST_REMEMBERED_KEY = 256;
  * new Ownership(["web-1", "web-2", "web-3"]).owners("user:42", 2);
  */
 export class Ownership {
-  /** The names, sorted and without repeats. */
+  /** The member names, sorted and deduplicated. */
   readonly members: readonly string[];
   readonly #masks: Int32Array;
   readonly #factors: Int32Array;
@@ -48,7 +48,7 @@ export class Ownership {
   }
 
   /**
-   * The owner, then those who would follow it, in that order. Use it for copies, or for a second try.
+   * Returns the owner followed by its successors, in order. Use it for replication or retries.
    *
    * @returns `count` different names, or all if there are fewer.
    * @throws {RangeError} unless `count` is a whole number from 0 up, or `Infinity`.

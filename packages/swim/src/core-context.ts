@@ -19,7 +19,7 @@ import {
 import { addressBytes, canonicalAddress } from "./wire/ip.ts";
 import { encodeName } from "./wire/utf8.ts";
 
-/** What a core needs from outside besides time and bytes. */
+/** The dependencies injected into the state machine, other than time and network input. */
 export interface SwimEnvironment {
   /** Uniform in [0, 1). */
   random(): number;
@@ -27,11 +27,20 @@ export interface SwimEnvironment {
   fillRandom(bytes: Uint8Array): void;
   /** Needed only with a keyring. */
   readonly aead?: Aead;
-  /** `crc32` of `node:zlib`. Default: a slower version in JavaScript. */
+  /**
+   * The CRC-32 implementation, such as `crc32` from `node:zlib`. Default: a slower JavaScript
+   * implementation.
+   */
   readonly crc32?: Crc32 | undefined;
-  /** Receives numbers for metrics; see `core/measure.ts`. It must not throw, nor call the core. */
+  /**
+   * Receives metric samples (see `core/measure.ts`). It must not throw or call back into the state
+   * machine.
+   */
   measure?(quantity: SwimQuantity, value: number): void;
-  /** Cores in one process can share it: then each description of a member is stored only once. */
+  /**
+   * A record pool that state machines in one process can share, so that each member description is
+   * stored only once.
+   */
   readonly records?: MemberRecordPool;
   /**
    * Members that this one knows from its start, and does not announce. So a simulation begins with a large

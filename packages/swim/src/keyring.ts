@@ -18,9 +18,9 @@
  */
 export type KeyringErrorCode = "key-size" | "primary-missing" | "key-unknown" | "key-is-primary";
 
-/** Why a keyring could not be made or changed. The texts never contain a key. */
+/** Thrown when a keyring cannot be created or modified. The message never contains a key. */
 export class KeyringError extends Error {
-  /** Programs branch on this. */
+  /** A machine-readable error code. */
   readonly code: KeyringErrorCode;
 
   constructor(code: KeyringErrorCode, message: string) {

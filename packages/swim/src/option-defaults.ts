@@ -15,7 +15,9 @@ type NumericOption = {
   [Name in keyof SwimOptions]-?: Required<SwimOptions>[Name] extends number ? Name : never;
 }[keyof SwimOptions];
 
-/** Options with every field that has a default. A program that lists all fields may leave out newer ones. */
+/**
+ * The options with all defaults applied. A program that lists all fields may leave out newer ones.
+ */
 export type ResolvedSwimOptions = SwimOptions & Required<Pick<SwimOptions, "repeatedPingCount">>;
 
 /**
@@ -100,7 +102,7 @@ export const swimOptionNames: readonly string[] = [
 const KINDS = Object.fromEntries(swimOptionNames.map((name) => [name, argumentKinds.unchecked]));
 
 /**
- * Completes, checks and freezes the settings of one member.
+ * Applies defaults to a member's options, then validates and freezes them.
  *
  * @throws {RangeError | TypeError} naming the option, its value and its bound.
  *

@@ -11,83 +11,112 @@ import type { Keyring } from "./keyring.ts";
 import type { Endpoint } from "./endpoint.ts";
 import type { WireLimits } from "./wire/index.ts";
 
-/** How far apart the members are: one data centre, the internet, or one machine. */
+/** A timing profile for a single data centre, the internet or a single machine. */
 export type SwimProfile = "lan" | "wan" | "local";
 
 /** All settings of one member. Times are in milliseconds and may have fractions. */
 export interface SwimOptions {
   /** Unique in the cluster; at most `nameBytesLimit` bytes of UTF-8. */
   readonly name: string;
-  /** Where others reach this member. Port 1 to 65535. */
+  /** The endpoint that peers use to reach this member, with a port from 1 to 65535. */
   readonly advertiseEndpoint: Endpoint;
   /**
-   * Begin by announcing an IPv4 address in 16 bytes, as the reference does when it has chosen the address
-   * itself. If the cluster knows this member in the other form, that one is used.
+   * Initially advertise an IPv4 address in its 16-byte IPv4-mapped form, as memberlist does when it
+   * picks the address itself. If the cluster already knows this member by the other form, the known
+   * form is used.
    */
   readonly mappedAddress?: boolean;
   /** The port of the sockets. Port 0 in a message also means this port. Default: the advertised port. */
   readonly bindPort: number;
   /**
-   * Put the advertised endpoint into pings, for the answers. Without it, receivers answer to the sender of
-   * the datagram, as before 0.2.0 of the reference, which saves 30 bytes per ping.
+   * Include the advertised endpoint in pings as the reply address. Turning this off saves 30 bytes
+   * per ping, and receivers then reply to the datagram's source address, as memberlist did before
+   * 0.2.0.
    */
   readonly nameSource: boolean;
   /** Metadata that all other members receive: at most 512 bytes of any content. */
   readonly meta: Uint8Array;
 
-  /** 1 to 5; default 2. Version 1 ignores ports in messages, and pads when encrypting. */
+  /**
+   * The memberlist protocol version, from 1 to 5. Version 1 ignores ports in messages and pads
+   * encrypted data. Default 2.
+   */
   readonly protocolVersion: number;
-  /** Protocol versions of the layer above, each 0 to 255: the lowest, the highest, and the one it uses. */
+  /** The lowest protocol version that the delegate supports, from 0 to 255. */
   readonly delegateProtocolMin: number;
+  /** The highest protocol version that the delegate supports, from 0 to 255. */
   readonly delegateProtocolMax: number;
+  /** The protocol version that the delegate uses, from 0 to 255. */
   readonly delegateProtocolVersion: number;
 
   /** The timing profile that supplies the defaults of the other options. Default `lan`. */
   readonly profile?: SwimProfile;
-  /** Time between two probes; 0 = never probe. Shorter finds failures sooner and costs more packets. */
+  /**
+   * The interval between probes in milliseconds. A shorter interval detects failures faster but
+   * sends more packets. 0 disables probing.
+   */
   readonly probeIntervalMs: number;
-  /** Wait for a direct ack before relays are asked. A good value: the 99th percentile of round trips. */
+  /**
+   * How many milliseconds to wait for a direct ack before sending indirect pings. The network's
+   * 99th percentile RTT is a good value.
+   */
   readonly probeTimeoutMs: number;
-  /** How many relays are asked to ping a silent member, 0 to 255. More relays help if packets are lost. */
+  /**
+   * The number of members asked to ping an unresponsive member indirectly, from 0 to 255. A higher
+   * value tolerates more packet loss.
+   */
   readonly indirectPingCount: number;
   /**
-   * How often a direct ping without an answer is repeated within `probeTimeoutMs`, 0 to 8. Default 2; in
-   * options that were not resolved, 0.
+   * How many times an unanswered direct ping is retransmitted within `probeTimeoutMs`, from 0 to 8.
+   * Default 2, or 0 if the options bypass `resolveSwimOptions`.
    */
   readonly repeatedPingCount?: number;
   /**
-   * Ignore acks from addresses that were not asked. If it is off, such acks are accepted and reported,
-   * because members with several addresses, or behind address translation, may answer from another one.
+   * Ignore acks from addresses that were not pinged. When this is off, such acks are accepted and
+   * reported, because a member that is multi-homed or behind NAT may reply from a different
+   * address.
    */
   readonly strictAnswerSource: boolean;
-  /** Do not ping by TCP if a member does not answer by UDP. */
+  /** Disable the fallback TCP ping to members that do not respond over UDP. */
   readonly disableStreamPings: boolean;
-  /** The same for some members only. */
+  /** Disable the fallback TCP ping for selected members only. */
   readonly disableStreamPingsFor?: (name: string) => boolean;
-  /** The local health score stays below this, 1 to 256. With 1 the score is always 0. */
+  /**
+   * The exclusive upper bound of Lifeguard's local health score, from 1 to 256. A value of 1 keeps
+   * the score at 0.
+   */
   readonly awarenessMaxMultiplier: number;
 
-  /** How long a suspect has to refute, 1 to 1000. Higher: fewer wrong deaths, failures are found later. */
+  /**
+   * Scales the suspicion timeout, within which a suspected member must refute. It ranges from 1 to
+   * 1000. A higher value gives fewer false positives but slower failure detection.
+   */
   readonly suspicionMultiplier: number;
-  /** How many times longer a suspect has if nobody confirms the suspicion, 1 to 1000. */
+  /**
+   * The factor by which the suspicion timeout is longer when no other member confirms the
+   * suspicion, from 1 to 1000.
+   */
   readonly suspicionMaxTimeoutMultiplier: number;
 
-  /** Time between two gossip rounds; 0 = no gossip. */
+  /** The interval between gossip rounds in milliseconds. 0 disables gossip. */
   readonly gossipIntervalMs: number;
-  /** To how many members each gossip round sends, 0 to 255; 0 = no gossip. */
+  /** The number of members to gossip to in each round, from 0 to 255. 0 disables gossip. */
   readonly gossipFanout: number;
-  /** How long after its death a member still gets news. After this time it is reaped. */
+  /** How many milliseconds a dead member keeps receiving gossip before it is reaped. */
   readonly gossipToTheDeadMs: number;
-  /** Each piece of news is sent `retransmitMultiplier · ceil(log10(n + 1))` times, 1 to 1000. */
+  /**
+   * Each update is transmitted `retransmitMultiplier · ceil(log10(n + 1))` times in a cluster of n
+   * members. The multiplier ranges from 1 to 1000.
+   */
   readonly retransmitMultiplier: number;
   /**
-   * Send new news at once instead of in the next gossip round. If this is off, news waits for a round at
-   * each hop, as in the reference.
+   * Send new updates immediately. When this is off, an update waits for the next gossip round at
+   * each hop, as in memberlist.
    */
   readonly eagerGossip: boolean;
   /**
-   * Most datagrams per second that eager gossip may send, 1 to 100,000. Above half of this rate, members of the
-   * reference are left out.
+   * The rate limit for eager gossip in datagrams per second, from 1 to 100,000. Above half this
+   * rate, eager gossip skips peers that run HashiCorp memberlist.
    */
   readonly eagerGossipPerSecond: number;
   /**
@@ -96,18 +125,27 @@ export interface SwimOptions {
    */
   readonly checkSuspects: boolean;
   /**
-   * A refused TCP connection halves the time of a confirmed suspicion. Switch it off if a firewall rejects
-   * packets for live members at times.
+   * Halve the timeout of a confirmed suspicion when the suspect refuses a TCP connection. Turn this
+   * off if a firewall sometimes rejects packets for live members.
    */
   readonly believeRefusals: boolean;
-  /** Part of each packet that is kept for the layer above while news about members waits, 0 to 0.5. */
+  /**
+   * The fraction of each packet reserved for the delegate's broadcasts while membership updates are
+   * queued, from 0 to 0.5.
+   */
   readonly userBroadcastShare: number;
 
-  /** Time between two exchanges of the whole state; 0 = never. Longer in clusters above 32 members. */
+  /**
+   * The interval between push/pull exchanges (full state syncs) in milliseconds. It is scaled up in
+   * clusters of more than 32 members. 0 disables periodic push/pull.
+   */
   readonly pushPullIntervalMs: number;
-  /** Time limit for opening a TCP connection, and for each direction of an exchange. */
+  /**
+   * The timeout in milliseconds for opening a TCP connection, and for each direction of an
+   * exchange.
+   */
   readonly streamTimeoutMs: number;
-  /** Addresses contacted at the same time by `join`, 1 to 255. */
+  /** The number of addresses that `join` contacts concurrently, from 1 to 255. */
   readonly joinParallelism: number;
   /**
    * How many failed members this member keeps reconnecting to after they were reaped, 0 to 65,536. Default 256.
@@ -120,76 +158,109 @@ export interface SwimOptions {
   readonly lostMemberTimeoutMs?: number;
 
   /**
-   * How long the incarnation of a reaped member is remembered, so that old claims cannot bring it back. Default
-   * a day. With 0, and in options that were not resolved, any claim does, as in the reference.
+   * How long a reaped member's incarnation is remembered, so that stale alive messages cannot
+   * resurrect the member. Default 24 hours. With 0, which is the default if the options bypass
+   * `resolveSwimOptions`, any alive message resurrects it, as in memberlist.
    */
   readonly deathMemoryMs?: number;
-  /** A dead member's name may be taken by another address after this time; 0 = never. */
+  /**
+   * How many milliseconds a member must be dead before another address can reclaim its name. 0
+   * means never.
+   */
   readonly deadReclaimMs: number;
   /**
-   * A member that comes back under its name at a new address is accepted as soon as its old record is dead.
-   * Default true. The reference refuses it until it has forgotten that record.
+   * Accept a member that returns with the same name at a new address as soon as its old record is
+   * dead. Default true. HashiCorp memberlist rejects the member until the old record has been
+   * reaped.
    */
   readonly acceptNewAddress?: boolean;
   /** Refuse to send to a member whose name is not known. */
   readonly requireNames: boolean;
-  /** The networks that members may have addresses in (`10.0.0.0/8`, `fd00::/8`); empty = all. */
+  /**
+   * An allowlist of CIDR ranges for member addresses, such as `10.0.0.0/8` or `fd00::/8`. An empty
+   * array allows all addresses.
+   */
   readonly allowedNetworks: readonly string[];
   /** Separates clusters that share a network; at most 255 bytes of UTF-8. */
   readonly label: string;
-  /** Accept packets without the label, because a proxy removes it. */
+  /** Accept packets without the label. Use this when a proxy strips the label. */
   readonly skipInboundLabelCheck: boolean;
-  /** Keys for AES-GCM; without one, nothing is encrypted. */
+  /** The AES-GCM encryption keys. Traffic is unencrypted if there is no key. */
   readonly keyring?: Keyring;
-  /** Refuse unencrypted data if there is a key. Switch it off only while you introduce encryption. */
+  /** Reject unencrypted data when a key is set. Turn this off only while rolling out encryption. */
   readonly verifyIncoming: boolean;
-  /** Encrypt everything that is sent if there is a key. Switch it off only while you introduce encryption. */
+  /**
+   * Encrypt all outgoing data when a key is set. Turn this off only while rolling out encryption.
+   */
   readonly verifyOutgoing: boolean;
   /** Compress packets where it saves bytes. */
   readonly compress: boolean;
 
-  /** The most bytes of a datagram, 512 to 65,507. Those above the network's MTU are fragmented. */
+  /**
+   * The maximum datagram size in bytes, from 512 to 65,507. Datagrams larger than the network's MTU
+   * are fragmented.
+   */
   readonly datagramBytes: number;
-  /** The most received messages in each of the two queues, 1 to 1,048,576. */
+  /** The maximum number of messages in each of the two inbound queues, from 1 to 1,048,576. */
   readonly inboundQueueLimit: number;
-  /** The most members in the table, 2 to 1,048,576. Protects against a flood of invented names. */
+  /**
+   * The maximum number of members in the member table, from 2 to 1,048,576. This protects against a
+   * flood of forged names.
+   */
   readonly memberLimit: number;
-  /** The most waiting pieces of news about members, 16 to 1,048,576. */
+  /** The maximum number of queued membership updates, from 16 to 1,048,576. */
   readonly broadcastQueueLimit: number;
-  /** The most bytes of a member's name, 1 to 255. */
+  /** The maximum length of a member name in bytes, from 1 to 255. */
   readonly nameBytesLimit: number;
   /**
-   * Ignore members whose names have control characters. Default false, because the reference accepts any
-   * name. A program that prints names must escape them in any case.
+   * Ignore members whose names contain control characters. Default false, because memberlist
+   * accepts any name. Applications must escape names before printing them either way.
    */
   readonly refuseControlCharacters: boolean;
-  /** The most open accepted connections, 1 to 65,536: in total, and from one address. */
+  /** The maximum total number of concurrent inbound connections, from 1 to 65,536. */
   readonly inboundStreamLimit: number;
+  /** The maximum number of concurrent inbound connections per address, from 1 to 65,536. */
   readonly inboundStreamPerSourceLimit: number;
   /**
-   * The most memory for all accepted connections that are still open, 1 to 1,099,511,627,776 bytes. Counts
-   * received and decompressed bytes. Protects against slow and hostile senders.
+   * The memory limit across all open inbound connections, from 1 to 1,099,511,627,776 bytes. It
+   * counts received and decompressed bytes, and protects against slow or malicious senders.
    */
   readonly inboundStreamBytesLimit: number;
-  /** The most states that wait to be merged, 1 to 65,536. Above it no push/pull is answered. */
+  /**
+   * The maximum number of remote states waiting to be merged, from 1 to 65,536. Push/pull requests
+   * beyond this limit are not answered.
+   */
   readonly pushPullServeLimit: number;
-  /** The most pings that this member relays for others at the same time, 1 to 65,536. */
+  /**
+   * The maximum number of concurrent indirect pings that this member performs for peers, from 1 to
+   * 65,536.
+   */
   readonly relayLimit: number;
-  /** Answers per second to addresses of no member, 0 to 100,000: what a forged message can cause. */
+  /**
+   * The maximum number of responses per second to non-member addresses, from 0 to 100,000. This
+   * bounds the traffic that spoofed messages can trigger.
+   */
   readonly strangerAnswersPerSecond: number;
   /**
-   * How far the incarnation of an accusation may be above the known one, 1 to 4,294,967,295. A member
-   * raises its incarnation by one per refutation or metadata change. A member always refutes an accusation of
-   * itself below 2³¹, because it does not know its previous incarnation after a restart.
+   * How far the incarnation in a suspect or dead message may exceed the known incarnation, from 1
+   * to 4,294,967,295. A member increments its incarnation on each refutation or metadata change. It
+   * always refutes such a message about itself if the incarnation is below 2³¹, because it does not
+   * know its previous incarnation after a restart.
    */
   readonly incarnationJumpLimit: number;
-  /** Records of a push/pull merged at once, 1 to 65,536. Limits how long the event loop is blocked. */
+  /**
+   * The number of push/pull records merged per batch, from 1 to 65,536. This limits how long a
+   * merge blocks the event loop.
+   */
   readonly mergeSliceLimit: number;
   /** Size limits for decoding. Limits that are not given keep their defaults. */
   readonly wireLimits: Partial<WireLimits>;
 }
 
-/** Options as a caller gives them. Only `name` and `advertiseEndpoint` are required. */
+/**
+ * The options supplied by the caller, before defaults are applied. Only `name` and
+ * `advertiseEndpoint` are required.
+ */
 export type SwimOptionsInput = Partial<Omit<SwimOptions, "meta">> &
   Pick<SwimOptions, "name" | "advertiseEndpoint"> & {
     /** Default `lan`. */

@@ -123,7 +123,10 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     joinCluster(this.#context, this.#pushPull, targets, nowMs, settled);
   }
 
-  /** Announces that this member leaves. It still answers until `shutdown`. `timeoutMs` 0 = no limit. */
+  /**
+   * Broadcasts a graceful leave. The member keeps responding until `shutdown`. A `timeoutMs` of 0
+   * disables the timeout.
+   */
   leave(
     options: { readonly timeoutMs: number },
     nowMs: number,
@@ -133,7 +136,10 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#own.leave(options.timeoutMs, nowMs, settled);
   }
 
-  /** Announces new metadata; after a `leave`, at the next `join`. @throws {RangeError} above 512 bytes. */
+  /**
+   * Broadcasts new metadata. After a `leave`, the broadcast is deferred until the next `join`.
+   * @throws {RangeError} above 512 bytes.
+   */
   updateMeta(
     meta: Uint8Array,
     options: { readonly timeoutMs: number },
@@ -163,7 +169,10 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     this.#direct.sendBestEffort(target, payload);
   }
 
-  /** Sends over TCP, in its turn. Nothing confirms that the receiver handled it. @throws {SwimError} as above. */
+  /**
+   * Queues a message for sending over TCP. The receiver does not acknowledge it.
+   * @throws {SwimError} as above.
+   */
   sendReliable(...message: Parameters<DirectMessages["sendReliable"]>): void {
     this.#requireRunning();
     this.#direct.sendReliable(...message);
@@ -177,30 +186,42 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     );
   }
 
-  /** Sends state of the layer above to one member at once. @throws {SwimError} `name-required`. */
+  /**
+   * Sends delegate state to one member immediately.
+   * @throws {SwimError} `name-required`.
+   */
   sendState(...message: Parameters<DirectMessages["sendState"]>): void {
     this.#requireRunning();
     this.#direct.sendState(...message);
   }
 
-  /** Whether every live member is known to forward news at once. O(n). */
+  /** Whether every live member is known to use eager gossip. O(n). */
   get isEveryonePrompt(): boolean {
     return this.#dissemination.prompt.isEverybody;
   }
 
-  /** A random alive member that is known to forward news at once; none if this one does not. */
+  /**
+   * Picks a random live member that is known to use eager gossip. Returns no member if eager gossip
+   * is off locally.
+   */
   choosePromptMember(): Member | undefined {
     const { prompt } = this.#dissemination;
     const row = prompt.isSelf ? prompt.choose() : undefined;
     return row === undefined ? undefined : this.#context.table.member(row);
   }
 
-  /** The layer above has news, `count` pieces. It is sent at once, or in the next round if it `canWait`. */
+  /**
+   * Signals that the delegate has `count` new broadcasts. They are sent immediately, or in the next
+   * gossip round if `canWait` is set.
+   */
   requestGossip(nowMs: number, canWait: boolean = false, count: number = 1): void {
     if (this.#phase === "running") this.#dissemination.requestGossip(canWait ? 0 : count, nowMs);
   }
 
-  /** The layer above has missed something: exchanges state soon, at most three times per regular interval. */
+  /**
+   * Requests an early push/pull because the delegate has missed an update. At most three run per
+   * regular interval.
+   */
   requestRepair(nowMs: number): void {
     if (this.#phase === "running") this.#pushPull.repairSoon(nowMs);
   }
@@ -213,7 +234,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     });
   }
 
-  /** Stops at once. Without a `leave` before, others will find this member dead. */
+  /** Stops immediately. Unless `leave` was called first, peers declare this member dead. */
   shutdown(nowMs: number): void {
     if (this.#phase === "shut-down") return;
     const { outbox, timers } = this.#context;
@@ -233,7 +254,7 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     return table.members((row) => table.isLive(row));
   }
 
-  /** All known members, also the dead and those that left. */
+  /** All known members, including those that are dead or have left. */
   allMembers(): readonly Member[] {
     return this.#context.table.members(() => true);
   }
@@ -253,19 +274,22 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     return this.#context.table.liveCount;
   }
 
-  /** All known members, also the dead and those that left: the `n` of every formula. */
+  /**
+   * The number of known members, including those that are dead or have left. This is `n` in the
+   * protocol's formulas.
+   */
   get estimatedSize(): number {
     return this.#context.table.size;
   }
 
-  /** The longest broadcast of the layer above that fits into a packet with others. */
+  /** The size of the largest delegate broadcast that fits in a compound packet. */
   get broadcastBytesLimit(): number {
     const { options, settings } = this.#context;
     // One more byte is the type.
     return options.datagramBytes - packetOverheadBytes(settings) - compoundPartOverheadBytes - 1;
   }
 
-  /** How many pieces of news about members wait to be sent. */
+  /** The number of queued membership updates. */
   get waitingNewsCount(): number {
     return this.#dissemination.depth;
   }

@@ -12,7 +12,10 @@ import { euclideanDistance, isFiniteVector } from "./euclidean.ts";
  * cluster accept 8 dimensions only.
  */
 export interface Coordinate {
-  /** The Euclidean part, seconds; the core of the network. All members agree on its length. */
+  /**
+   * The Euclidean component in seconds, which models the network core. All members use the same
+   * dimensionality.
+   */
   readonly vector: readonly number[];
   /** The estimated relative error of this coordinate: 0 is exact, 1.5 is unknown. */
   readonly error: number;
@@ -45,12 +48,18 @@ export function estimatedRttSeconds(a: Coordinate, b: Coordinate): number {
   return secondsOfNanoseconds(estimatedRttNanoseconds(a, b));
 }
 
-/** As {@link estimatedRttSeconds}, in whole nanoseconds, by which the reference sorts members. */
+/**
+ * Like {@link estimatedRttSeconds}, but in whole nanoseconds, the unit in which HashiCorp Serf
+ * sorts members.
+ */
 export function estimatedRttNanoseconds(a: Coordinate, b: Coordinate): number {
   return nanosecondsOfSeconds(adjustedDistanceSeconds(a, b));
 }
 
-/** Seconds without the adjustments. @throws {RangeError} if the vectors differ in length. */
+/**
+ * Returns the distance between two coordinates in seconds, without their adjustments.
+ * @throws {RangeError} if the vectors differ in length.
+ */
 export function rawDistanceSeconds(a: Coordinate, b: Coordinate): number {
   if (!areCompatible(a, b)) {
     throw new RangeError(
@@ -70,12 +79,18 @@ function adjustedDistanceSeconds(a: Coordinate, b: Coordinate): number {
   return adjusted > 0 ? adjusted : raw;
 }
 
-/** Whether a distance between the two exists: their vectors are equally long (coordinates specification §2). */
+/**
+ * Checks whether two coordinates have the same dimensionality, so that their distance is defined
+ * (coordinates specification §2).
+ */
 export function areCompatible(a: Coordinate, b: Coordinate): boolean {
   return isList(a?.vector) && isList(b?.vector) && a.vector.length === b.vector.length;
 }
 
-/** Whether no number is NaN or infinite. The reference checks only this (coordinates specification §2). */
+/**
+ * Checks that no component of a coordinate is NaN or infinite. This is the only check that
+ * HashiCorp Serf makes (coordinates specification §2).
+ */
 export function isFiniteCoordinate(coordinate: Coordinate): boolean {
   return (
     isList(coordinate?.vector) &&

@@ -4,16 +4,20 @@
  */
 import type { EvenMedian } from "./latency-filter.ts";
 
-/** Protection against wrong input. Without it, only NaN and infinity are refused. */
+/** Options that protect against bad input. Without them, only NaN and infinity are rejected. */
 export interface DefenceOptions {
-  /** The longest accepted vector, adjustment and height, in seconds. */
+  /** The maximum accepted vector magnitude, adjustment and height, in seconds. */
   readonly coordinateBoundSeconds: number;
   /**
-   * The least error of any member, this one included. A smaller error of another member counts as this.
-   * Otherwise a member could move others as much as it likes by announcing an error of 0 or less.
+   * The lower bound for every member's error estimate, including the local member's. Smaller remote
+   * values are clamped to it. Without this bound, a member could move other coordinates arbitrarily
+   * far by advertising an error of 0 or less.
    */
   readonly errorMin: number;
-  /** The least error of a restored coordinate, because the network may have changed in the meantime. */
+  /**
+   * The minimum error estimate of a restored coordinate, since the network may have changed after
+   * it was saved.
+   */
   readonly restoredErrorMin: number;
 }
 
@@ -26,19 +30,28 @@ export interface DefenceOptions {
  * simulations of the coordinates specification §7.
  */
 export interface RefinementOptions {
-  /** For how many members the last coordinate and RTT are kept, at least 1. The oldest is replaced. */
+  /**
+   * The number of members whose latest coordinate and RTT are stored, at least 1. The oldest entry
+   * is evicted first.
+   */
   readonly memorySize: number;
-  /** How many remembered samples are used again at each observation. Each takes time. */
+  /** The number of stored samples replayed on each observation. Each replay costs CPU time. */
   readonly replaysPerObservation: number;
   /** The gain of a replayed sample; `positionGain` is the gain of a new one. */
   readonly replayGain: number;
-  /** Added to both gains per unit of error above `settledError`, to move further then. */
+  /**
+   * The amount added to both gains per unit of error above `settledError`, so that an inaccurate
+   * coordinate moves faster.
+   */
   readonly gainBoost: number;
   /** At or below this error, gains are not raised. */
   readonly settledError: number;
-  /** How much the height moves for each second the vector moves; 1 is the gradient of the distance. */
+  /**
+   * How far the height moves relative to the vector. A value of 1 follows the gradient of the
+   * distance.
+   */
   readonly heightShare: number;
-  /** The most that one sample's relative error counts, so that a wrong sample has little effect. */
+  /** The cap on a sample's relative error, which limits the effect of an outlier. */
   readonly sampleErrorMax: number;
   /**
    * Limits the effect of one sample to this many typical RTTs, times the member's own error. An error below
@@ -47,44 +60,59 @@ export interface RefinementOptions {
   readonly outlierFactor: number;
   /** Limits the effect of one sample to this many typical RTTs of this member. */
   readonly forceLimitRtts: number;
-  /** A new adjustment counts half after this many observations, so that it begins gently. */
+  /**
+   * The number of observations after which a new adjustment reaches half its weight. This phases
+   * the adjustment in gradually.
+   */
   readonly adjustmentPrior: number;
   /** @deprecated It has no effect: the height of a new member is learnt from `heightMinSeconds` on. */
   readonly heightGuesses: number;
 }
 
-/** All settings. To change one: `{ ...defaultVivaldiOptions, gravityRho: 60 }`. */
+/**
+ * The parameters of the Vivaldi algorithm. To change one:
+ * `{ ...defaultVivaldiOptions, gravityRho: 60 }`.
+ */
 export interface VivaldiOptions {
-  /** Length of the vector, 1 to 64. Serf clusters use 8 and refuse all else. */
+  /** The number of dimensions, from 1 to 64. Serf clusters use 8 and reject any other value. */
   readonly dimensionality: number;
-  /** The first and the greatest error (VivaldiErrorMax). */
+  /** The initial and maximum error estimate (VivaldiErrorMax). */
   readonly errorMax: number;
   /** How strongly one observation moves the error, `(0, 1]` (VivaldiCE; Vivaldi, SIGCOMM 2004, c_e). */
   readonly errorGain: number;
-  /** How strongly one observation moves the position, `(0, 1]` (VivaldiCC; there c_c). */
+  /**
+   * How strongly one observation moves the position, in `(0, 1]` (VivaldiCC, or c_c in the Vivaldi
+   * paper).
+   */
   readonly positionGain: number;
   /**
-   * From how many samples the adjustment is calculated; 0 = no adjustment. With a refinement, it is
-   * calculated from all remembered samples instead, and only 0 has a meaning here.
+   * The number of samples used to compute the adjustment. 0 disables the adjustment. With
+   * `refinement`, any non-zero value uses all stored samples.
    */
   readonly adjustmentWindowSize: number;
-  /** The least and the first height, in seconds (HeightMin). */
+  /** The initial and minimum height in seconds (HeightMin). */
   readonly heightMinSeconds: number;
   /** RTT samples kept per member, 1 to 64 (LatencyFilterSize). */
   readonly latencyFilterSize: number;
-  /** Which middle sample is the median of an even number of samples; `upper` in the reference. */
+  /**
+   * Which middle sample is the median of an even number of samples. HashiCorp Serf uses `upper`.
+   */
   readonly latencyFilterEvenMedian: EvenMedian;
   /** Weakens the pull to the origin, which keeps the cluster from drifting (GravityRho). */
   readonly gravityRho: number;
-  /** The most members with RTT samples. When one more comes, the one tracked longest is forgotten. */
+  /**
+   * The maximum number of members with RTT samples. At the limit, the member that was added first
+   * is evicted.
+   */
   readonly trackedMembersLimit: number;
+  /** Protection against bad input. */
   readonly defence?: DefenceOptions;
+  /** Settings that make coordinates converge in fewer samples. */
   readonly refinement?: RefinementOptions;
 }
 
 /**
- * The settings of the reference. The results are equal to the last bit, even where the reference has
- * weaknesses.
+ * The settings used by HashiCorp Serf. Results are bit-for-bit identical, including its weaknesses.
  *
  * Source: coordinates specification §1. `trackedMembersLimit` is ours: the reference has none.
  */
@@ -102,7 +130,7 @@ export const referenceVivaldiOptions: VivaldiOptions = Object.freeze({
 });
 
 /**
- * The recommended settings: protected against wrong input, and more accurate after fewer samples.
+ * The recommended settings, which resist bad input and converge in fewer samples.
  *
  * Deviation: the reference's options are these without `defence` and `refinement`, with the
  * upper median and a gravity of 150.

@@ -6,8 +6,8 @@ import type { MonitoringConfig } from "./settings/monitoring.ts";
 import type { NetworkConfig } from "./settings/network.ts";
 
 /**
- * The configuration that a program gives to an agent. Each part is in `settings/`, with its defaults
- * and its names in files and flags.
+ * The configuration that an application passes to an agent. Each part is in `settings/`, with its
+ * defaults and its names in files and flags.
  *
  * A new field is always optional, so that programs that list every field keep compiling.
  *
@@ -22,5 +22,5 @@ export interface AgentConfig
     MonitoringConfig,
     GatewayConfig {}
 
-/** A configuration with every field, as an agent runs with it. */
+/** An agent's effective configuration, with every field set. */
 export type CompleteAgentConfig = Required<AgentConfig>;

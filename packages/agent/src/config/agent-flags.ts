@@ -26,7 +26,7 @@ const FLAG_KINDS: Readonly<Record<SettingKind, FlagKind>> = {
   tags: "list",
 };
 
-/** In the order of the help text. */
+/** The agent's command-line flags, in the order of the help text. */
 export const agentFlags: readonly FlagSpec[] = [
   valueFlag(
     "list",

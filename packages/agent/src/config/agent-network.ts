@@ -47,7 +47,7 @@ export class NetworkError extends Error {
 const NO_INTERFACE = "route ip+net: no such network interface";
 
 /**
- * Finds the addresses at which an agent with this configuration listens and is reached.
+ * Resolves the bind and advertise addresses of an agent configuration.
  *
  * @throws {NetworkError} in the reference's words.
  */

@@ -68,7 +68,10 @@ export function daemonAddress(address: string): { readonly host: string; readonl
 
 /** What a sink needs besides its address. */
 export interface SinkOptions {
-  /** Called when metrics begin to get lost; not again before the daemon was reached. */
+  /**
+   * Called when metrics start being dropped. It is not called again until the daemon has been
+   * reached.
+   */
   readonly onFault?: (text: string) => void;
   /** Finds the addresses of a statsd daemon. Default: the system's resolver. */
   readonly lookup?: (host: string) => Promise<readonly LookupAddress[]>;
@@ -191,7 +194,8 @@ export function openStatsd(address: string, options: SinkOptions = {}): MetricSi
 }
 
 /**
- * Opens a sink that sends the lines of statsd to a statsite server over TCP. A lost connection is opened again.
+ * Opens a sink that sends metrics in statsd format to a statsite server over TCP. A lost connection
+ * is opened again.
  *
  * @param address - `host:port`.
  * @throws {AddressError} if it is invalid.

@@ -27,7 +27,7 @@ export type { ReaderLink, MissingMember };
 /** A member, as all parts of the gateway use it. */
 export type ClusterMember = RpcMember;
 
-/** The services of the cluster, and who gets their traffic. */
+/** The cluster's services and the instances that receive their traffic. */
 export type ClusterCatalogue = CatalogueView<ClusterMember>;
 
 /** What every view gets. Both fields change by themselves. */
@@ -74,16 +74,16 @@ export type KeyAction = "install" | "use" | "remove";
 export type AgentStats = Readonly<Record<string, Readonly<Record<string, string>>>>;
 
 /**
- * What the gateway needs of an agent.
+ * The agent interface that the gateway depends on.
  *
  * Every method rejects with `RpcError` if the agent cannot carry it out: code `remote` if it refuses, another one
  * if it cannot be reached or does not answer. Meanwhile
  * members, statistics and coordinates have their last known values.
  */
 export interface ClusterAgent {
-  /** Whether it answers and is ready. An agent that cannot be reached is not ready. */
+  /** Whether the agent is responding and ready. An unreachable agent is not ready. */
   readonly link: ReaderLink;
-  /** For the agent's own instances. These calls may also reject with `ServiceError`. */
+  /** Manages the agent's local instances. These calls may also reject with `ServiceError`. */
   readonly services: Required<ServiceCalls>;
   /** Events as they happen. @see RecordFeed */
   readonly events: RecordFeed;
@@ -96,7 +96,7 @@ export interface ClusterAgent {
   members(maxAgeMs?: number): Promise<readonly ClusterMember[]>;
   /** Call it through the functions of `service-list.ts`. */
   serviceList(maxAgeMs?: number): Promise<ListReader>;
-  /** The members that the agent knew before its start, and has not heard of since. */
+  /** The members that the agent knew before it restarted and has not seen since. */
   missingMembers(): Promise<readonly MissingMember[]>;
   stats(): Promise<AgentStats>;
   /** @returns `undefined` if the agent does not know that member's coordinate. */

@@ -45,9 +45,9 @@ import { dialAgent, type RemoteAddress } from "./remote-address.ts";
 import { followRemoteLog } from "./remote-log.ts";
 import { isPending, listedMembers, listForFiles, whilePending } from "./service-list.ts";
 
-/** The address and the token of an agent, and who hears of the connection. */
+/** An agent's address and token, and a listener for connection changes. */
 export interface RemoteAgentOptions extends RemoteAddress {
-  /** Called when the agent goes, comes back or is not ready, with a text for the operator. */
+  /** Called with a log message when the agent disconnects, reconnects or is not ready. */
   readonly onChange?: (text: string) => void;
 }
 

@@ -18,16 +18,16 @@ export type { AgentLink };
 type Later = "link" | "services" | "serviceList" | "missingMembers" | "call";
 
 /**
- * What the gateway needs of an agent.
+ * The agent interface that the gateway depends on.
  *
  * Every method rejects with `RpcError` if the agent cannot carry it out: code `remote` if it refuses, another one
  * if it cannot be reached or does not answer. Meanwhile
  * members, statistics and coordinates have their last known values.
  */
 export interface GatewayAgent extends Omit<ClusterAgent, Later> {
-  /** Whether it answers and is ready. An agent that cannot be reached is not ready. */
+  /** Whether the agent is responding and ready. An unreachable agent is not ready. */
   readonly link: AgentLink;
-  /** For the agent's own instances. These calls may also reject with `ServiceError`. */
+  /** Manages the agent's local instances. These calls may also reject with `ServiceError`. */
   readonly services?: ServiceCalls | undefined;
   /**
    * The list, if it is complete or remembered. It rejects while the list is unknown.
@@ -35,9 +35,9 @@ export interface GatewayAgent extends Omit<ClusterAgent, Later> {
    * @returns the same object as before if nothing has changed.
    */
   trusted?(maxAgeMs?: number): Promise<TrustedList>;
-  /** Without it, the views know only the port tags of `members`. */
+  /** The service catalogue. If absent, views use only the port tags of `members`. */
   catalogue?(maxAgeMs?: number): Promise<KeptCatalogue>;
-  /** The members that the agent knew before its start, and has not heard of since. */
+  /** The members that the agent knew before it restarted and has not seen since. */
   missingMembers?(): Promise<readonly MissingMember[]>;
 }
 

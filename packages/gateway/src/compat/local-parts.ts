@@ -6,7 +6,7 @@ import type { CatalogueReader } from "@x/services/node/internal";
 import type { ClusterAgent, ClusterMember } from "../agent/cluster-agent.ts";
 import { completeServices } from "./gateway-agent.ts";
 
-/** What a `LocalAgent` needs of its agent. */
+/** The parts of an agent that `LocalAgent` depends on. */
 export interface LocalAgentParts {
   readonly agent: Pick<Agent, "backend" | "rpcAddress"> & { readonly serf: RunningSerf };
   readonly log: Pick<AgentLog, "ring"> & Partial<Pick<AgentLog, "log">>;

@@ -28,21 +28,29 @@ const PORT_ATTEMPTS = 5;
 
 /** The options of `startDnsServer`. */
 export interface DnsServerOptions {
+  /** The agent that supplies the cluster state. */
   readonly agent: GatewayAgent;
+  /** The address to listen on. */
   readonly listen: ListenAddress;
   /** The domain of the zone, such as `serf.`. */
   readonly domain: string;
+  /** The TTL of DNS records in seconds. */
   readonly ttlSeconds: number;
   /**
-   * The key of a tag, such as `zone`. A service is answered with the instances whose member has the
-   * own member's value of it, while one of them is usable.
+   * Prefer instances whose member shares this tag's value with the local member, for example
+   * `zone`. If none of them is usable, fall back to the other instances.
    */
   readonly preferredTag?: string | undefined;
-  /** The label that may stand before the domain, as in `web.service.dc1.serf.`. Default `dc1`. */
+  /**
+   * The optional datacenter label before the domain, as in `web.service.dc1.serf.`. Default `dc1`.
+   */
   readonly datacenter?: string | undefined;
-  /** Called with internal errors, for the operator; at most once a minute. */
+  /** Receives internal errors for logging, at most once a minute. */
   readonly onFault: (text: string) => void;
-  /** Called if other machines can reach the server, and if they ask too often. */
+  /**
+   * Called when the server is reachable from other machines, and when those machines exceed the
+   * rate limit.
+   */
   readonly onWarning?: (text: string) => void;
 }
 

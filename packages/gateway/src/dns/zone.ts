@@ -196,7 +196,7 @@ function endsWith(labels: Labels, end: Labels): boolean {
 }
 
 /**
- * Reads the domain under which the DNS server answers.
+ * Parses the domain that the DNS server serves.
  *
  * @returns the labels of a domain, in lower case.
  * @throws {RangeError} if it is invalid, or leaves no room for the names of members.

@@ -9,23 +9,26 @@ import { resolve } from "node:path";
 export interface TlsIdentity {
   readonly cert: string;
   readonly key: string;
-  /** The files that they come from. A server takes a renewed certificate from these by itself. */
+  /** The source files, from which the server automatically reloads a renewed certificate. */
   readonly files?: CertificateFiles;
 }
 
 type CertificateFiles = Pick<HttpSecretSources, "httpCertFile" | "httpKeyFile">;
 
-/** What a server can take from files. */
+/** The secrets that a server can load from files. */
 export interface HttpSecrets {
-  /** The token that allows what only reads, except keys and the log; empty or absent = none. */
+  /**
+   * The token for read-only access, which excludes encryption keys and the log. It is disabled if
+   * empty or omitted.
+   */
   readonly readToken?: string | undefined;
-  /** With it the server speaks only HTTPS. */
+  /** The TLS certificate and key. When they are set, the server accepts only HTTPS. */
   readonly tls?: TlsIdentity | undefined;
 }
 
-/** The settings of the same names; empty = not set. */
+/** The agent settings that supply the HTTP secrets, where an empty string means unset. */
 export interface HttpSecretSources {
-  /** Counts instead of the file. */
+  /** Takes precedence over the token file. */
   readonly httpReadToken: string;
   readonly httpReadTokenFile: string;
   readonly httpCertFile: string;
@@ -53,7 +56,7 @@ export async function readHttpSecrets(sources: HttpSecretSources): Promise<HttpS
 }
 
 /**
- * Refuses a certificate that is not valid now.
+ * Rejects a certificate that has expired or is not yet valid.
  *
  * @throws {RangeError} if the certificate has expired, or is not valid yet.
  */

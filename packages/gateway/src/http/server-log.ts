@@ -3,9 +3,9 @@ import { LineLimit } from "@x/agent/line-limit/internal";
 
 /** Where the lines go. */
 export interface ServerLogOptions {
-  /** Called with internal errors, for the operator. */
+  /** Receives internal errors for logging. */
   readonly onFault: (text: string) => void;
-  /** Called with wrong tokens and with advice. Default: `onFault`. */
+  /** Receives warnings about invalid tokens, and advice for the operator. Default: `onFault`. */
   readonly onWarning?: ((text: string) => void) | undefined;
 }
 

@@ -6,15 +6,22 @@ import { HttpProblem } from "./problem.ts";
 
 /** The tokens that clients send in `Authorization: Bearer …`. Without any, none is needed. */
 export interface Tokens {
-  /** The token that allows everything; empty = none. */
+  /** The token for full access. An empty string means no token. */
   readonly token: string;
-  /** The token that allows what only reads, except keys and the log; empty or absent = none. */
+  /**
+   * The token for read-only access, which excludes encryption keys and the log. It is disabled if
+   * empty or omitted.
+   */
   readonly readToken?: string | undefined;
-  /** As `readToken`, and it registers, reports and drains on the agent. It needs `token` beside it. */
+  /**
+   * A token with the permissions of `readToken` that can also register instances, send heartbeats
+   * and drain on this agent. Requires `token`.
+   */
   readonly servicesToken?: string | undefined;
   /**
-   * Whether the agent's RPC server is switched off, or closed to other accounts of its machine. Then
-   * HTTP must not give them the keys, so these need a token.
+   * Whether the agent's RPC server is disabled or inaccessible to other local users. If so, access
+   * to encryption keys over HTTP requires a token, so that HTTP does not expose them to those
+   * users.
    */
   readonly isRpcPrivate?: boolean | undefined;
 }

@@ -22,10 +22,11 @@ const EXAMINED_DRAIN_LIMIT = 2;
 /** The options of a `TemplateJob`. */
 export interface TemplateJobOptions {
   /**
-   * A command that checks a new file before it is used; `{}` stands for its path. Empty = no check.
+   * A command that validates a new file before it is used, with `{}` as a placeholder for the path.
+   * An empty string skips validation.
    */
   readonly check: string;
-  /** Called with texts for the operator. Control characters in them are escaped. */
+  /** Receives log messages, with control characters escaped. */
   readonly report: (text: string) => void;
 }
 
@@ -40,7 +41,7 @@ export interface WriteOptions {
   readonly signal?: AbortSignal | undefined;
 }
 
-/** One template with its file, and the commands that check and load that file. */
+/** A template, its output file, and the commands that validate and reload that file. */
 export class TemplateJob {
   readonly spec: TemplateSpec;
   readonly #check: string;
@@ -78,7 +79,10 @@ export class TemplateJob {
     return this.#writeFault || this.#commandFault;
   }
 
-  /** Reads the template again. If it has an error now, that is reported, and the old one stays. */
+  /**
+   * Reloads the template. If the new template is invalid, reports the error and keeps the previous
+   * template.
+   */
   async reload(): Promise<void> {
     try {
       this.#template = await readTemplate(this.spec);

@@ -12,7 +12,7 @@ import { completeAgent, type GatewayAgent } from "../compat/gateway-agent.ts";
 import { TemplateHeartbeat } from "./template-heartbeat.ts";
 import { TemplateJob } from "./template-job.ts";
 
-/** How long to wait for further changes, so that they cause only one update. */
+/** The debounce periods that batch several changes into one update. */
 export interface ChangeWait {
   /** Update after this time without a further change, in milliseconds. */
   readonly minMs: number;
@@ -34,12 +34,17 @@ const SILENCE_MS = 60_000;
 
 /** The options of a `TemplateRunner`. */
 export interface TemplateRunnerOptions {
+  /** The agent that supplies the cluster state. */
   readonly agent: GatewayAgent;
+  /** The templates to render. */
   readonly jobs: readonly TemplateJob[];
+  /** The debounce periods for updates. */
   readonly wait: ChangeWait;
-  /** Called with texts for the operator that are about no single file. */
+  /** Receives log messages that are not specific to one file. */
   readonly report?: (text: string) => void;
-  /** The id of an instance on the agent's member, to whose `ttl` check the result of each update goes. */
+  /**
+   * The ID of a local instance whose `ttl` check receives the result of each update as a heartbeat.
+   */
   readonly heartbeatId?: string | undefined;
 }
 
@@ -49,7 +54,7 @@ interface Look extends ServiceList {
   readonly revision: number;
 }
 
-/** Updates the files until it is closed. */
+/** Keeps the rendered files up to date until it is closed. */
 export class TemplateRunner {
   readonly #options: TemplateRunnerOptions;
   readonly #agent: ClusterAgent;
@@ -122,7 +127,7 @@ export class TemplateRunner {
     this.#isReloadWanted = true;
   }
 
-  /** Also ends a command that is running. */
+  /** Stops the runner and kills any running command. */
   close(): void {
     this.#closing.abort();
     this.#heartbeat?.close();

@@ -11,7 +11,7 @@ export {
   payloadBytes,
 } from "@x/swim/core/internal";
 
-/** Tags as callers may give them. */
+/** The accepted input formats for tags. */
 export type TagsInput = Tags | ReadonlyMap<string, string>;
 
 /** Tags as a plain object. @throws {TypeError} naming the argument, unless every value is text. */

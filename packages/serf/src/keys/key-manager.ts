@@ -15,9 +15,9 @@ import type { Queries, QueryHandle } from "../queries/query.ts";
 import type { SerfContext } from "../serf-context.ts";
 import { attempt, decodeMessageOf, encodeSerfMessage } from "../wire/message-codec.ts";
 
-/** The answers of the members. */
+/** The aggregated responses to a key operation. */
 export interface KeyOutcome {
-  /** Member → its error or notice, or that it has not answered. */
+  /** Maps each member to its error or notice, or to a note that it did not respond. */
   readonly messages: ReadonlyMap<string, string>;
   /** Base64 key → how many members have it. Only filled in by `list`. */
   readonly keys: ReadonlyMap<string, number>;
@@ -27,11 +27,17 @@ export interface KeyOutcome {
   readonly memberCount: number;
   readonly errorCount: number;
   readonly responseCount: number;
-  /** The reference's text, e.g. `2/3 nodes reported failure`; absent if all succeeded. */
+  /**
+   * The error in HashiCorp Serf's wording, such as `2/3 nodes reported failure`. Absent if all
+   * members succeeded.
+   */
   readonly error?: string;
 }
 
-/** How a key query is asked. `relayFactor`: extra relayed copies of each answer, 0 to 255. */
+/**
+ * Options for a key operation's query. `relayFactor`: extra relayed copies of each answer, 0 to
+ * 255.
+ */
 export interface KeyQueryOptions {
   readonly relayFactor?: number;
 }
@@ -64,12 +70,12 @@ export class KeyManager {
     this.#run("install", decodeKey(key), options, nowMs, settled);
   }
 
-  /** As `install`: encrypt with an installed key. */
+  /** Makes an installed key the primary key. Otherwise behaves like `install`. */
   use(key: string, options: KeyQueryOptions, nowMs: number, settled: Settled): void {
     this.#run("use", decodeKey(key), options, nowMs, settled);
   }
 
-  /** As `install`: delete a key that is not the primary one. */
+  /** Removes a key other than the primary key. Otherwise behaves like `install`. */
   remove(key: string, options: KeyQueryOptions, nowMs: number, settled: Settled): void {
     this.#run("remove", decodeKey(key), options, nowMs, settled);
   }

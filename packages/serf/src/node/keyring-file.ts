@@ -18,7 +18,9 @@ const KEY_LENGTHS: readonly number[] = [16, 24, 32];
 /** Why a keyring file cannot be used. */
 export type KeyringFileErrorCode = "unreadable" | "not-a-keyring" | "invalid-key" | "empty";
 
-/** A keyring file without a usable keyring. The messages never contain a key. */
+/**
+ * Thrown when a keyring file does not contain a usable keyring. The messages never contain a key.
+ */
 export class KeyringFileError extends Error {
   readonly code: KeyringFileErrorCode;
 
@@ -51,7 +53,7 @@ export function parseKeyringFile(text: string): readonly Uint8Array[] {
 }
 
 /**
- * Reads a keyring file; primary first.
+ * Reads a keyring file, which lists the primary key first.
  *
  * @throws {KeyringFileError} `unreadable` with the file system's error as `cause`, or as
  *   `parseKeyringFile`.

@@ -2,14 +2,15 @@
 import type { SwimReport } from "@x/swim";
 import type { SerfReport } from "../serf-report.ts";
 
-/** Takes the place of events that a reader does not get. */
+/** A marker delivered in place of events that a consumer missed. */
 export interface SerfOverflow {
   readonly kind: "overflow";
   /** How many events are missing, at least 1. */
   readonly droppedCount: number;
   /**
-   * Absent if this reader was too slow. Otherwise user events have not reached this member: `missed` if
-   * `droppedCount` is their number, `missed-uncounted` if there may be more. The list may grow.
+   * Absent if the consumer was too slow. Otherwise, user events never reached this member: `missed`
+   * means that `droppedCount` is exact, and `missed-uncounted` that it is a lower bound. More
+   * values may be added.
    */
   readonly reason?: "missed" | "missed-uncounted";
 }

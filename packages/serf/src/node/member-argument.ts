@@ -2,7 +2,7 @@
 import { shownValue } from "@x/swim/core/internal";
 import type { RunningSerf } from "./running-serf.ts";
 
-/** What runs a member, such as a node of `startNode` or an agent. */
+/** An object that hosts a member, such as an agent or a node returned by `startNode`. */
 export interface HasMember<Serf extends RunningSerf = RunningSerf> {
   readonly serf: Serf;
 }

@@ -15,13 +15,16 @@ import type { LamportTime, SerfEvent } from "../serf-event.ts";
 import type { TagChange } from "@x/services/internal";
 import type { SerfOverflow } from "./lost-events.ts";
 
-/** Options of every call that waits. */
+/** Options shared by all cancellable calls. */
 export interface Cancellable {
-  /** Aborting rejects with `signal.reason`. What was sent already is not taken back. */
+  /**
+   * Cancels the call, which then rejects with `signal.reason`. Messages that were already sent are
+   * not undone.
+   */
   readonly signal?: AbortSignal;
 }
 
-/** How to join. */
+/** Options for `join`. */
 export interface JoinOptions extends Cancellable {
   /** Do not deliver user events from before the join. Default `true`. */
   readonly ignoreOldEvents?: boolean;
@@ -33,7 +36,7 @@ export interface JoinOptions extends Cancellable {
   readonly listed?: ListedJoin;
 }
 
-/** How to stop. */
+/** Options for `close`. */
 export interface CloseOptions {
   /**
    * Called at once if `count` of the accepted events were not sent, for example because they wait for the first join.
@@ -42,26 +45,32 @@ export interface CloseOptions {
   readonly onUnsent?: (count: number) => void;
 }
 
-/** How to leave. */
+/** Options for `leave`. */
 export interface LeaveOptions extends Cancellable {
   /**
-   * Called before the leave ends, if no other member is known to have `count` of the accepted events.
-   * Default: a process warning.
+   * Called before the leave completes, with the number of accepted events that no other member is
+   * known to have received, if there are any. Default: a process warning.
    */
   readonly onUnsent?: (count: number) => void;
 }
 
-/** Which members to ask, for how long, and how the answers travel. */
+/** A query's filters, timeout and response delivery options. */
 export interface QueryOptions extends Cancellable {
-  /** Up to 8 living members are asked directly. The query and each answer may then have 96 KiB. */
+  /**
+   * The names of the members to query. Up to 8 live members are queried directly, in which case the
+   * query and each response can be up to 96 KiB.
+   */
   readonly filterNodes?: readonly string[];
-  /** Tag name → RE2 expression that must match somewhere in the tag's value. */
+  /** Maps tag names to RE2 expressions, each of which must match somewhere in the tag's value. */
   readonly filterTags?: Tags;
-  /** 0 or absent: the default, which depends on the size of the cluster. */
+  /**
+   * The query timeout in milliseconds. 0 selects the default. Default: scales with the cluster
+   * size.
+   */
   readonly timeoutMs?: number;
-  /** 0 to 255 extra relayed copies of each answer. */
+  /** The number of extra copies of each response that other members relay, from 0 to 255. */
   readonly relayFactor?: number;
-  /** Ask for acks. */
+  /** Ask each recipient to acknowledge the query. */
   readonly ack?: boolean;
   /** End as soon as every member expected to answer has acked and responded. Default `true`. */
   readonly endEarly?: boolean;
@@ -115,8 +124,8 @@ export interface KeyManager {
 }
 
 /**
- * Why a member has shut down: `close` was called, or the cluster has given its name to another
- * member, or the thread of `startSerfThread` has ended with an error.
+ * The reason why a member shut down: `close` was called, it lost a name conflict, or its
+ * `startSerfThread` worker crashed.
  */
 export type CloseReason = "requested" | "name-conflict" | "thread-failed";
 
@@ -147,8 +156,8 @@ export interface RunningSerf extends AsyncDisposable {
    */
   join(addresses: string | readonly string[], options?: JoinOptions): Promise<number>;
   /**
-   * Hands over the accepted events (for `broadcastTimeoutMs` at most), announces the leave, waits
-   * until the news has spread, and stays as `left`.
+   * Flushes accepted events for up to `broadcastTimeoutMs`, broadcasts the leave, and waits for it
+   * to propagate. The member then remains in the `left` state.
    *
    * @throws {SerfError} `leave-in-progress`.
    */
@@ -159,54 +168,66 @@ export interface RunningSerf extends AsyncDisposable {
    */
   forceLeave(name: string, options?: { prune?: boolean } & Cancellable): Promise<void>;
   /**
-   * Replaces all tags, except those of `announceService`. A drain is a tag too. If the call ends one, the process
-   * gets a warning, unless `mayEndDrain` is set.
+   * Replaces all tags except those set by `announceService`. Drains are stored as tags, so this
+   * call can end a drain. Doing so emits a process warning unless `mayEndDrain` is set.
    *
    * @throws {SerfError} `tags-too-large`, `broadcast-timeout` (the tags stay changed).
    */
   setTags(tags: TagsInput, options?: { mayEndDrain?: boolean } & Cancellable): Promise<void>;
   /**
-   * Sends an event to all members. Above the rate that the cluster can carry, it waits for its turn.
+   * Broadcasts an event to all members. Events above the cluster's rate limit are queued.
    *
    * @throws {SerfError} `event-too-large`, with the reference's text; `event-limit` if 32 MiB of events wait
    *   already; `not-alive` after shutdown.
    */
   userEvent(name: string, payload?: Payload, options?: { coalesce?: boolean }): void;
-  /** Whether few own events wait for their turn. */
+  /**
+   * Whether the outbound event queue is short. If it is not, senders should wait before sending
+   * more.
+   */
   readonly hasRoomForEvent?: boolean;
-  /** Resolves as soon as `hasRoomForEvent` is true. A sender that awaits it before each event is never refused. */
+  /**
+   * Resolves as soon as `hasRoomForEvent` is true. Await it before each event to apply
+   * backpressure, so that a full queue never rejects an event.
+   */
   roomForEvent?(options?: Cancellable): Promise<void>;
   /** @throws {SerfError} `query-too-large`, `query-unsupported`, `query-limit`, `not-alive`. */
   query(name: string, payload?: Payload, options?: QueryOptions): RunningQuery;
   /**
-   * The number of waiting events is limited. An `overflow` item tells a slow reader how many it
-   * missed. One with a `reason` tells of user events that have not reached this member.
-   *
-   * The first reader also gets the user events that came during the start; with `snapshotPath` and without `onEvent`,
-   * all that came before it. So do the readers that begin together with it, before any `await`.
+   * Yields events through a bounded buffer. An `overflow` item tells a slow consumer how many
+   * events it missed. If the item has a `reason`, it refers to user events that never reached this
+   * member. The first consumer also receives the user events that arrived during startup or, with
+   * `snapshotPath` and no `onEvent`, all that arrived before it subscribed. The same applies to
+   * consumers created alongside the first, before any `await`.
    */
   events(options?: { bufferLimit?: number } & Cancellable): AsyncIterable<SerfEvent | SerfOverflow>;
   readonly keys: KeyManager;
-  /** The own coordinate if `name` is absent. `undefined` if unknown or switched off. */
+  /**
+   * Returns a member's coordinate, or the local coordinate if `name` is omitted. Returns
+   * `undefined` if it is unknown or coordinates are disabled.
+   */
   coordinate(name?: string): Coordinate | undefined;
   /** Estimated round-trip time in milliseconds, if both coordinates are known. */
   rtt(from: string, to?: string): number | undefined;
-  /** The same keys and text values as the reference. Source: Serf specification §16 rule 7. */
+  /**
+   * Returns statistics with the same keys and string values as HashiCorp Serf. Source: Serf
+   * specification §16 rule 7.
+   */
   stats(): Readonly<Record<string, string>>;
   /** Resolves when this member has shut down for any reason. `closeReason` says which. */
   readonly closed: Promise<void>;
   /** `undefined` while this member runs. */
   readonly closeReason?: CloseReason | undefined;
-  /** Stops at once. Without a `leave` before, the other members report a failure. */
+  /** Stops immediately. Unless `leave` was called first, peers report a failure. */
   close(options?: CloseOptions): Promise<void>;
 }
 
-/** A member with everything that a stand-in for a {@link RunningSerf} may leave out. */
+/** A member that also has everything that a mock of {@link RunningSerf} may omit. */
 export interface StartedSerf extends RunningSerf {
   readonly closeReason: CloseReason | undefined;
   readonly hasRoomForEvent: boolean;
   roomForEvent(options?: Cancellable): Promise<void>;
-  /** This member's time. Timers that are started here follow a test network too. */
+  /** This member's clock. On a test network, its timers run in virtual time. */
   readonly clock: Clock;
   /**
    * Removes the tags in `deleted`, then adds those in `set`. `@x/serf/services` makes such changes for
@@ -217,12 +238,12 @@ export interface StartedSerf extends RunningSerf {
   updateTags(change: Partial<TagChange>, options?: Cancellable): Promise<void>;
 }
 
-/** The member that runs in this program: what `startSerf` and `startSerfThread` return. */
+/** The member running in this process, as returned by `startSerf` and `startSerfThread`. */
 export interface LocalSerf extends StartedSerf {
   /**
-   * Resolves when the wait for the cluster is over. If `retryJoin` or the snapshot names other members,
-   * that is when this member has met another one, or after `readyTimeoutMs`; otherwise at once.
-   * It rejects with `not-alive` if the member is closed before.
+   * Resolves once this member has found a peer or `readyTimeoutMs` has elapsed, or immediately if
+   * neither `retryJoin` nor the snapshot lists another member. Rejects with `not-alive` if the
+   * member is closed first.
    */
   readonly ready: Promise<void>;
   /** Whether `ready` has resolved. */

@@ -23,20 +23,23 @@ type ProtocolOptions = Omit<SerfOptionsInput, "name" | "swim">;
 
 /** All options of the protocol, plus addresses, files and listeners. All are optional. */
 export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
-  /** Unique in the cluster. Default: the host name. */
+  /** The member's name, which must be unique in the cluster. Default: the host name. */
   readonly name?: string;
-  /** `address[:port]`, IPv6 in brackets; port 0 lets the system choose. Default `0.0.0.0:7946`. */
+  /**
+   * The `address[:port]` to listen on, with IPv6 addresses in brackets. Port 0 picks a free port.
+   * Default `0.0.0.0:7946`.
+   */
   readonly bind?: string;
   /**
-   * Where others reach this member if not at `bind`, for example behind NAT. Default port: the
-   * bound one.
+   * The address that peers use to reach this member if it differs from `bind`, for example behind
+   * NAT. The port defaults to the bound port.
    */
   readonly advertise?: string;
-  /** The kind of network between the members. Default `lan`. */
+  /** The timing profile, which should match the network between the members. Default `lan`. */
   readonly profile?: SwimProfile;
   /**
-   * One or more members to join at the start: `[name/]host[:port]`. The start fails if none
-   * answers.
+   * One or more seeds to join at startup, as `[name/]host[:port]`. Startup fails if no seed
+   * responds.
    */
   readonly join?: string | readonly string[];
   /** Do not deliver user events from before `join`, or the first join of `retryJoin`. Default `true`. */
@@ -47,11 +50,20 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly joinsLater?: boolean;
 
-  /** Base64 of 16, 24 or 32 bytes: encrypts everything. Not together with `keyringPath` or `keyring`. */
+  /**
+   * A base64 key of 16, 24 or 32 bytes that encrypts all traffic. It cannot be combined with
+   * `keyringPath` or `keyring`.
+   */
   readonly encryptKey?: string;
-  /** A file with the keys, primary first. Every key rotation updates it. */
+  /**
+   * The path of the keyring file, which lists the primary key first. Every key rotation updates the
+   * file.
+   */
   readonly keyringPath?: string;
-  /** A keyring of the caller. With `keyringPath`, that file is written but not read. */
+  /**
+   * A keyring supplied by the caller. If `keyringPath` is also set, the file is written but not
+   * read.
+   */
   readonly keyring?: Keyring;
 
   /** A file that stores the known members, to rejoin after a restart. */
@@ -61,36 +73,49 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
 
   /** Options of the membership layer. */
   readonly swim?: Partial<Omit<SwimOptionsInput, "name" | "meta" | "keyring" | "profile">>;
-  /** Replaces the sockets on `bind`. `serf.close()` closes it. */
+  /**
+   * A custom transport to use instead of sockets on `bind`. Closing the member also closes the
+   * transport.
+   */
   readonly transport?: Transport;
-  /** A join asks the first name server in this file. Default `/etc/resolv.conf`. */
+  /**
+   * The resolver configuration file. `join` queries the first name server in this file. Default
+   * `/etc/resolv.conf`.
+   */
   readonly dnsConfigPath?: string;
-  /** Events that may wait for each reader of `events()`, within 16 MiB. Default 16,384. */
+  /**
+   * The maximum number of events buffered for each consumer of `events()`. Each buffer is also
+   * limited to 16 MiB. Default 16,384.
+   */
   readonly eventBufferLimit?: number;
   /**
-   * Receives every event, in order, and at once. With `snapshotPath` it waits until the snapshot's
-   * lines about the event are written, so that a killed member does not hear an event twice. An
-   * error that it throws is an uncaught exception. Default: events are dropped.
+   * Receives every event immediately and in order. With `snapshotPath`, delivery waits until the
+   * event is recorded in the snapshot, so that it is not delivered again after a crash. An error
+   * thrown by this callback becomes an uncaught exception. Default: events are dropped.
    */
   readonly onEvent?: (event: SerfEvent) => void;
   /**
-   * Reports for the log. `serfReportLevel` and `swimReportLevel` return their level. Default:
-   * dropped, except that another member with the same name causes a process warning.
+   * Receives diagnostic reports, whose log level `serfReportLevel` and `swimReportLevel` return.
+   * Default: reports are dropped, except that a name conflict emits a process warning.
    */
   readonly onReport?: (report: SerfReport | SwimReport) => void;
   /** Reports about the snapshot file. Default: dropped. */
   readonly onSnapshotReport?: (report: SnapshotReport | SnapshotRecoveryReport) => void;
-  /** Reports about the sockets. Default: dropped. */
+  /** Receives diagnostic reports about the sockets. Default: reports are dropped. */
   readonly onTransportReport?: (report: TransportReport) => void;
   /**
-   * Numbers for metrics, several for each packet: sizes, times, queue lengths. Default: dropped.
+   * Receives metric samples such as sizes, durations and queue lengths, several times per packet.
+   * Default: samples are dropped.
    */
   readonly onMeasure?: MeasureListener;
-  /** Aborting during the start rejects with `signal.reason`. Afterwards it has no effect. */
+  /**
+   * Cancels startup, which then rejects with `signal.reason`. It has no effect once the member has
+   * started.
+   */
   readonly signal?: AbortSignal;
 }
 
-/** What the user should know about the content of the snapshot. */
+/** A diagnostic report about the contents of a recovered snapshot. */
 export type SnapshotRecoveryReport =
   /** "Ignoring previous leave in snapshot". */
   | { readonly kind: "leave-ignored"; readonly message: string }

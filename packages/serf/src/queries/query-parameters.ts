@@ -16,7 +16,10 @@ export interface QueryParameters {
   readonly filterNodes?: readonly string[];
   /** Tag name → RE2 expression. */
   readonly filterTags?: Tags;
-  /** 0 or absent: the default, which depends on the size of the cluster. */
+  /**
+   * The query timeout in milliseconds. 0 selects the default. Default: scales with the cluster
+   * size.
+   */
   readonly timeoutMs?: number;
   readonly relayFactor?: number;
   readonly ack?: boolean;

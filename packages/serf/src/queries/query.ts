@@ -66,8 +66,8 @@ export interface QueryHandle {
   readonly lamportTime: LamportTime;
   readonly deadlineMs: number;
   /**
-   * Alive members that pass the filters, as far as this member knew when it asked. Empty if finding
-   * them is too much work; that is reported, and the query then waits for its deadline.
+   * The live members known to match the filters when the query was sent. If evaluating the filters
+   * is too expensive, this is empty, a report is emitted, and the query runs until its deadline.
    */
   readonly expected: readonly string[];
   /** Expected members whose ack is missing, or, if no acks are wanted, their answer. */

@@ -7,7 +7,7 @@
 /** The tags of a member. */
 export type Tags = Readonly<Record<string, string>>;
 
-/** The result of a check. */
+/** The result of a health check. */
 export type CheckState = "passing" | "warning" | "critical";
 
 /** Whether this is the state of a check. */
@@ -15,14 +15,14 @@ export function isCheckState(value: unknown): value is CheckState {
   return value === "passing" || value === "warning" || value === "critical";
 }
 
-/** What a tag `service.NAME` says. */
+/** The contents of a `service.NAME` tag. */
 export interface AnnouncedService {
   readonly name: string;
   readonly port: number;
   readonly check: CheckState;
 }
 
-/** A change of a member's tags, as `updateTags` of an RPC client takes it. */
+/** A change to a member's tags, in the format that the RPC client's `updateTags` accepts. */
 export interface TagChange {
   readonly set: Tags;
   readonly deleted: readonly string[];
@@ -99,7 +99,7 @@ export function isDrainTag(tag: string): boolean {
   return tag === DRAIN_TAG || tag.startsWith(`${DRAIN_TAG}.`);
 }
 
-/** The change that drains one service, or without `service` the whole member. */
+/** Returns the tag change that drains a service, or the whole member if `service` is omitted. */
 export function startDrain(
   drain: { readonly service?: string | undefined; readonly reason?: string | undefined } = {},
 ): TagChange {
@@ -107,14 +107,15 @@ export function startDrain(
   return { set: { [drainTagName(drain.service)]: reason }, deleted: [] };
 }
 
-/** The change that ends what {@link startDrain} began with the same `service`. */
+/** Returns the tag change that undoes {@link startDrain} for the same `service`. */
 export function endDrain(service?: string): TagChange {
   return { set: {}, deleted: [drainTagName(service)] };
 }
 
 /**
- * Why a service is drained, by its own tag or else by its member's. Without `service`, why the whole
- * member is. Capitals in the name of the service make no difference.
+ * Returns the reason why a service is drained, from the service's drain tag or else the member's.
+ * If `service` is omitted, returns the reason for the whole member. Service names are
+ * case-insensitive.
  *
  * @returns `undefined` if it is not drained. A reason may be empty.
  */

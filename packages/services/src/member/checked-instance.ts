@@ -34,7 +34,7 @@ export interface CheckedInstance {
   readonly checks: readonly CheckStatus[];
   /** The checks of the member, as they were when its state was last decided. */
   readonly memberChecks: readonly CheckStatus[];
-  /** What its checks and a hold make of it, whether it is drained or not. */
+  /** The state derived from health checks and flap damping, ignoring drains. */
   readonly state: OwnInstance["state"];
   readonly hold: FlapHold;
   /** Whether its checks in our form passed or warned; `undefined` if the next result is no change. */
@@ -45,7 +45,7 @@ export interface CheckedInstance {
 
 /** Where new checks start from. */
 export interface CheckStart {
-  /** Where a check finds an instance that has no address of its own. */
+  /** The host that health checks use for an instance without its own address. */
   readonly host: string;
   readonly isRegistration: boolean;
   /** By the keys of checks. */

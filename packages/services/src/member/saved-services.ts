@@ -83,7 +83,10 @@ const REPORT: FieldTests<SavedReport> = {
   id: maybeText,
 };
 
-/** The text of the file; `undefined` if there is nothing to keep, and so there should be no file. */
+/**
+ * Serialises the state to persist, or returns `undefined` if there is nothing to persist and the
+ * file should not exist.
+ */
 export function savedText(saved: SavedServices): string | undefined {
   const { checks, heirs, drains, reports } = saved;
   if (Object.values(saved).every((list: readonly unknown[]) => list.length === 0)) return undefined;
@@ -102,7 +105,7 @@ export function savedText(saved: SavedServices): string | undefined {
 }
 
 /**
- * Reads the file that `savedText` has made, for the change `start`.
+ * Parses the output of `savedText` for use in the `start` change.
  *
  * @throws {RangeError} that says what is wrong, for any text that is no such file.
  */

@@ -9,10 +9,13 @@ export type ServiceErrorCode =
   | "not-found"
   /** A definition or an argument is invalid, or above a limit. */
   | "refused"
-  /** The agent is HashiCorp's, or an earlier release. */
+  /** The agent is HashiCorp Serf or an earlier release. */
   | "unsupported";
 
-/** A call has changed nothing. The message is for the operator, and may have several lines. */
+/**
+ * Thrown when a service call fails, in which case nothing was changed. The message is for the
+ * operator, and may have several lines.
+ */
 export class ServiceError extends Error {
   override readonly name = "ServiceError";
   readonly code: ServiceErrorCode;
@@ -38,13 +41,13 @@ export interface DrainTarget {
 export interface DrainRequest extends DrainTarget {
   /** Default `maintenance`. */
   readonly reason?: string | undefined;
-  /** It ends by itself after this time. */
+  /** The drain expires after this many milliseconds. */
   readonly forMs?: number | undefined;
-  /** Who asks for it. The agent takes the caller's word. */
+  /** The user requesting the drain. The agent does not verify it. */
   readonly account?: string | undefined;
 }
 
-/** A drain that lasts. Times are Unix milliseconds, and only our agent knows them. */
+/** An active drain. Times are Unix milliseconds, and only our agent knows them. */
 export interface Drain extends DrainTarget {
   readonly reason: string;
   readonly sinceMs?: number | undefined;
@@ -52,9 +55,12 @@ export interface Drain extends DrainTarget {
   readonly account?: string | undefined;
 }
 
-/** A report to a `ttl` check. One of `id` and `check` is enough, unless the instance has several. */
+/**
+ * A heartbeat for a `ttl` health check. One of `id` and `check` is enough, unless the instance has
+ * several.
+ */
 export interface Heartbeat {
-  /** Of the instance. */
+  /** The instance ID. */
   readonly id?: string | undefined;
   /** The id of the check. */
   readonly check?: string | undefined;
@@ -69,7 +75,7 @@ export interface OwnCheck {
   readonly id: string;
   readonly name: string;
   readonly notes: string;
-  /** The key that declares it, such as `http`. */
+  /** The field that defines the check type, such as `http`. */
   readonly kind: string;
   readonly state: CheckState;
   readonly output: string;
@@ -77,47 +83,58 @@ export interface OwnCheck {
 
 /** An instance that the agent checks. */
 export interface OwnInstance extends InstanceFields {
-  /** What its checks and a hold make of it, whether it is drained or not. */
+  /** The state derived from health checks and flap damping, ignoring drains. */
   readonly state: Exclude<AnnouncedState, "drained">;
-  /** It comes from `register`, and not from the configuration. */
+  /** Whether the instance was added by `register` rather than by the configuration. */
   readonly isRegistered: boolean;
-  /** When its hold for flapping ends if it stays stable, in Unix milliseconds. */
+  /** When flap damping releases the instance if it stays stable, in Unix milliseconds. */
   readonly heldUntilMs?: number | undefined;
   readonly checks: readonly OwnCheck[];
 }
 
-/** How instances are registered again. */
+/** Options for re-registering instances. */
 export interface RegisterOptions {
-  /** An instance in Consul's form loses the checks that it does not name, as one in ours does. */
+  /**
+   * When re-registering an instance in Consul's format, remove the health checks that the new
+   * definition omits. The native format always does this.
+   */
   readonly replacesChecks?: boolean | undefined;
   /**
-   * The caller may not know the secrets of checks, so it may not take a kept check that can hold one
-   * to another address or port. Always so with the token for services.
+   * Marks a caller that must not learn the secrets in health checks. Such a caller cannot redirect
+   * an existing check that may contain a secret to another address or port. This always applies to
+   * the services token.
    */
   readonly isLimited?: boolean | undefined;
 }
 
-/** What the operator should know of a call that has worked. */
+/** The warnings returned by a successful call. */
 export interface Warned {
   readonly warnings: readonly string[];
 }
 
 /**
- * `agent.services` in the agent's process, and `client.services` over RPC. Each call resolves when the
- * agent's own member shows the change, and rejects with a {@link ServiceError}. Beyond 20 registrations
- * and removals a second, the tags follow within 50 ms. `list` and `heartbeat` wait for them.
+ * The service API, available as `agent.services` in process and as `client.services` over RPC. Each
+ * call resolves when the agent's own member shows the change, and rejects with a
+ * {@link ServiceError}. Beyond 20 registrations and removals a second, the tags follow within 50
+ * ms. `list` and `heartbeat` wait for them.
  *
  * Beside HashiCorp's agent only `drain` and `endDrain` work, without `id` and `forMs`.
  */
 export interface ServiceCalls {
-  /** Adds instances and checks, or replaces those with the same ids: all or none. Scripts are refused. */
+  /**
+   * Atomically adds instances and health checks, replacing any with the same IDs. Script checks are
+   * rejected.
+   */
   register(
     entries: readonly ServiceInput[],
     options?: RegisterOptions,
   ): Promise<Warned & { readonly ids: readonly string[] }>;
   /** Removes an instance that was registered. `onWarning` gets what other calls return as `warnings`. */
   deregister(id: string, options?: { readonly onWarning?: (text: string) => void }): Promise<void>;
-  /** Removes a check that was registered. Only calls that a program has made itself may lack this. */
+  /**
+   * Removes a registered health check. Only custom implementations of this interface may lack this
+   * method.
+   */
   deregisterCheck?(
     id: string,
     options?: { readonly onWarning?: (text: string) => void },
@@ -126,14 +143,17 @@ export interface ServiceCalls {
     heartbeat: Heartbeat,
     options?: { readonly onWarning?: (text: string) => void },
   ): Promise<void>;
-  /** Resolves when the cluster has been told. */
+  /** Starts a drain, and resolves once it has been broadcast to the cluster. */
   drain(request?: DrainRequest): Promise<Warned>;
   /** Ends the drain that was started with the same target, if there is one. */
   endDrain(target?: DrainTarget): Promise<Warned & { readonly hasEnded: boolean }>;
   list(): Promise<{
     readonly instances: readonly OwnInstance[];
     readonly drains: readonly Drain[];
-    /** The checks of the member itself, which count for all its instances. Absent if it has none. */
+    /**
+     * Member-level health checks, which apply to all of the member's instances. Absent if there are
+     * none.
+     */
     readonly memberChecks?: readonly OwnCheck[];
   }>;
 }

@@ -144,7 +144,7 @@ export class CatalogueReader<Member extends TaggedMember> {
     return this.#facts.agent;
   }
 
-  /** Why the list is not complete, and how to end that; empty if it is. */
+  /** Explains why the list is incomplete and how to fix that. Empty if the list is complete. */
   get explanation(): string {
     const { reason } = this.status;
     return reason === undefined ? "" : explanationOf(reason, this.agent);

@@ -14,7 +14,7 @@ export const READY_MS = 60_000;
 /** An ordinary restart of an agent is over within this time, and must cost no reload of a file. */
 export const RESTART_MS = 12_000;
 
-/** How much a list of services is worth. */
+/** Whether a service list is complete, remembered or unknown. */
 export type ListState = "complete" | "remembered" | "unknown";
 
 /** Why a list is not complete. */

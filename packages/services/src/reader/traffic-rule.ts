@@ -16,25 +16,28 @@ import { compare, type Service } from "../announcement/service-instances.ts";
 /** How long another instance must have been usable before a failed one is forgotten, in milliseconds. */
 export const REPLACED_MS = 30_000;
 
-/** Why instances that are not usable get traffic. */
+/** The reasons for falling back to unusable instances as a last resort. */
 export const LAST_RESORTS = ["held", "failed-member", "fail-open"] as const;
 
-/** One of `LAST_RESORTS`: why instances that are not usable get traffic. */
+/** A reason for falling back to unusable instances, from `LAST_RESORTS`. */
 export type LastResort = (typeof LAST_RESORTS)[number];
 
-/** A service as the catalogue has it. The object never changes: a change makes a new one. */
+/** A service in the catalogue. The object never changes: a change makes a new one. */
 export interface CatalogueService<
   Member extends TaggedMember = TaggedMember,
 > extends Service<Member> {
-  /** In every state, sorted by the name of the member, then by id. */
+  /** All instances regardless of state, sorted by member name and then by ID. */
   readonly instances: readonly Instance<Member>[];
-  /** Those that get traffic, in the same order: the usable ones, or else those of `lastResort`. */
+  /**
+   * The instances that receive traffic, in the same order: the usable instances, or else the
+   * `lastResort` fallback.
+   */
   readonly serving: readonly Instance<Member>[];
   /** `undefined` unless `serving` has instances that are not usable. */
   readonly lastResort: LastResort | undefined;
 }
 
-/** Why a last resort gets traffic, as the end of a sentence for people. */
+/** Returns a human-readable clause that explains why traffic is falling back to a last resort. */
 export function lastResortText(lastResort: LastResort): string {
   switch (lastResort) {
     case "held":

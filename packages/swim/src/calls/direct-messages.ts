@@ -22,7 +22,7 @@ export interface Recipient {
   readonly endpoint: Endpoint;
 }
 
-/** The round-trip time of a ping, or that no answer came. */
+/** The result of a ping: its round-trip time, or no response. */
 export type PingOutcome = { readonly rttMs: number } | { readonly timedOut: true };
 
 /** Called when a message was sent over TCP, or could not be sent. */

@@ -5,7 +5,7 @@
 import { decodeName, encodeName } from "../wire/utf8.ts";
 import { warnOfMisspelling } from "./unknown-option.ts";
 
-/** What a caller can send. Text is sent as UTF-8. */
+/** The payload types that a caller can send. Text is sent as UTF-8. */
 export type Payload = string | Uint8Array;
 
 /** Which values an argument may have, and how an error message describes them. @internal */
@@ -88,8 +88,8 @@ export function payloadBytes(
 }
 
 /**
- * The payload of an event, a query or an answer as text. Sending that text gives the same bytes again,
- * even if they are not UTF-8.
+ * Decodes the payload of an event, query or response as a string. Sending that text gives the same
+ * bytes again, even if they are not UTF-8.
  *
  * @example
  * payloadText({ payload: Uint8Array.of(104, 105) }); // => "hi"

@@ -63,7 +63,10 @@ export class MemberTable {
     this.#rows = new Int32Array(capacity).fill(NO_ROW);
   }
 
-  /** All known members, also the dead and those that left: the `n` of every formula. */
+  /**
+   * The number of known members, including those that are dead or have left. This is `n` in the
+   * protocol's formulas.
+   */
   get size(): number {
     return this.#records.length;
   }

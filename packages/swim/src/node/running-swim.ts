@@ -44,9 +44,12 @@ export interface Cancellable {
   readonly signal?: AbortSignal;
 }
 
-/** The options of a call that tells the cluster something. */
+/** Options for a call that broadcasts an update to the cluster. */
 export interface Timed extends Cancellable {
-  /** How long to wait until the news was sent often enough. 0 = no limit. Default 5 s. */
+  /**
+   * How long to wait for the broadcast to finish retransmitting. 0 disables the timeout. Default
+   * 5,000 ms.
+   */
   readonly timeoutMs?: number;
 }
 
@@ -74,7 +77,7 @@ const DEFAULT_BROADCAST_TIMEOUT_MS = 5_000;
 /** How many host names are looked up at the same time. */
 const RESOLVE_PARALLELISM = 16;
 
-/** A member of a cluster, as `startSwim` gives it. */
+/** A running cluster member, as returned by `startSwim`. */
 export class RunningSwim implements AsyncDisposable {
   readonly #core: Swim;
   readonly #driver: NodeDriver<SwimEvent, SwimReport>;
@@ -97,8 +100,8 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Resolves when the wait for the cluster is over: at once if `retryJoin` names nobody else, and otherwise
-   * when this member has met another one, or after `readyTimeoutMs`. Rejects if it is closed before.
+   * Resolves once this member has found a peer or `readyTimeoutMs` has elapsed, or immediately if
+   * `retryJoin` lists no other member. Rejects if the member is closed first.
    */
   get ready(): Promise<void> {
     return this.#clusterWait.ready;
@@ -119,7 +122,7 @@ export class RunningSwim implements AsyncDisposable {
     return this.#core.members();
   }
 
-  /** A snapshot of all known members, also the dead and those that left. */
+  /** A snapshot of all known members, including those that are dead or have left. */
   get allMembers(): readonly Member[] {
     return this.#core.allMembers();
   }
@@ -139,12 +142,12 @@ export class RunningSwim implements AsyncDisposable {
     return this.#core.healthScore;
   }
 
-  /** How late the event loop of this process runs. */
+  /** The event loop delay of this process. */
   get loopDelay(): LoopDelay {
     return this.#driver.loopDelay;
   }
 
-  /** This member's time. Timers that are started here follow a test network too. */
+  /** This member's clock. On a test network, its timers run in virtual time. */
   get clock(): Clock {
     return this.#driver.clock;
   }
@@ -159,8 +162,8 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * All events from now on, in order, until `close`. Each call creates a reader with its own queue. If a
-   * reader is too slow, it gets an `overflow` item in place of the events that it missed.
+   * Yields all subsequent events in order, until `close`. Each call creates a consumer with its own
+   * buffer. A slow consumer receives an `overflow` item in place of the events that it missed.
    */
   events(options: SubscribeOptions = {}): AsyncIterableIterator<SwimEvent | Overflow> {
     return this.#events.subscribe(options);
@@ -202,8 +205,8 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Announces that this member leaves, and waits until this was sent often enough or nobody is left to tell.
-   * Until `close` it still answers.
+   * Broadcasts a graceful leave, and waits until it has finished retransmitting or no peers remain.
+   * The member keeps responding until `close`.
    *
    * @throws {SwimError} `timed-out` if the news was not sent often enough in time; `shut-down`.
    */
@@ -295,8 +298,8 @@ export class RunningSwim implements AsyncDisposable {
   }
 
   /**
-   * Stops this member at once. Without a `leave` before, the others see a failure. All waiting calls reject
-   * with `shut-down`. Idempotent.
+   * Stops this member immediately. Unless `leave` was called first, peers detect a failure. Pending
+   * calls reject with `shut-down`. Idempotent.
    */
   close(): Promise<void> {
     this.#closing ??= this.#close();

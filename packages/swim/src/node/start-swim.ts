@@ -40,35 +40,56 @@ import { SocketTransport } from "./transport/socket-transport.ts";
 import { endpointText } from "../address.ts";
 import type { Transport, TransportReport } from "./transport/transport.ts";
 
-/** All options of the protocol, and where to listen. All are optional. */
+/** The protocol and network options of `startSwim`. All are optional. */
 export interface StartSwimOptions
   extends RetryJoinOptions, Omit<SwimOptionsInput, "name" | "advertiseEndpoint" | "bindPort"> {
-  /** Unique in the cluster. Default: the host name. */
+  /** The member's name, which must be unique in the cluster. Default: the host name. */
   readonly name?: string;
-  /** `address[:port]`, IPv6 in brackets; port 0 lets the system choose. Default `0.0.0.0:7946`. */
+  /**
+   * The `address[:port]` to listen on, with IPv6 addresses in brackets. Port 0 picks a free port.
+   * Default `0.0.0.0:7946`.
+   */
   readonly bind?: string;
   /**
-   * Where others reach this member if not at `bind`, for example behind NAT. Default port: that of `bind`.
+   * The address that peers use to reach this member if it differs from `bind`, for example behind
+   * NAT. The port defaults to the bound port.
    */
   readonly advertise?: string;
-  /** One or more members to join at the start: `[name/]host[:port]`. The start fails if none answers. */
+  /**
+   * One or more seeds to join at startup, as `[name/]host[:port]`. Startup fails if no seed
+   * responds.
+   */
   readonly join?: string | readonly string[];
-  /** Base64 of 16, 24 or 32 bytes: encrypts everything. A `keyring` that has keys counts instead. */
+  /**
+   * A base64 key of 16, 24 or 32 bytes that encrypts all traffic. A non-empty `keyring` takes
+   * precedence.
+   */
   readonly encryptKey?: string;
-  /** Carries the traffic instead of sockets on `bind`. `close` closes it. */
+  /**
+   * A custom transport to use instead of sockets on `bind`. Closing the member also closes the
+   * transport.
+   */
   readonly transport?: Transport;
-  /** Hooks of the layer above. */
+  /** Hooks through which the application takes part in the protocol. */
   readonly delegate?: SwimDelegate;
-  /** Receives facts for the log; `swimReportLevel` returns their level. Default: they are dropped,
-   * except that a hook that fails, or another member with the same name, causes a process warning. */
+  /**
+   * Receives diagnostic reports, whose log level `swimReportLevel` returns. Default: reports are
+   * dropped, except that a failing hook or a name conflict emits a process warning.
+   */
   readonly onReport?: (report: SwimReport) => void;
-  /** Receives facts about the sockets for the log. Default: they are dropped. */
+  /** Receives diagnostic reports about the sockets. Default: reports are dropped. */
   readonly onTransportReport?: (report: TransportReport) => void;
-  /** The most events that wait for each reader of `events()`. Default 1,024. */
+  /** The maximum number of events buffered for each consumer of `events()`. Default 1,024. */
   readonly eventBufferLimit?: number;
-  /** The resolver file whose first server `join` asks. Default `/etc/resolv.conf`. */
+  /**
+   * The resolver configuration file. `join` queries the first name server in this file. Default
+   * `/etc/resolv.conf`.
+   */
   readonly dnsConfigPath?: string;
-  /** Aborting while starting rejects with `signal.reason`; afterwards it has no effect. */
+  /**
+   * Cancels startup, which then rejects with `signal.reason`. It has no effect once the member has
+   * started.
+   */
   readonly signal?: AbortSignal;
 }
 
@@ -77,7 +98,8 @@ const DEFAULT_BIND = "0.0.0.0";
 const BASE64 = /^([a-z\d+/]{4})*([a-z\d+/]{2}==|[a-z\d+/]{3}=)?$/i;
 
 /**
- * Starts a member: binds UDP and TCP on one port, announces itself, and watches the others.
+ * Starts a member, which binds UDP and TCP on one port, announces itself and begins failure
+ * detection.
  *
  * @returns the member. It is alone until it joins others, or others join it.
  * @throws {RangeError | TypeError} naming the option, its value and its bound.

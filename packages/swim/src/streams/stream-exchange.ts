@@ -19,7 +19,7 @@ import {
 
 export interface ExchangeFailure {
   readonly code: ExchangeFailureCode;
-  /** Why one side refused the bytes of the other, if that is known. */
+  /** The reason why either side rejected the other's data, if known. */
   readonly wireCode?: WireErrorCode;
   /** For people. */
   readonly message: string;

@@ -26,7 +26,7 @@ export const MessageType = {
   labelHeader: 244,
 } as const;
 
-/** Where to send the answer. Members older than memberlist 0.2.0 leave these fields out. */
+/** The reply address of a message. Members older than memberlist 0.2.0 leave these fields out. */
 export interface SourceFields {
   /** Raw IP, 4 or 16 bytes. */
   readonly sourceAddress?: Uint8Array;
@@ -69,7 +69,7 @@ export interface NackMessage {
   readonly sequenceNumber: number;
 }
 
-/** The claim that a member has not answered a probe. */
+/** Reports that a member is suspected because it failed a probe. */
 export interface SuspectMessage {
   readonly kind: "suspect";
   readonly incarnation: number;
@@ -78,7 +78,7 @@ export interface SuspectMessage {
   readonly from: string;
 }
 
-/** The claim that a member has failed or left. */
+/** Reports that a member has failed or left. */
 export interface DeadMessage {
   readonly kind: "dead";
   readonly incarnation: number;
@@ -93,12 +93,15 @@ export interface DeadMessage {
   readonly minSuspicionMs?: number | undefined;
 }
 
-/** The claim that a member is alive, with its address and metadata. */
+/** Announces that a member is alive, with its address and metadata. */
 export interface AliveMessage {
   readonly kind: "alive";
   readonly incarnation: number;
   readonly node: string;
-  /** Raw IP exactly as received, 4 or 16 bytes: members of the reference compare these bytes. */
+  /**
+   * The raw IP address exactly as received (4 or 16 bytes), because memberlist compares addresses
+   * byte for byte.
+   */
   readonly address: Uint8Array;
   readonly port: number;
   /** Opaque, at most 512 bytes; empty when there is none. */
@@ -107,7 +110,7 @@ export interface AliveMessage {
   readonly versions: Uint8Array;
 }
 
-/** Opaque bytes of the layer above. */
+/** An opaque application message. */
 export interface UserMessage {
   readonly kind: "user";
   readonly payload: Uint8Array;
@@ -139,7 +142,7 @@ export interface PushPullNode {
   readonly versions: Uint8Array;
 }
 
-/** Encoded records, one after the other. */
+/** Concatenated, pre-encoded member records. */
 export interface EncodedNodes {
   readonly count: number;
   readonly bytes: Uint8Array;
@@ -154,7 +157,7 @@ export interface PushPullMessage {
   readonly encodedNodes?: EncodedNodes;
   /** @deprecated Always absent: `nodes` has all valid records of a received message. */
   readonly knownCount?: number;
-  /** Opaque state of the layer above; empty when there is none. */
+  /** The delegate's opaque state, or an empty array if there is none. */
   readonly userState: Uint8Array;
 }
 

@@ -31,24 +31,25 @@ import type { WireLimits } from "./wire-limits.ts";
 
 /** Settings for encoding and decoding datagrams and streams. */
 export interface PacketSettings {
-  /** Raw bytes of the cluster's label, at most 255; empty = none. */
+  /** The cluster label, as up to 255 raw bytes. An empty array means no label. */
   readonly label: Uint8Array;
   /** A proxy has already checked and removed the labels of received data. */
   readonly skipInboundLabelCheck: boolean;
   /** Encryption is on if there is a keyring with a key. */
   readonly keyring?: Keyring;
-  /** Refuse unencrypted data if there is a key. */
+  /** Reject unencrypted data when a key is set. */
   readonly verifyIncoming: boolean;
-  /** Encrypt what is sent if there is a key. */
+  /** Encrypt outgoing data when a key is set. */
   readonly verifyOutgoing: boolean;
   /** Protocol 1 uses encryption version 0, all others use version 1. */
   readonly protocolVersion: number;
-  /** Needed only if the keyring has, or will have, a key. */
+  /** The AES-GCM implementation. It is required only if the keyring has, or will have, a key. */
   readonly aead?: Aead;
-  /** Default: a slower version in JavaScript. */
+  /** The CRC-32 implementation. Default: a slower JavaScript implementation. */
   readonly crc32?: Crc32 | undefined;
   /** Fills an array with unpredictable bytes, for nonces. */
   fillRandom(bytes: Uint8Array): void;
+  /** Size limits for decoding. */
   readonly limits: WireLimits;
 }
 
@@ -61,7 +62,7 @@ export interface PacketSink {
   handleMessage(message: DatagramMessage, encoded: Uint8Array): void;
   /** Called before a part of a compound message is decoded. @returns true to skip the part. */
   passOver?(bytes: Uint8Array, start: number, end: number): boolean;
-  /** A part, or the whole packet, was refused. */
+  /** Called when a packet or one of its parts is rejected. */
   handleRejected(error: WireError): void;
 }
 
@@ -69,7 +70,9 @@ export interface PacketSink {
 export interface SealPacketOptions {
   /** Compress if that makes the packet shorter. */
   readonly compress: boolean;
-  /** Add the checksum header: only to members with protocol maximum ≥ 5. */
+  /**
+   * Add the checksum header. Use this only for recipients that support protocol version 5 or later.
+   */
   readonly checksum: boolean;
 }
 
@@ -82,8 +85,8 @@ const CHECKSUM_HEADER_BYTES = 5;
 const MAX_EXPANSION_RATIO = 2560;
 
 /**
- * How many bytes a packet needs at most besides its parts: for the label, encryption, checksum, and the
- * first two bytes of a compound message. Each part needs `compoundPartOverheadBytes` more.
+ * Returns the maximum packet overhead in bytes: the label, encryption, checksum and the first two
+ * bytes of a compound message. Each part needs `compoundPartOverheadBytes` more.
  *
  * Deviation: the reference does not count the checksum and two bytes of the first part, so that its packets
  * may be 7 bytes too long.

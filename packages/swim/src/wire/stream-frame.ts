@@ -32,7 +32,9 @@ const writer = new MsgpackWriter();
 
 /** Options for encoding a message on a stream. */
 export interface EncodeStreamOptions {
-  /** Only the message of the dialler begins with the label. */
+  /**
+   * Which end of the connection is writing. Only the dialler prefixes its message with the label.
+   */
   readonly role: StreamRole;
   /** Compress if that makes the message shorter. */
   readonly compress: boolean;
@@ -203,7 +205,10 @@ export class StreamReader {
     return this.#hasMore;
   }
 
-  /** Decodes what `push` has left. @returns whether there is still more. @throws {WireError} as `push`. */
+  /**
+   * Decodes the bytes that `push` left unprocessed.
+   * @returns whether there is still more. @throws {WireError} as `push`.
+   */
   advance(maxNodes: number): boolean {
     if (this.#failure !== undefined) throw this.#failure;
     if (this.#hasMore) this.#run(maxNodes);
@@ -211,7 +216,7 @@ export class StreamReader {
   }
 
   /**
-   * Call it when the other side will write nothing more.
+   * Signals that the peer has finished writing.
    *
    * @throws {WireError} if the message is incomplete: `truncated`, or `empty` if no byte has arrived. If
    *   `hasMore` is true, only `advance` throws this.

@@ -8,10 +8,10 @@ import { types } from "node:util";
 import { warnOfMisspelling } from "@x/swim/options/internal";
 import { encodeName } from "@x/swim/wire/internal";
 
-/** The payload of a caller. Text is sent as UTF-8. */
+/** The payload types that an RPC client can send. Text is sent as UTF-8. */
 export type RpcPayload = string | Uint8Array;
 
-/** Tags as callers may give them. */
+/** The accepted input formats for tags. */
 export type RpcTags = Readonly<Record<string, string>> | ReadonlyMap<string, string>;
 
 export function textOf(name: string, value: unknown): string {

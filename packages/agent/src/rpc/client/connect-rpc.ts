@@ -8,15 +8,18 @@ import { type Cancellable, RpcSession } from "./rpc-session.ts";
 /** The default address of an agent's RPC port. */
 export const DEFAULT_RPC_ADDRESS = "127.0.0.1:7373";
 
-/** The address and the token of an agent, and how long to wait for it. */
+/** An agent's address and token, and the connection timeout. */
 export interface ConnectRpcOptions {
-  /** `host:port`, IPv6 in brackets; or a socket file, `unix:/run/serf/serf.sock`. Default `127.0.0.1:7373`. */
+  /**
+   * The agent's `host:port`, with IPv6 addresses in brackets, or a Unix socket such as
+   * `unix:/run/serf/serf.sock`. Default `127.0.0.1:7373`.
+   */
   readonly address?: string;
   /** The agent's RPC token (`rpc_auth`). Empty or absent if it has none. */
   readonly authKey?: string;
   /**
-   * Time limit in milliseconds for the connection, for the agent's answer to the handshake, and for
-   * sending each later request. Answers to requests have no limit. Default 10 000.
+   * The timeout in milliseconds for connecting, for the handshake response, and for sending each
+   * later request. Waiting for a request's response never times out. Default 10,000.
    */
   readonly timeoutMs?: number;
   /** Aborts the connection attempt. It has no effect on the returned client. */
@@ -28,7 +31,7 @@ const DEFAULT_TIMEOUT_MS = 10_000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 /**
- * Connects to an agent, makes the handshake, and authenticates if there is a key.
+ * Connects to an agent, performs the handshake, and authenticates if a token is given.
  *
  * @throws {RpcError} `dial-failed` and `timed-out` with the reference's texts; `remote` if the
  *   agent refuses, for example with `Invalid authentication token`; `client-closed` if the agent

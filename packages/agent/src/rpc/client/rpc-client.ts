@@ -70,7 +70,7 @@ const DEFAULT_ANSWER_LIMIT = 8192;
 
 /** One connection to an agent. `connectRpc` creates it. */
 export class RpcClient implements AsyncDisposable {
-  /** Registers, drains and reports to the instances of the agent's own member. */
+  /** Registers, drains and sends heartbeats for the agent's local instances. */
   readonly services: ServiceCalls = forwardedCalls(async (call) => {
     const { rpcServices } = await import("./rpc-services.ts");
     return call(rpcServices((command, body) => this.#optional.call(command, body, {}), this));
@@ -148,7 +148,7 @@ export class RpcClient implements AsyncDisposable {
     await this.#session.command("leave", null, options);
   }
 
-  /** Changes a failed member to one that left. With `prune` it is removed completely. */
+  /** Marks a failed member as left. With `prune`, removes the member completely. */
   async forceLeave(
     name: string,
     options: { readonly prune?: boolean } & Cancellable = {},
@@ -219,7 +219,7 @@ export class RpcClient implements AsyncDisposable {
     return this.#keys("list-keys", null, options);
   }
 
-  /** Statistics about the agent, in groups. Every value is text. */
+  /** Returns grouped statistics about the agent. Every value is a string. */
   async stats(
     options: Cancellable = {},
   ): Promise<Readonly<Record<string, Readonly<Record<string, string>>>>> {

@@ -16,7 +16,10 @@ import { Subscription } from "./subscription.ts";
 
 /** The options of a call that can be aborted. */
 export interface Cancellable {
-  /** Aborting rejects with `signal.reason`. It does not take back what was sent. */
+  /**
+   * Cancels the call, which then rejects with `signal.reason`. A request that was already sent is
+   * not undone.
+   */
   readonly signal?: AbortSignal | undefined;
 }
 

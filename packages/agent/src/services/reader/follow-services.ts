@@ -15,8 +15,8 @@ import { RpcError } from "../../rpc/client/rpc-error.ts";
 import { RpcFollower } from "./rpc-follower.ts";
 
 /**
- * The catalogue of a cluster, kept current until `close`. It resolves when it has the documents of
- * the living members that answer.
+ * Watches the cluster's service catalogue until `close` is called. It resolves when it has the
+ * documents of the living members that answer.
  *
  * If the client's connection ends, it opens its own ones to the same agent. It forgets nothing when
  * that agent restarts.

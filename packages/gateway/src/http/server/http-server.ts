@@ -24,6 +24,7 @@ export interface ServerOptions extends HttpGateOptions, HttpSecrets {
 
 /** The options of `startHttpServer`. */
 export interface HttpServerOptions extends Omit<ServerOptions, "agent"> {
+  /** The agent that supplies the cluster state. */
   readonly agent: GatewayAgent;
 }
 
@@ -44,7 +45,7 @@ export interface HttpServer {
 /** A running server whose names, read token and certificate can be replaced. */
 export interface ReloadableHttpServer extends HttpServer {
   /**
-   * Open connections go on, except those of a read token that is no longer valid.
+   * Applies new settings. Connections stay open unless their read token is no longer valid.
    *
    * @throws {RangeError} as `checkHttpAccess` and `checkCertificateDates`, or if HTTPS would be
    *   turned on or off. Then nothing has changed.

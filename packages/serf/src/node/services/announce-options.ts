@@ -9,39 +9,54 @@ import {
 } from "../../core/arguments.ts";
 import type { Tags } from "../../member.ts";
 
-/** A service, with the keys of an agent's configuration, its health, and how it stops. */
+/**
+ * A service definition with the same fields as in an agent's configuration, plus health check and
+ * shutdown options.
+ */
 export interface AnnounceServiceOptions {
+  /** The service name. */
   readonly name: string;
   /**
    * A server of `node:http`, `node:net` or the like, on which `listen` was called. It is announced with its
    * port as soon as it listens, and closed when the service stops.
    */
   readonly server?: Server;
-  /** Default: that of `server`. */
+  /** The port of the instance. Default: the port of `server`. */
   readonly port?: number;
-  /** Unique on its member. Default: the name. */
+  /** The instance ID, which must be unique on this member. Default: the service name. */
   readonly id?: string;
-  /** Default: the member's. */
+  /** The address of the instance. Default: the member's address. */
   readonly address?: string;
+  /** The instance's tags. */
   readonly tags?: readonly string[];
+  /** The instance's key-value metadata. */
   readonly meta?: Tags;
   readonly weight?: number;
   /**
-   * Finds out whether the service works. It may be async, and may return `passing`, `warning` or `critical`.
-   * It fails if it throws, takes too long, or returns `false`, `null`, 0, empty text, an error, or an answer
-   * of `fetch` that is not `ok`. Anything else passes.
-   * The first result counts at once; after that, two in a row change the state.
+   * The health check. It may be async, and may return `passing`, `warning` or `critical`. It fails
+   * if it throws, times out, or returns `false`, `null`, 0, an empty string, an error, or a `fetch`
+   * response that is not `ok`. Any other result passes. The first result applies immediately. After
+   * that, a state change takes two consecutive results.
    */
   readonly check?: (signal: AbortSignal) => unknown;
-  /** The pause between two runs of `check`. Default 1,000. */
+  /** The delay between runs of `check` in milliseconds. Default 1,000. */
   readonly checkIntervalMs?: number;
-  /** How long a run may take before its signal aborts. Default 1,000. */
+  /** The timeout for `check` in milliseconds, after which its signal is aborted. Default 1,000. */
   readonly checkTimeoutMs?: number;
-  /** The state until `setServiceState` changes it. If `check` finds a worse one, that counts. Default `passing`. */
+  /**
+   * The initial state, which `setServiceState` can change. A worse result from `check` takes
+   * precedence. Default `passing`.
+   */
   readonly state?: CheckState;
-  /** How long clients get to notice the drain. Default 1,500: `followShards` needs up to a second. */
+  /**
+   * How many milliseconds to wait for clients to notice the drain. `followShards` needs up to a
+   * second. Default 1,500.
+   */
   readonly drainMs?: number;
-  /** How long the requests and WebSockets of `server` then get to end. Default 10,000. */
+  /**
+   * The grace period in milliseconds for the requests and WebSockets of `server` to finish after
+   * the drain. Default 10,000.
+   */
   readonly finishMs?: number;
 }
 

@@ -20,8 +20,8 @@ type Followed = RunningSerf &
   Partial<Pick<LocalSerf, "ready" | "isReady">> & { readonly clock?: Clock };
 
 /**
- * The catalogue of a member's cluster, kept current until it or the member is closed. It resolves when
- * it has the documents of the members that are alive now, so join first.
+ * Watches the cluster's service catalogue until the watcher or the member is closed. It resolves
+ * when it has the documents of the members that are alive now, so join first.
  *
  * `@x/agent/services` has a function of this name that takes an RPC client too.
  *

@@ -14,15 +14,15 @@ import { ThreadSerf } from "./thread-serf.ts";
 import type { SentEvent } from "./thread-values.ts";
 
 /**
- * The options of `startSerf`, without those whose results the member would have to wait for. The
+ * The options of `startSerf`, except callbacks whose results the member needs synchronously. The
  * member gets a copy of `keyring`.
  */
 export interface StartSerfThreadOptions
   extends Omit<StartSerfOptions, "transport" | "vetoMembers" | "reapTimeoutFor">, ThreadOptions {}
 
 /**
- * As `startSerf`, but the member runs in a worker thread. So it stays alive for the others while this
- * program is blocked. Events, queries and answers wait for the program.
+ * Like `startSerf`, but runs the member in a worker thread. The member keeps answering probes while
+ * the application is blocked, and events, queries and responses are buffered.
  *
  * @throws as `startSerf`; and {TypeError} for an option that needs the program's own thread.
  *

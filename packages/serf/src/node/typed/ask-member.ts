@@ -8,12 +8,15 @@ import type { Cancellable, LocalSerf } from "../running-serf.ts";
 import { type AnswerFailure, readFailure } from "./answer-failure.ts";
 import { decodeValue, encodeValue, type Parse } from "./payload-value.ts";
 
-/** What a member needs to ask another one. */
+/** The part of the member interface needed to query a single peer. */
 export type AskingSerf = Pick<LocalSerf, "query" | "member" | "isReady" | "state">;
 
 /** Options of a call to one member. */
 export interface AskMemberOptions extends Cancellable {
-  /** 0 or absent: as for any query, 3.2 s up to nine members and 6.4 s up to 99. */
+  /**
+   * The timeout in milliseconds. 0 selects the default. Default: the standard query timeout. That
+   * timeout is 3.2 s for up to 9 members and 6.4 s for up to 99.
+   */
   readonly timeoutMs?: number;
 }
 

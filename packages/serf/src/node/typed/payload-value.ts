@@ -14,7 +14,10 @@ import {
 } from "@msgpack/msgpack";
 import { MsgpackScanner } from "@x/swim/wire/internal";
 
-/** Checks a received value, as `schema.parse` of zod does. @throws if it has another type. */
+/**
+ * Validates a received value, like zod's `schema.parse`.
+ * @throws if it has another type.
+ */
 export type Parse<Value> = (value: unknown) => Value;
 
 /** The scanner reads no deeper. */

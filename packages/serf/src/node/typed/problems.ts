@@ -1,27 +1,31 @@
 /** Tells a program about payloads that it did not get, or could not answer. Nothing of this is thrown. */
 import { messageOf } from "@x/swim/internal";
 
-/** What has gone wrong with an event or a query. */
+/** Describes a failure to handle an event or query. */
 export interface PayloadProblem {
   /**
-   * - `undecodable`: the payload is no MessagePack, or `parse` has refused it. It is skipped.
-   * - `unanswered`: the function that answers has thrown, its answer is too large or too late, or too
-   *   many queries wait for it.
-   * - `overflow`: events of this or other names are missing: this reader was too slow, or they have not
-   *   reached this member. What depends on every event must be loaded again.
+   * - `undecodable`: the payload was skipped because it is not valid MessagePack or `parse`
+   *   rejected it.
+   * - `unanswered`: the handler threw, its response was too large or too late, or too many queries
+   *   are queued for it.
+   * - `overflow`: events of any name were lost, because the consumer was too slow or they never
+   *   reached this member. Reload any state that depends on receiving every event.
    */
   readonly kind: "undecodable" | "unanswered" | "overflow";
-  /** Of the event or query. */
+  /** The name of the event or query. */
   readonly name: string;
   readonly message: string;
-  /** The member that has asked or answered. Events do not name their sender. */
+  /** The member that sent the request or response. Events do not identify their sender. */
   readonly from?: string;
   readonly cause?: unknown;
 }
 
-/** Options of every call that receives. */
+/** Error handling options shared by all calls that receive payloads. */
 export interface ProblemOptions {
-  /** Default: a process warning for the first problem of each kind and name. */
+  /**
+   * Called when handling an event or query fails. Default: a process warning for the first problem
+   * of each kind and name.
+   */
   readonly onProblem?: (problem: PayloadProblem) => void;
 }
 

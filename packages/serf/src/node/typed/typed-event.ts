@@ -7,7 +7,7 @@ import { encodeValue, type Parse } from "./payload-value.ts";
 import { problemWarner } from "./problems.ts";
 import { receivedValues, type ReceiveOptions } from "./received-values.ts";
 
-/** A value, and the event that has brought it. */
+/** A decoded value and the event that carried it. */
 export interface ReceivedEvent<Value> {
   readonly value: Value;
   readonly event: UserEvent;
@@ -18,7 +18,10 @@ export interface TypedEvent<Value> {
   readonly name: string;
   /** @throws as `userEvent`; and for a value that is not plain data. */
   send(serf: Pick<RunningSerf, "userEvent">, value: Value, options?: { coalesce?: boolean }): void;
-  /** The events of this name from now on, the member's own too, until the member is closed. */
+  /**
+   * Yields subsequent events with this name, including those sent locally, until the member is
+   * closed.
+   */
   receive(
     serf: Pick<RunningSerf, "events">,
     options?: ReceiveOptions,

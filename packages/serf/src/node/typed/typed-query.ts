@@ -46,8 +46,8 @@ export interface TypedQuery<Question, Answer> {
 /** What `defineQuery` returns. */
 export interface DefinedQuery<Question, Answer> extends TypedQuery<Question, Answer> {
   /**
-   * Asks one member, directly. Question and answer may have 96 KiB each, headers included. The handler runs once at most,
-   * unless the member restarts during the call.
+   * Queries one member directly. The request and response can each be up to 96 KiB, including
+   * headers. The handler runs at most once, unless the member restarts during the call.
    *
    * @throws {SerfError} `answer-failed` for the handler's error, `query-too-large`, `response-too-large`,
    *   `no-such-member`, `member-failed`, `query-timeout`, `answer-undecodable`; or as `ask`.

@@ -7,18 +7,21 @@
  */
 import { AwaitedQueue, BoundedQueue, type QueueLimits } from "../../core/bounded-queue.ts";
 
-/** Takes the place of events that were dropped. */
+/** A marker delivered in place of dropped events. */
 export interface Overflow {
   readonly kind: "overflow";
   /** How many events were dropped at this place, at least 1. */
   readonly droppedCount: number;
 }
 
-/** Options of one reader. */
+/** Options for an event consumer. */
 export interface SubscribeOptions {
   /** Aborting frees the queue and makes the iteration throw `signal.reason`. */
   readonly signal?: AbortSignal;
-  /** The most events that wait for this reader. Default: the limit of the buffer. */
+  /**
+   * The maximum number of events buffered for this consumer. Default: the member's
+   * `eventBufferLimit`.
+   */
   readonly bufferLimit?: number;
   /** @internal A reader that does not look at user events leaves the kept ones to the program's first. */
   readonly isBystander?: boolean;

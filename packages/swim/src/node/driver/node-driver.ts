@@ -104,7 +104,7 @@ export class NodeDriver<Event, Report> implements AsyncDisposable {
     return this.#isClosed;
   }
 
-  /** How late the event loop of this process runs. */
+  /** The event loop delay of this process. */
   get loopDelay(): LoopDelay {
     return this.#loopDelay.figures;
   }

@@ -22,10 +22,13 @@ import { lookupSrv, type SrvLookupOptions } from "../lookup/srv-lookup.ts";
 import { messageOf } from "../runtime/thrown.ts";
 import type { Transport } from "../transport/transport.ts";
 
-/** Returns the current addresses of some members. The signal is aborted when the member closes. */
+/**
+ * A discovery function that returns the current seed addresses. The signal is aborted when the
+ * member closes.
+ */
 export type FindAddresses = (signal: AbortSignal) => readonly string[] | Promise<readonly string[]>;
 
-/** The options of a member that finds its cluster by itself. */
+/** Options for joining a cluster in the background, with retries. */
 export interface RetryJoinOptions {
   /**
    * The seeds: `[name/]host[:port]`, a name with SRV records (`_serf._tcp.example.com`), an array of these, or a
@@ -34,9 +37,15 @@ export interface RetryJoinOptions {
    * retired seeds from the list. The start fails if an entry is malformed, but not if no seed answers.
    */
   readonly retryJoin?: string | readonly string[] | FindAddresses;
-  /** The time between two attempts, at least 1. It grows while the member stays alone. Default 5,000. */
+  /**
+   * The delay between join attempts, at least 1 ms. It backs off while the member is alone. Default
+   * 5,000.
+   */
   readonly retryJoinIntervalMs?: number;
-  /** A member that has met nobody after this time is `ready` all the same, as the first one. Default 60,000. */
+  /**
+   * If the member has found no peer after this many milliseconds, it becomes `ready` as the first
+   * member of the cluster. Default 60,000.
+   */
   readonly readyTimeoutMs?: number;
   /**
    * Receives the last outcome at each address after each attempt. An error that it throws is an uncaught exception.

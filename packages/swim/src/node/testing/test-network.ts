@@ -17,14 +17,19 @@ import { VirtualClock } from "./virtual-clock.ts";
 
 /** How a test network behaves. */
 export interface TestNetworkOptions {
-  /** A whole number. The same seed and the same calls give the same run. Default 1. */
+  /**
+   * The integer seed for the random number generator. The same seed and calls reproduce the same
+   * run. Default 1.
+   */
   readonly seed?: number;
   /**
-   * How long a packet takes. Default 0: then calls that only wait for answers, such as `join`, end
-   * without the clock being moved.
+   * The one-way packet latency in milliseconds. Default 0. With no latency, calls that only wait
+   * for responses, such as `join`, complete without advancing the clock.
    */
   readonly latencyMs?: number;
-  /** The share of datagrams that get lost, 0 to 1. Connections lose nothing. Default 0. */
+  /**
+   * The fraction of datagrams that are dropped, from 0 to 1. Connections are lossless. Default 0.
+   */
   readonly lossRatio?: number;
 }
 
@@ -94,7 +99,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     return this.#clock;
   }
 
-  /** The share of datagrams that get lost from now on, 0 to 1. */
+  /** The fraction of subsequent datagrams that are dropped, from 0 to 1. */
   get lossRatio(): number {
     return this.#lossRatio;
   }
@@ -125,8 +130,9 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   }
 
   /**
-   * Starts a member on a host of its name. Others join it by that name. What takes no time has happened when
-   * this returns: without latency also its join, and the events that came with it.
+   * Starts a member on a simulated host of the same name, which peers use as the join address. All
+   * work that takes no virtual time is complete on return. With zero latency, that includes the
+   * join and its events.
    */
   async start(options: Options & { readonly name: string }): Promise<Member> {
     const { name } = options;
@@ -141,7 +147,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     }
   }
 
-  /** Starts a member for each name, joins them, and lets two seconds pass. */
+  /** Starts a member for each name, joins them, and advances virtual time by two seconds. */
   async startCluster<const Names extends readonly string[]>(
     names: Names,
     options?: Options,
@@ -157,15 +163,15 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     return members as MembersNamed<Names, Member>;
   }
 
-  /** Lets time pass. Your program's promises run between the steps. */
+  /** Advances virtual time. The application's promise callbacks run between steps. */
   async advance(durationMs: number): Promise<void> {
     const endMs = this.#clock.nowMs() + checkedTime("durationMs", durationMs);
     await this.#clock.runUntil(endMs, () => false);
   }
 
   /**
-   * Lets time pass until a condition holds or a promise has settled. Calls that wait for gossip, such as
-   * `leave`, need this. Time waits for files, but not for real sockets or timers.
+   * Advances virtual time until a condition holds or a promise settles. Use it for calls that wait
+   * for gossip, such as `leave`. The clock pauses for file I/O, but not for real sockets or timers.
    *
    * @param options.withinMs - default ten minutes.
    * @returns the value of the promise.
@@ -193,8 +199,8 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   }
 
   /**
-   * Kills the process of a member, as `kill -9` does: it says nothing, its timers stop, and its host
-   * refuses connections. For a host that falls silent, use `partition`.
+   * Simulates `kill -9`: the member sends nothing more, its timers stop, and its host refuses
+   * connections. To simulate an unreachable host, use `partition`.
    */
   crash(name: string): void {
     const { member, transport } = this.#host(name);
@@ -203,21 +209,21 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
   }
 
   /**
-   * Stops the process of a member, as `kill -STOP` does: its timers and what is sent to it wait until
-   * `resume`, and its host still accepts connections. Make no calls on the member meanwhile.
+   * Simulates `kill -STOP`: the member's timers and inbound traffic are held until `resume`, while
+   * its host still accepts connections. Do not call the member's methods while it is paused.
    */
   pause(name: string): void {
     this.#host(name).transport.pause();
   }
 
-  /** Lets a paused member go on. */
+  /** Resumes a paused member. */
   resume(name: string): void {
     this.#host(name).transport.resume();
   }
 
   /**
-   * Splits the network. Members hear only those of their own group; all that are not named form one
-   * more group. Replaces an earlier partition.
+   * Partitions the network so that members can reach only their own group. Unlisted members form
+   * one additional group. This replaces any earlier partition.
    */
   partition(...groups: readonly (readonly string[])[]): void {
     for (const group of groups) checkArgument("group", group, argumentKinds.texts);
@@ -233,7 +239,7 @@ export class TestNetwork<Member extends TestMember, Options> implements AsyncDis
     this.partition();
   }
 
-  /** Closes all members that `start` has started. Nothing keeps the process running even without it. */
+  /** Closes all members created by `start`. The process can exit even if this is never called. */
   async close(): Promise<void> {
     await Promise.all([...this.#hosts.values()].flatMap(({ member }) => member?.close() ?? []));
   }

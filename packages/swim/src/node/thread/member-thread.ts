@@ -27,8 +27,9 @@ import {
 /** What a member in a thread has besides the options of any member. */
 export interface ThreadOptions {
   /**
-   * If the program is blocked for this long, the member stops answering until the program runs again. So
-   * the others find a program that hangs. At least 100. Default 0: never.
+   * If the application is blocked for this long, the member stops responding until the application
+   * resumes, so that peers detect the hang. The minimum is 100 ms, and 0 disables the check.
+   * Default 0.
    */
   readonly blockedLimitMs?: number;
 }

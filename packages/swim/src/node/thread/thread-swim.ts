@@ -12,13 +12,13 @@ import type { StartSwimOptions } from "../start-swim.ts";
 import { MemberThread, type ThreadOptions } from "./member-thread.ts";
 import { refuseInThread, runInThread, warnOfFailedThread } from "./thread-run.ts";
 
-/** The options of `startSwim`, without those whose results the member would have to wait for. */
+/** The options of `startSwim`, except callbacks whose results the member needs synchronously. */
 export interface StartSwimThreadOptions
   extends
     Omit<StartSwimOptions, "transport" | "delegate" | "disableStreamPingsFor">,
     ThreadOptions {}
 
-/** What `startSwimThread` gives: all that a `RunningSwim` has. */
+/** The member returned by `startSwimThread`, which has the full `RunningSwim` interface. */
 export interface ThreadSwim extends Omit<RunningSwim, "keyring"> {
   /** The member's own copy of the option `keyring`. Change the keys here. */
   readonly keyring: Pick<Keyring, keyof Keyring> | undefined;
@@ -36,8 +36,8 @@ const FINAL_VALUES = [
 ];
 
 /**
- * As `startSwim`, but the member runs in a worker thread. So it stays alive for the others while this
- * program is blocked. Events wait for the program.
+ * Like `startSwim`, but runs the member in a worker thread. The member keeps answering probes while
+ * the application is blocked, and events are buffered.
  *
  * @throws as `startSwim`; and {TypeError} for an option that needs the program's own thread.
  *

@@ -18,16 +18,20 @@ import { errorCode } from "../runtime/thrown.ts";
 
 /** Where a `SocketTransport` listens, and its limits. */
 export interface SocketTransportOptions {
-  /** IP address; `0.0.0.0` and `::` are every address of the machine, of both families. */
+  /** The IP address to listen on. Both `0.0.0.0` and `::` listen on all IPv4 and IPv6 addresses. */
   readonly bindAddress: string;
-  /** 0 lets the system choose a port that is free for both protocols. */
+  /** The port to listen on. 0 picks a port that is free for both UDP and TCP. */
   readonly bindPort: number;
   /** Aborting while binding rejects with `signal.reason`. */
   readonly signal?: AbortSignal;
+  /** Overrides for the default limits. */
   readonly limits?: Partial<TcpStreamLimits>;
-  /** Default 2 MiB, halved until the system accepts it. */
+  /**
+   * The size of the UDP receive buffer in bytes, halved until the operating system accepts it.
+   * Default 2 MiB.
+   */
   readonly receiveBufferBytes?: number;
-  /** Default 4 MiB. */
+  /** The maximum number of bytes in the UDP send queue. Default 4 MiB. */
   readonly sendQueueLimitBytes?: number;
 }
 
@@ -77,8 +81,8 @@ export class SocketTransport implements Transport {
   }
 
   /**
-   * Binds both sockets. With port 0, TCP chooses and UDP takes the same number; if that one is
-   * taken, both choose again, ten times at most.
+   * Binds both sockets. With port 0, the system picks a TCP port and UDP binds the same number. If
+   * that UDP port is in use, a new port is picked, up to ten times.
    *
    * @throws {TypeError} if the address is no IP address, the system's error if it cannot be bound.
    */
@@ -108,7 +112,7 @@ export class SocketTransport implements Transport {
     return this.#udp.receiveBufferBytes;
   }
 
-  /** How many sockets of connections still exist. */
+  /** The number of open TCP sockets. */
   get openStreamCount(): number {
     return this.#streams?.openCount ?? 0;
   }

@@ -13,18 +13,18 @@ import type { Endpoint, StreamEvent, StreamFailure, StreamId } from "../../core/
 import { dialTimeout, streamFailure, type StreamPhase } from "./stream-failure.ts";
 import type { TransportReport } from "./transport.ts";
 
-/** Limits for connections, and for bytes that wait to be sent. */
+/** Limits on connections and their write buffers. */
 export interface TcpStreamLimits {
-  /** Accepted connections open at the same time. Default 1,024. */
+  /** The maximum number of concurrent inbound connections. Default 1,024. */
   readonly inboundStreamLimit: number;
-  /** The same, from one IP address. Default 256. */
+  /** The maximum number of concurrent inbound connections from one IP address. Default 256. */
   readonly inboundStreamPerSourceLimit: number;
   /**
-   * Bytes one stream may have waiting for the network; more resets it. Default 48 MiB, two of the longest
-   * frames.
+   * The maximum number of unsent bytes per stream. A stream that exceeds it is reset. Default 48
+   * MiB, enough for two frames of the maximum size.
    */
   readonly streamWriteLimitBytes: number;
-  /** The same, over all streams. Default 256 MiB. */
+  /** The maximum number of unsent bytes across all streams. Default 256 MiB. */
   readonly totalWriteLimitBytes: number;
   /** How long a closed stream may take to flush. Default 10 s. */
   readonly flushTimeoutMs: number;
@@ -32,7 +32,7 @@ export interface TcpStreamLimits {
   readonly lingerMs: number;
 }
 
-/** The limits of TCP streams, where none are given. */
+/** The default limits for TCP streams. */
 export const defaultTcpStreamLimits: TcpStreamLimits = {
   inboundStreamLimit: 1_024,
   inboundStreamPerSourceLimit: 256,

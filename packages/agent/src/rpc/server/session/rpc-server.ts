@@ -22,32 +22,34 @@ import type { UnixAddress } from "../../unix-address.ts";
 import { listenOnFile, listenOnPort } from "./rpc-listener.ts";
 import type { Backend, Unsubscribe } from "../requests/backend.ts";
 
-/** Where an RPC server listens, its token, and who carries out its commands. */
+/** An RPC server's listen address, token and backend. */
 export interface RpcServerOptions {
-  /** IP address or host name; empty = all interfaces. */
+  /** The IP address or host name to listen on. An empty string means all interfaces. */
   readonly host: string;
-  /** 0 = chosen by the system. */
+  /** The port to listen on. 0 picks a free port. */
   readonly port: number;
-  /** A socket file, instead of host and port. */
+  /** A Unix socket to listen on instead of `host` and `port`. */
   readonly unix?: UnixAddress;
+  /** Executes the RPC commands. */
   readonly backend: RpcBackend;
-  /** The key that clients must send. Empty, which is the default, means none. */
+  /** The token that clients must send. An empty string disables authentication. Default: empty. */
   readonly authKey?: string;
   /**
-   * A second key beside `authKey`, for clients that only read, and register, report and drain on
-   * this agent. Empty, which is the default, means none.
+   * A restricted token in addition to `authKey`. Its clients can only read, and register instances,
+   * send heartbeats and drain on this agent. An empty string disables it. Default: empty.
    */
   readonly servicesToken?: string;
   /**
-   * How many clients may be connected. A further one replaces the oldest client that is not
-   * authenticated (without a key: that has not made the handshake). If there is none, the new
-   * client is disconnected. Default 1024.
+   * The maximum number of connected clients. At the limit, a new client evicts the oldest client
+   * that has not authenticated (or, without `authKey`, has not completed the handshake). If there
+   * is no such client, the new client is disconnected. Default 1024.
    */
   readonly connectionLimit?: number;
   /** A client that accepts no data for this time is disconnected. Default 30 000 ms. */
   readonly writeTimeoutMs?: number;
+  /** Overrides for the default limits. */
   readonly limits?: Partial<ConnectionLimits>;
-  /** Called when an event is dropped, with the number of streams that were read too slowly for it. */
+  /** Called when an event is dropped, with the number of slow streams that missed it. */
   readonly onDrop?: (streamCount: number) => void;
 }
 
