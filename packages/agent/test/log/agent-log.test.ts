@@ -145,7 +145,7 @@ describe("LogRing", () => {
   });
 
   it("refuses a limit that holds nothing", () => {
-    expect(() => new LogRing(0)).toThrow("log ring limit 0");
+    expect(() => new LogRing(0)).toThrow("log ring limit must be an integer >= 1, got 0");
   });
 });
 
