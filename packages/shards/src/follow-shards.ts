@@ -120,14 +120,14 @@ function checkFollowOptions<Member>(
 ): void {
   if (!argumentKinds.record.accepts(local)) {
     throw new TypeError(
-      "followShards needs a member: give that of startSerf or startSwim, or node.serf",
+      "followShards requires a member: pass the result of startSerf or startSwim, or node.serf",
     );
   }
   checkOptions("followShards", options, KINDS);
   for (const name of ["minMembers", "settleMs"] as const) {
     const value = options[name] ?? 0;
     if (!(value >= 0 && value < Infinity))
-      throw new RangeError(`${name} is ${value}: give 0 or more`);
+      throw new RangeError(`${name} must be >= 0, got ${value}`);
   }
   if (local.tags === undefined && (options.tags ?? options.service) !== undefined) {
     throw new TypeError(

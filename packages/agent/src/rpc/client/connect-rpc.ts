@@ -1,5 +1,5 @@
 /** Connects to an agent. */
-import { checkOptions, numberOf, textOf } from "./arguments.ts";
+import { checkOptions, numberOf, secretOf, textOf } from "./arguments.ts";
 import { dial } from "./dial.ts";
 import { RpcClient } from "./rpc-client.ts";
 import { RpcError } from "./rpc-error.ts";
@@ -44,7 +44,7 @@ const LONGEST_TIMER_MS = 2 ** 31 - 1;
 export async function connectRpc(options: ConnectRpcOptions = {}): Promise<RpcClient> {
   checkOptions("connectRpc", options, ["address", "authKey", "timeoutMs"]);
   const address = textOf("address", options.address ?? DEFAULT_RPC_ADDRESS);
-  const authKey = textOf("authKey", options.authKey ?? "");
+  const authKey = secretOf("authKey", options.authKey ?? "");
   const givenMs = numberOf("timeoutMs", options.timeoutMs, DEFAULT_TIMEOUT_MS);
   const timeoutMs = Math.min(givenMs, LONGEST_TIMER_MS);
   const connect = ({ signal }: Cancellable): Promise<RpcSession> =>

@@ -188,7 +188,7 @@ export class RpcSession {
       return;
     }
     if (this.#table.pendingCallCount >= CALL_LIMIT) {
-      const text = `${CALL_LIMIT} calls wait for their answers: the agent does not keep up`;
+      const text = `${CALL_LIMIT} calls are already pending: the agent is not keeping up`;
       call.onLost(new RpcError("too-many-calls", text));
       return;
     }
@@ -209,7 +209,9 @@ export class RpcSession {
     }
     this.#unwrittenCount += 1;
     this.#writeTimer ??= setTimeout(() => {
-      this.#settle(new RpcError("timed-out", "the agent takes no bytes: i/o timeout"));
+      this.#settle(
+        new RpcError("timed-out", "the agent is not reading from the connection: i/o timeout"),
+      );
       this.#socket.destroy();
     }, this.#writeTimeoutMs);
     this.#socket.write(bytes, () => this.#noteWritten());
