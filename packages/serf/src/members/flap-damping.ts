@@ -99,7 +99,7 @@ export class FlapDamping {
    *
    * @param accuserMinMs - the accuser's minimum suspicion timeout, if it has announced one.
    */
-  noteFailure(entry: RegistryEntry, nowMs: number, accuserMinMs: number | undefined): void {
+  noteFailure(entry: RegistryEntry, nowMs: number, accuserMinMs?: number): void {
     const suspectedMs = this.#outages.endSuspicion(entry.name) ?? Infinity;
     const streak = this.#troubled(entry.name, nowMs);
     if (streak === undefined) return;
