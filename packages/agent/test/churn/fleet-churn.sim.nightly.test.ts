@@ -40,6 +40,11 @@ class Churn {
   async begin(): Promise<void> {
     for (let count = 0; count < 6; count += 1)
       await this.add(count < 2 ? this.#seeds : this.#workers);
+    // Each rebuild is a cluster merge, and every push/pull lists the last 64 of those. Fill that table first.
+    for (let count = 0; count < 64; count += 1) {
+      await this.fleet.converge(SETTLE_MS);
+      await this.#rebuildSeeds();
+    }
   }
 
   async add(group: Machine[], reusedHost?: string): Promise<void> {

@@ -5,7 +5,12 @@ import { fillTable } from "../support/rumours.ts";
 /** One of twelve live members, at the moment at which it forgets a dead one. */
 function justReaped(random: number, options = {}): LoneCore {
   const environment = { random: () => random };
-  const core = new LoneCore({ gossipToTheDeadMs: 1_000, lostMemberRetryMs: 5_000, ...options, environment });
+  const core = new LoneCore({
+    gossipToTheDeadMs: 1_000,
+    lostMemberRetryMs: 5_000,
+    ...options,
+    environment,
+  });
   fillTable(core, 12);
   core.receive({ kind: "dead", incarnation: 1, node: "m2", from: "m3" });
   while (core.swim.member("m2") !== undefined) core.advance(10);
