@@ -36,7 +36,7 @@ export interface SearchingMember {
 /** The options of one join of the search. */
 export interface SearchJoinOptions {
   readonly signal: AbortSignal;
-  readonly listed: ListedJoin;
+  readonly listed?: ListedJoin;
   readonly onOutcomes: (outcomes: readonly AddressOutcome[]) => void;
 }
 
@@ -57,7 +57,7 @@ type ReadList = (signal: AbortSignal) => Promise<JoinList>;
 export interface FirstAttempts {
   readonly readList: ReadList;
   /** @returns how many addresses have answered. It rejects if none has. */
-  readonly join: (list: JoinList, options: SearchJoinOptions) => Promise<number>;
+  readonly join: (list: JoinList, options: Required<SearchJoinOptions>) => Promise<number>;
   /** The search ends after this many failures beyond the first, if the member is alone; 0 = never. */
   readonly maxAttempts: number;
   readonly onStep?: (step: AttemptStep) => void;
