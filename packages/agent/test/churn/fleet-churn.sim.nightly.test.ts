@@ -4,7 +4,7 @@
  */
 import { type LocalSerf, startSerf } from "@x/serf/node";
 import fc from "fast-check";
-import { expect, it } from "vitest";
+import { assert, expect, it } from "vitest";
 import { Fleet, type Machine, SLOW_PROBES } from "./fleet.ts";
 
 const MINUTE_MS = 60_000;
@@ -14,6 +14,12 @@ const ROUNDS_PER_DAY = 8;
 const SEED = Number(process.env["HISTORY_SEED"] ?? 1);
 /** Enough for failure detection and reaping with slow probes. */
 const SETTLE_MS = 10 * MINUTE_MS;
+
+function takeOldest(group: Machine[]): Machine {
+  const oldest = group.shift();
+  assert(oldest !== undefined);
+  return oldest;
+}
 
 class Churn {
   readonly fleet = new Fleet(SEED);
@@ -33,7 +39,7 @@ class Churn {
     () => this.replace(this.#workers, "prune"),
     () => this.replace(this.#seeds, "crash"),
     () => this.#rebuildSeeds(),
-    () => this.#restartWorker(),
+    () => this.restartOldest(this.#workers),
     () => this.#partition(),
   ];
 
@@ -47,22 +53,22 @@ class Churn {
     }
   }
 
-  async add(group: Machine[], reusedHost?: string): Promise<void> {
+  async add(group: Machine[], reusedHost?: string): Promise<Machine> {
     const name = `ip-${(this.#nameCount += 1)}.eu-west-1.compute.internal`;
-    group.push(await this.fleet.start(name, reusedHost ?? name));
+    const machine = await this.fleet.start(name, reusedHost ?? name);
+    group.push(machine);
     if (reusedHost === undefined) this.fleet.seeds = this.#seeds.map(({ host }) => host);
+    return machine;
   }
 
   async replace(group: Machine[], how: "leave" | "crash" | "force-leave" | "prune"): Promise<void> {
     const { fleet } = this;
-    const old = group.shift()!;
+    const old = takeOldest(group);
     await fleet.stop(old, how === "leave" ? "leave" : "crash");
-    await this.add(group);
+    const added = await this.add(group);
     await fleet.converge(SETTLE_MS);
     if (how === "force-leave" || how === "prune") {
-      await fleet.network.until(
-        this.#seeds[0]!.serf.forceLeave(old.name, { prune: how === "prune" }),
-      );
+      await fleet.network.until(added.serf.forceLeave(old.name, { prune: how === "prune" }));
     }
     // SWIM gossips to the dead for 30 s, and Serf reaps every 15 s.
     const atMs = fleet.network.clock.nowMs() + MINUTE_MS + (how === "crash" ? DAY_MS : 0);
@@ -98,13 +104,10 @@ class Churn {
     for (const { host } of old) await this.add(this.#seeds, host);
   }
 
-  async #restartWorker(): Promise<void> {
-    this.#workers[0] = await this.restart(this.#workers[0]!);
-  }
-
-  async restart(machine: Machine): Promise<Machine> {
+  async restartOldest(group: Machine[]): Promise<void> {
+    const machine = takeOldest(group);
     await this.fleet.stop(machine, "crash");
-    return this.fleet.start(machine.name, machine.host);
+    group.unshift(await this.fleet.start(machine.name, machine.host));
   }
 
   async #partition(): Promise<void> {
@@ -151,7 +154,7 @@ it("a fleet in constant churn heals, never merges with another cluster, and has 
         }
         fleet.countSnapshotWrites();
       }
-      elders[1] = await churn.restart(elders[1]!);
+      await churn.restartOldest(elders);
       await fleet.converge(MINUTE_MS);
     }
     days.push({ ...tables, ...fleet.cost });
@@ -162,7 +165,7 @@ it("a fleet in constant churn heals, never merges with another cluster, and has 
 
   console.table(days);
   expect(Math.min(...Object.values(churn.takenCounts))).toBeGreaterThan(40);
-  for (const [name, value] of Object.entries(days.at(-1)!)) {
-    expect(Math.abs(value / days.at(-2)![name]! - 1), name).toBeLessThanOrEqual(0.1);
-  }
+  const [before = {}, last = {}] = days.slice(-2);
+  const isSteady = (name: string) => Math.abs(Number(last[name]) / Number(before[name]) - 1) <= 0.1;
+  expect(Object.keys(last).filter((name) => !isSteady(name))).toEqual([]);
 }, 3_600_000);

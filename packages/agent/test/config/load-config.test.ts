@@ -57,7 +57,8 @@ describe("loadConfig (agent specification §1, §2)", () => {
         text: ["x.example", "x.example"],
         boolean: [!entry.usual, !entry.usual],
         count: [900, 900],
-        duration: entry.key === "probe_timeout" ? ["0.4s", 400] : ["1m", 60_000],
+        duration:
+          entry.key === "probe_timeout" ? (["0.4s", 400] as const) : (["1m", 60_000] as const),
         seconds: ["1m", 60],
         list: [["a"], ["a"]],
         items: [[{ a: 1 }], [{ a: 1 }]],

@@ -23,7 +23,7 @@ export interface MissingMember {
 export interface KnownMember extends MissingMember {
   readonly target: JoinTarget;
   /** Since when the member is known to be failed or missing; `undefined` if it was alive when last seen. */
-  readonly absentSinceMs: number | undefined;
+  readonly absentSinceMs?: number | undefined;
 }
 
 /** What the list needs of the context that holds it. */

@@ -1,7 +1,7 @@
 import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { beforeEach, describe, expect, it } from "vitest";
+import { assert, beforeEach, describe, expect, it } from "vitest";
 import { type LocalSerf, startSerf, type StartSerfOptions } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
 import { encodeMessage } from "@x/swim/wire";
@@ -51,6 +51,13 @@ function aliveClaim(node: string, incarnation: number, address: Uint8Array): Uin
   return encodeMessage({ kind: "alive", node, incarnation, address, port: 7946, ...description });
 }
 
+async function restartAlone(): Promise<LocalSerf> {
+  await start("gone");
+  await (await startWithSnapshot("a", { join: "gone" })).close();
+  network.crash("gone");
+  return startWithSnapshot("a");
+}
+
 /** Each leaves `a` with the address of a host `gone`, on which nothing runs. */
 const SOURCES: Record<string, () => Promise<LocalSerf>> = {
   async "a failed member"() {
@@ -64,16 +71,11 @@ const SOURCES: Record<string, () => Promise<LocalSerf>> = {
     return start("a", { join: ["b", "gone"] });
   },
   async "a member of the snapshot"() {
-    await (await SOURCES["a member of a lone member's snapshot"]!()).close();
+    await (await restartAlone()).close();
     await start("b");
     return startWithSnapshot("a", { join: "b" });
   },
-  async "a member of a lone member's snapshot"() {
-    await start("gone");
-    await (await startWithSnapshot("a", { join: "gone" })).close();
-    network.crash("gone");
-    return startWithSnapshot("a");
-  },
+  "a member of a lone member's snapshot": restartAlone,
 };
 
 describe.each(Object.entries(SOURCES))("the address of %s", (_, setUp) => {
@@ -212,9 +214,12 @@ describe("a DNS name with many addresses", () => {
   /** Starts a member for which `pods` resolves to all hosts. */
   function startPod(name: string, more: StartSerfOptions): Promise<LocalSerf> {
     const transport = network.transport(name);
-    const simulation = transport.simulation!;
+    const { simulation } = transport;
+    assert(simulation !== undefined);
     const resolve = (text: string) =>
-      (text === "pods" ? hosts : [text]).map((host) => ({ ...simulation.resolve(host)[0]!, text }));
+      (text === "pods" ? hosts : [text])
+        .flatMap((host) => simulation.resolve(host))
+        .map((target) => ({ ...target, text }));
     Object.defineProperty(transport, "simulation", { value: { ...simulation, resolve } });
     return startSerf({ ...options, ...more, name, transport });
   }
@@ -284,7 +289,8 @@ describe("a machine that moves to another cluster with its snapshot", () => {
     await network.startCluster(["p1", "p2"], options);
     await Promise.all((await startAll({ join: "t1" })).map((member) => member.close()));
     network.partition(["t1", "t2"]);
-    const moved = (await startAll({})).at(-1)!;
+    const moved = (await startAll({})).at(-1);
+    assert(moved !== undefined);
     network.heal();
     await network.advance(MINUTE_MS);
     expect([alive(moved), merges]).toEqual(["moved,t1,t2,t3,t4", []]);

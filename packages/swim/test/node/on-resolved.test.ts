@@ -17,7 +17,7 @@ describe("onResolved", () => {
 
   it("calls a listener that subscribes after the earlier listeners have run", async () => {
     const promise = Promise.resolve();
-    const listener = vi.fn();
+    const listener = vi.fn<() => void>();
     onResolved(promise, listener);
     await promise;
 
@@ -29,7 +29,7 @@ describe("onResolved", () => {
 
   it("ignores a rejection", async () => {
     const promise = Promise.reject(new Error("closed"));
-    const listener = vi.fn();
+    const listener = vi.fn<() => void>();
 
     onResolved(promise, listener);
 
