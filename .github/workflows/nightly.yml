@@ -61,6 +61,8 @@ jobs:
             run: npx vitest run day.nightly
           - what: four days of machines being replaced
             run: HISTORY_SEED=$GITHUB_RUN_NUMBER npx vitest run fleet-churn.sim.nightly
+          - what: memory and descriptor leaks in real processes
+            run: TEST_BUILT=1 npx vitest run soak.nightly
           - what: storms among 2,000 members
             run: NODE_OPTIONS=--max-old-space-size=8000 npx vitest run storms.nightly
           - what: plain joins from a hundred seeds

@@ -1,0 +1,83 @@
+/** A Node process that reports its own memory and file descriptors over IPC. */
+import { type ChildProcess, fork } from "node:child_process";
+import { cleanEnvironment } from "../../src/running-program.ts";
+
+export interface Usage {
+  /** The JavaScript heap and all buffers after a full garbage collection, without compiled code. */
+  readonly bytes: number;
+  readonly descriptors: number;
+}
+
+interface Reply {
+  readonly id: number;
+  readonly result?: unknown;
+  readonly error?: string;
+}
+
+const NODE_FLAGS = [
+  `--import=${new URL("usage-probe.mjs", import.meta.url).href}`,
+  "--expose-gc",
+  // Without these flags, V8's own data grows and shrinks by more than a small leak would.
+  "--single-threaded",
+  "--max-opt=1",
+  "--no-flush-bytecode",
+  "--no-lazy-feedback-allocation",
+];
+const OUTPUT_LIMIT = 4_000;
+
+export class MeasuredProcess {
+  readonly name: string;
+  readonly #child: ChildProcess;
+  readonly #exited: Promise<void>;
+  readonly #pending = new Map<number, (reply: Reply) => void>();
+  #nextId = 0;
+  /** The end of the process's output, for error messages. */
+  output = "";
+
+  constructor(name: string, script: string | URL, words: readonly string[]) {
+    this.name = name;
+    const child = fork(script, words, {
+      execArgv: NODE_FLAGS,
+      env: cleanEnvironment(),
+      silent: true,
+    });
+    this.#child = child;
+    for (const stream of [child.stdout, child.stderr]) {
+      stream?.on("data", (chunk) => (this.output = (this.output + chunk).slice(-OUTPUT_LIMIT)));
+    }
+    child.on("message", (reply: Reply) => this.#settle(reply));
+    this.#exited = new Promise((resolve) => {
+      child.once("exit", () => {
+        for (const id of this.#pending.keys()) this.#settle({ id, error: "the process exited" });
+        resolve();
+      });
+    });
+  }
+
+  /** @param snapshotPath - if given, the process also writes a heap snapshot to this file. */
+  measure(snapshotPath = ""): Promise<Usage> {
+    return this.request("measure", snapshotPath) as Promise<Usage>;
+  }
+
+  async request(command: string, argument: string): Promise<unknown> {
+    const id = this.#nextId++;
+    const { result, error } = await new Promise<Reply>((resolve) => {
+      this.#pending.set(id, resolve);
+      this.#child.send({ id, command, argument }, (failure) => {
+        if (failure) this.#settle({ id, error: failure.message });
+      });
+    });
+    if (error !== undefined) throw new Error(`${command} failed in ${this.name}: ${error}`);
+    return result;
+  }
+
+  kill(): Promise<void> {
+    this.#child.kill("SIGKILL");
+    return this.#exited;
+  }
+
+  #settle(reply: Reply): void {
+    this.#pending.get(reply.id)?.(reply);
+    this.#pending.delete(reply.id);
+  }
+}
