@@ -4,7 +4,10 @@ import type { HttpServerOptions, ReloadableHttpServer } from "./http/server/http
 
 /** The options of `startConsulApi`. */
 export interface ConsulApiOptions extends HttpServerOptions {
-  /** The name of the only datacenter, as `parseDatacenter` gives it. */
+  /**
+   * The datacenter name, as returned by `parseDatacenter`. The API presents the cluster as a single
+   * datacenter.
+   */
   readonly datacenter: string;
 }
 

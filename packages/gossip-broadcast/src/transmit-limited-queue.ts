@@ -35,8 +35,8 @@ export interface TransmitLimitedQueueOptions {
    */
   readonly memberCount: () => number;
   /**
-   * The maximum number of queued broadcasts, at least 1. When the queue overflows, the last
-   * broadcast in send order is dropped. Default {@link DEFAULT_QUEUE_LIMIT}.
+   * The maximum number of queued broadcasts, at least 1. When the queue overflows, the broadcast
+   * that would be sent last is dropped. Default {@link DEFAULT_QUEUE_LIMIT}.
    */
   readonly limit?: number;
   /**

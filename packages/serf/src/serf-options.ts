@@ -34,9 +34,9 @@ export const USER_EVENT_BYTES_HARD_LIMIT = 9_216;
 
 /** How long events wait to be coalesced. If one of them is 0, coalescing is off. */
 export interface CoalescePeriods {
-  /** Longest time from the first event of a batch to its delivery, in milliseconds. */
+  /** The maximum time from the first event of a batch to its delivery, in milliseconds. */
   readonly coalescePeriodMs: number;
-  /** A batch is also delivered after this time without a new event, in milliseconds. */
+  /** A batch is delivered early if no new event arrives for this many milliseconds. */
   readonly quiescentPeriodMs: number;
 }
 
@@ -62,34 +62,38 @@ export interface SerfOptions {
    */
   readonly broadcastTimeoutMs: number;
   /**
-   * How long a member keeps answering probes and gossiping after it leaves. The default is a
-   * quarter of the gossip interval with eager gossip, which sends the leave immediately, and 1 s
-   * otherwise.
+   * How long a member keeps answering probes and gossiping after it leaves. Eager gossip sends the
+   * leave immediately, so the default is only a quarter of the gossip interval. Without eager
+   * gossip, the default is 1 s.
    */
   readonly leavePropagateDelayMs: number;
   /**
-   * How long until a member that announced a leave but is still running is marked alive again. 0
-   * means never. Default 60 s.
+   * If a member announces a leave but is still running after this long, its status returns to
+   * `alive`. 0 disables this timeout. Default 60 s.
    */
   readonly stuckLeavingMs: number;
 
   /**
-   * How many of the most recent Lamport times of user events are retained and included in a
-   * push/pull, from 1 to 65,536. Older events are remembered for a minute. Default 512.
+   * The number of slots in the user event buffer, from 1 to 65,536. Each slot holds the events of
+   * one recent Lamport time, and a push/pull includes these events. Older events are still
+   * remembered for a minute. Default 512.
    */
   readonly eventBufferSlots: number;
-  /** How many Lamport times of queries are remembered, 1 to 65,536. Default 512. */
+  /**
+   * The number of slots in the buffer that detects duplicate queries, from 1 to 65,536. Each slot
+   * holds the queries of one recent Lamport time. Default 512.
+   */
   readonly queryBufferSlots: number;
   /**
    * The memory limit in bytes for all retained user events, as measured by `eventBytes`. Default 32
    * MiB.
    */
   readonly eventBufferBytesLimit: number;
-  /** The maximum total number of remembered queries. Default 262,144. */
+  /** The maximum total number of queries remembered for deduplication. Default 262,144. */
   readonly queryBufferLimit: number;
   /**
-   * The maximum size of a user event in bytes, up to 9,216. It applies both to the name plus
-   * payload and to the encoded event. Default 512.
+   * The maximum size of a user event in bytes, up to 9,216. Both the combined size of the name and
+   * payload and the size of the encoded event must be within this limit. Default 512.
    */
   readonly userEventSizeLimit: number;
   /**
@@ -120,8 +124,9 @@ export interface SerfOptions {
    */
   readonly reaskAt: readonly number[];
   /**
-   * How many members are retried at each `reaskAt` point, per 256 members expected to respond. 0
-   * disables retries. Default 64.
+   * The maximum number of members to which a query is resent at each time in `reaskAt`. The limit
+   * grows by this number for every further 256 members that are expected to respond. 0 disables
+   * retries. Default 64.
    */
   readonly reaskMemberLimit: number;
   /**
@@ -132,18 +137,27 @@ export interface SerfOptions {
   /** The rate limit per second for relayed responses and responses to non-members. Default 512. */
   readonly relaysPerSecond: number;
 
-  /** How often old members and intents are removed. Default 15 s. */
+  /**
+   * The interval at which expired member records and expired join and leave messages (intents) are
+   * removed. Default 15 s.
+   */
   readonly reapIntervalMs: number;
-  /** Failed members, members of the snapshot and seeds that did not answer a `join` expire after this time. Default 24 h. */
+  /**
+   * How long this member remembers and tries to reconnect to failed members, members listed in the
+   * snapshot, and seeds that did not respond to a `join`. Default 24 h.
+   */
   readonly reconnectTimeoutMs: number;
-  /** A member that left is forgotten after this time. Default 24 h. */
+  /** How long a member with the status `left` stays in the member list. Default 24 h. */
   readonly tombstoneTimeoutMs: number;
   /**
    * Overrides `reconnectTimeoutMs` or `tombstoneTimeoutMs` for individual members. It must not
    * throw.
    */
   readonly reapTimeoutFor?: (member: Member, timeoutMs: number) => number;
-  /** How long intents about unknown members are kept. Default 5 min. */
+  /**
+   * How long a join or leave message (an intent) is buffered if the member that it refers to is not
+   * yet known. Default 5 min.
+   */
   readonly recentIntentTimeoutMs: number;
   /**
    * The maximum number of unknown members for which a join or leave intent is buffered. Default
@@ -155,12 +169,16 @@ export interface SerfOptions {
    * 30 s.
    */
   readonly reconnectIntervalMs: number;
-  /** A member that fails and is back within this time is reported as flapping. Default 60 s. */
+  /**
+   * If a member recovers within this time after failing, a diagnostic report identifies it as
+   * flapping. Default 60 s.
+   */
   readonly flapTimeoutMs: number;
   /**
-   * The flap damping threshold. After this many consecutive failures, a member that recovers
-   * without a join stays `failed` until it is stable. Two refuted suspicions count as one failure.
-   * 0 disables damping, which matches HashiCorp Serf. Default 2.
+   * The flap damping threshold. After this many consecutive failures, a member that recovers keeps
+   * the status `failed` until it is stable, unless it restarts or explicitly joins again. Two
+   * refuted suspicions count as one failure. 0 disables damping, which matches HashiCorp Serf.
+   * Default 2.
    */
   readonly flapFailureLimit: number;
   /**
@@ -169,8 +187,8 @@ export interface SerfOptions {
    */
   readonly flapWindowMs: number;
   /**
-   * How long a member must stay alive and unsuspected before flap damping releases it. Default 30
-   * s.
+   * How long a member must stay alive and unsuspected before flap damping shows it as `alive`
+   * again. Default 30 s.
    */
   readonly flapStableMs: number;
   /**
@@ -179,8 +197,8 @@ export interface SerfOptions {
    */
   readonly flapMemberLimit: number;
   /**
-   * The fraction of members, up to 1, that must fail together for a partition to be reported. 0
-   * disables partition detection. Default 0.3.
+   * The fraction of members, up to 1, that must fail together before this member concludes that the
+   * network is partitioned and reports the partition. 0 disables partition detection. Default 0.3.
    */
   readonly partitionShare?: number;
   /**
@@ -206,7 +224,10 @@ export interface SerfOptions {
    */
   readonly minQueueDepth: number;
 
-  /** If another member uses the same name, let the others vote on who keeps it. Default true. */
+  /**
+   * If another member uses the same name, the rest of the cluster votes on which of the two members
+   * keeps the name. Default true.
+   */
   readonly resolveNameConflicts: boolean;
   /** Neither send nor use network coordinates. Default false. */
   readonly disableCoordinates: boolean;
@@ -214,12 +235,12 @@ export interface SerfOptions {
   readonly validateNames: boolean;
   /** Coalesces member events into batches. Default off. */
   readonly memberCoalesce?: CoalescePeriods;
-  /** Coalesces user events that have the coalesce flag into batches. Default off. */
+  /** Batches and coalesces the user events that were sent with the `coalesce` flag. Default off. */
   readonly userCoalesce?: CoalescePeriods;
   /**
-   * An admission hook. It receives all of the peer's members on each push/pull of a join, and a
-   * single member on each alive message. Return a string to reject those members. It must not
-   * throw.
+   * An admission hook. During a join, it is called with the peer's whole member list for each
+   * push/pull. It is also called with a single member for each alive message. Return a string to
+   * reject those members. It must not throw.
    */
   readonly vetoMembers?: (members: readonly Member[]) => string | undefined;
 }

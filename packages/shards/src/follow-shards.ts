@@ -24,8 +24,9 @@ export interface RunningMember<Member extends ListedMember> {
 /** Options that select the eligible members and debounce membership changes. */
 export interface FollowShardsOptions<Member = ListedMember> extends Selection<Member> {
   /**
-   * The debounce period, so that a burst of changes moves keys only once. Changes apply after this
-   * long without another change, or after four times this long at most. Default 250 ms.
+   * The debounce period, so that a burst of changes moves keys only once. Changes take effect once
+   * no further change has occurred for this period, but are never delayed by more than four
+   * periods. Default 250 ms.
    */
   readonly settleMs?: number;
 }

@@ -29,8 +29,9 @@ export interface OwnerQueryOptions<Question, Answer> {
 /** Options of one call. */
 export interface AskOwnerOptions {
   /**
-   * The timeout for the whole call in milliseconds. Default 20,000. That is enough to detect a
-   * failed owner and fail over, or for a paused owner that resumes at that point to catch up.
+   * The timeout for the whole call in milliseconds. Default 20,000. The default leaves enough time
+   * to detect a failed owner and fail over. If the owner was only paused and resumes just as it is
+   * declared failed, it also has time to catch up.
    */
   readonly timeoutMs?: number;
   readonly signal?: AbortSignal;

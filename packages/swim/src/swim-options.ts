@@ -22,8 +22,8 @@ export interface SwimOptions {
   readonly advertiseEndpoint: Endpoint;
   /**
    * Initially advertise an IPv4 address in its 16-byte IPv4-mapped form, as memberlist does when it
-   * picks the address itself. If the cluster already knows this member by the other form, the known
-   * form is used.
+   * picks the address itself. If the cluster already has this member's address in either the 4-byte
+   * or the 16-byte form, the member keeps that form.
    */
   readonly mappedAddress?: boolean;
   /** The port of the sockets. Port 0 in a message also means this port. Default: the advertised port. */
@@ -68,13 +68,13 @@ export interface SwimOptions {
   readonly indirectPingCount: number;
   /**
    * How many times an unanswered direct ping is retransmitted within `probeTimeoutMs`, from 0 to 8.
-   * Default 2, or 0 if the options bypass `resolveSwimOptions`.
+   * Default 2. If you build the options without `resolveSwimOptions`, an omitted value means 0.
    */
   readonly repeatedPingCount?: number;
   /**
-   * Ignore acks from addresses that were not pinged. When this is off, such acks are accepted and
-   * reported, because a member that is multi-homed or behind NAT may reply from a different
-   * address.
+   * Ignore acks from addresses that were not pinged. When this is off, such acks produce a
+   * diagnostic report but are accepted, because a member that is multi-homed or behind NAT may
+   * reply from a different address.
    */
   readonly strictAnswerSource: boolean;
   /** Disable the fallback TCP ping to members that do not respond over UDP. */
@@ -82,19 +82,20 @@ export interface SwimOptions {
   /** Disable the fallback TCP ping for selected members only. */
   readonly disableStreamPingsFor?: (name: string) => boolean;
   /**
-   * The exclusive upper bound of Lifeguard's local health score, from 1 to 256. A value of 1 keeps
-   * the score at 0.
+   * Limits Lifeguard's local health score, which slows the probes of an overloaded member. The
+   * score always stays below this value, so 1 keeps the score at 0. The range is 1 to 256.
    */
   readonly awarenessMaxMultiplier: number;
 
   /**
-   * Scales the suspicion timeout, within which a suspected member must refute. It ranges from 1 to
-   * 1000. A higher value gives fewer false positives but slower failure detection.
+   * Scales the suspicion timeout, which is the time that a suspected member has to refute the
+   * suspicion. The multiplier ranges from 1 to 1000. A higher value gives fewer false positives but
+   * slower failure detection.
    */
   readonly suspicionMultiplier: number;
   /**
-   * The factor by which the suspicion timeout is longer when no other member confirms the
-   * suspicion, from 1 to 1000.
+   * The suspicion timeout is multiplied by this factor if no other member confirms the suspicion.
+   * The range is 1 to 1000.
    */
   readonly suspicionMaxTimeoutMultiplier: number;
 
@@ -120,8 +121,8 @@ export interface SwimOptions {
    */
   readonly eagerGossipPerSecond: number;
   /**
-   * Let a few members direct their next regular probe at a newly suspected member. The suspicion is then
-   * confirmed or refuted faster, without extra probes.
+   * When a member becomes suspect, a few peers make that member the target of their next regular
+   * probe. The suspicion is then confirmed or refuted faster, without extra probes.
    */
   readonly checkSuspects: boolean;
   /**
@@ -148,30 +149,37 @@ export interface SwimOptions {
   /** The number of addresses that `join` contacts concurrently, from 1 to 255. */
   readonly joinParallelism: number;
   /**
-   * How many failed members this member keeps reconnecting to after they were reaped, 0 to 65,536. Default 256.
-   * Serf has its own reconnect policy, and sets this to 0 unless one of the `lostMember` options is given.
+   * The maximum number of failed members that this member still tries to reconnect to after
+   * removing them from its member table, from 0 to 65,536. Default 256. Serf has its own reconnect
+   * policy, and sets this to 0 unless one of the `lostMember` options is given.
    */
   readonly lostMemberLimit: number;
-  /** Delay before the first reconnect attempt, with exponential backoff up to 64 times this. Default 30 s; 0 = never. */
+  /**
+   * The delay before the first attempt to reconnect to a reaped member. The delay doubles after
+   * each attempt, up to 64 times this value. 0 disables these attempts. Default 30 s.
+   */
   readonly lostMemberRetryMs: number;
-  /** Reconnect attempts stop this long after the failure, since the address may be reused. Default 24 hours. */
+  /**
+   * How long after a member's failure to stop trying to reconnect, because its address may have
+   * been reassigned. Default 24 hours.
+   */
   readonly lostMemberTimeoutMs?: number;
 
   /**
    * How long a reaped member's incarnation is remembered, so that stale alive messages cannot
-   * resurrect the member. Default 24 hours. With 0, which is the default if the options bypass
-   * `resolveSwimOptions`, any alive message resurrects it, as in memberlist.
+   * resurrect the member. Default 24 hours. With 0, any alive message resurrects the member, as in
+   * memberlist. If you build the options without `resolveSwimOptions`, an omitted value means 0.
    */
   readonly deathMemoryMs?: number;
   /**
-   * How many milliseconds a member must be dead before another address can reclaim its name. 0
-   * means never.
+   * How many milliseconds a member must be dead before a member at another address can take over
+   * its name. 0 disables this takeover.
    */
   readonly deadReclaimMs: number;
   /**
-   * Accept a member that returns with the same name at a new address as soon as its old record is
-   * dead. Default true. HashiCorp memberlist rejects the member until the old record has been
-   * reaped.
+   * Let a member rejoin from a new address under the same name as soon as it has been declared dead
+   * at its old address. Default true. HashiCorp memberlist rejects the member until the old record
+   * has been reaped.
    */
   readonly acceptNewAddress?: boolean;
   /** Refuse to send to a member whose name is not known. */
@@ -181,7 +189,9 @@ export interface SwimOptions {
    * array allows all addresses.
    */
   readonly allowedNetworks: readonly string[];
-  /** Separates clusters that share a network; at most 255 bytes of UTF-8. */
+  /**
+   * A label that keeps clusters on the same network separate. It can be up to 255 bytes of UTF-8.
+   */
   readonly label: string;
   /** Accept packets without the label. Use this when a proxy strips the label. */
   readonly skipInboundLabelCheck: boolean;
@@ -214,7 +224,8 @@ export interface SwimOptions {
   readonly nameBytesLimit: number;
   /**
    * Ignore members whose names contain control characters. Default false, because memberlist
-   * accepts any name. Applications must escape names before printing them either way.
+   * accepts any name. Regardless of this option, applications must escape names before printing
+   * them.
    */
   readonly refuseControlCharacters: boolean;
   /** The maximum total number of concurrent inbound connections, from 1 to 65,536. */
@@ -243,9 +254,9 @@ export interface SwimOptions {
   readonly strangerAnswersPerSecond: number;
   /**
    * How far the incarnation in a suspect or dead message may exceed the known incarnation, from 1
-   * to 4,294,967,295. A member increments its incarnation on each refutation or metadata change. It
-   * always refutes such a message about itself if the incarnation is below 2³¹, because it does not
-   * know its previous incarnation after a restart.
+   * to 4,294,967,295. A member increments its incarnation on each refutation or metadata change. A
+   * restarted member does not know its previous incarnation, so a member ignores this limit for
+   * messages about itself and refutes them if their incarnation is below 2³¹.
    */
   readonly incarnationJumpLimit: number;
   /**
@@ -265,6 +276,6 @@ export type SwimOptionsInput = Partial<Omit<SwimOptions, "meta">> &
   Pick<SwimOptions, "name" | "advertiseEndpoint"> & {
     /** Default `lan`. */
     readonly profile?: SwimProfile;
-    /** Metadata that all other members receive: at most 512 bytes. Text is sent as UTF-8. */
+    /** Up to 512 bytes of metadata that all other members receive. A string is sent as UTF-8. */
     readonly meta?: Payload;
   };

@@ -37,35 +37,42 @@ export interface RefinementOptions {
   readonly memorySize: number;
   /** The number of stored samples replayed on each observation. Each replay costs CPU time. */
   readonly replaysPerObservation: number;
-  /** The gain of a replayed sample; `positionGain` is the gain of a new one. */
+  /** How strongly a replayed sample moves the position. New samples use `positionGain` instead. */
   readonly replayGain: number;
   /**
-   * The amount added to both gains per unit of error above `settledError`, so that an inaccurate
-   * coordinate moves faster.
+   * Makes an inaccurate coordinate move faster. The amount by which the error estimate exceeds
+   * `settledError` is multiplied by this value and added to `positionGain` and `replayGain`.
    */
   readonly gainBoost: number;
-  /** At or below this error, gains are not raised. */
+  /** The error estimate above which `gainBoost` takes effect. */
   readonly settledError: number;
   /**
-   * How far the height moves relative to the vector. A value of 1 follows the gradient of the
-   * distance.
+   * How much a sample changes the height, relative to how much it moves the position vector. A
+   * value of 1 corresponds to plain gradient descent on the distance.
    */
   readonly heightShare: number;
   /** The cap on a sample's relative error, which limits the effect of an outlier. */
   readonly sampleErrorMax: number;
   /**
-   * Limits the effect of one sample to this many typical RTTs, times the member's own error. An error below
-   * 0.4 counts as 0.4.
+   * Limits the effect of an outlier. The force that one sample applies to the coordinate is capped
+   * at the product of this factor, the local member's typical RTT and its error estimate. An error
+   * estimate below 0.4 counts as 0.4.
    */
   readonly outlierFactor: number;
-  /** Limits the effect of one sample to this many typical RTTs of this member. */
+  /**
+   * The maximum force that one sample applies to the coordinate, as a multiple of the local
+   * member's typical RTT.
+   */
   readonly forceLimitRtts: number;
   /**
-   * The number of observations after which a new adjustment reaches half its weight. This phases
-   * the adjustment in gradually.
+   * Phases the adjustment in gradually. After this many observations, the computed adjustment is
+   * applied at half its full weight.
    */
   readonly adjustmentPrior: number;
-  /** @deprecated It has no effect: the height of a new member is learnt from `heightMinSeconds` on. */
+  /**
+   * @deprecated This option has no effect. A new member's height always starts at
+   * `heightMinSeconds`.
+   */
   readonly heightGuesses: number;
 }
 
@@ -78,7 +85,10 @@ export interface VivaldiOptions {
   readonly dimensionality: number;
   /** The initial and maximum error estimate (VivaldiErrorMax). */
   readonly errorMax: number;
-  /** How strongly one observation moves the error, `(0, 1]` (VivaldiCE; Vivaldi, SIGCOMM 2004, c_e). */
+  /**
+   * How strongly one observation changes the error estimate, in `(0, 1]` (VivaldiCE, or c_e in the
+   * Vivaldi paper, SIGCOMM 2004).
+   */
   readonly errorGain: number;
   /**
    * How strongly one observation moves the position, in `(0, 1]` (VivaldiCC, or c_c in the Vivaldi
@@ -86,19 +96,30 @@ export interface VivaldiOptions {
    */
   readonly positionGain: number;
   /**
-   * The number of samples used to compute the adjustment. 0 disables the adjustment. With
-   * `refinement`, any non-zero value uses all stored samples.
+   * The number of samples used to compute the adjustment, a correction that is added to RTT
+   * estimates. If `refinement` is set, the window size is ignored and all stored samples are used.
+   * In either case, 0 disables the adjustment.
    */
   readonly adjustmentWindowSize: number;
-  /** The initial and minimum height in seconds (HeightMin). */
+  /**
+   * The initial and minimum height in seconds (HeightMin). The height models the latency of a
+   * member's access link.
+   */
   readonly heightMinSeconds: number;
-  /** RTT samples kept per member, 1 to 64 (LatencyFilterSize). */
+  /**
+   * The number of RTT samples kept per member for the median filter, from 1 to 64
+   * (LatencyFilterSize).
+   */
   readonly latencyFilterSize: number;
   /**
-   * Which middle sample is the median of an even number of samples. HashiCorp Serf uses `upper`.
+   * Whether the lower or the upper of the two middle samples is used as the median when the number
+   * of samples is even. HashiCorp Serf uses `upper`.
    */
   readonly latencyFilterEvenMedian: EvenMedian;
-  /** Weakens the pull to the origin, which keeps the cluster from drifting (GravityRho). */
+  /**
+   * Controls gravity, a pull towards the origin that keeps the coordinates from drifting
+   * (GravityRho). A higher value makes the pull weaker.
+   */
   readonly gravityRho: number;
   /**
    * The maximum number of members with RTT samples. At the limit, the member that was added first

@@ -18,7 +18,9 @@ export interface LogSink {
 
 /** The terminal, the clock, and the log level. */
 export interface AgentLogOptions {
-  /** The lowest level that the terminal shows. Monitors choose their own. */
+  /**
+   * The lowest log level that is written to the terminal. Each log monitor chooses its own level.
+   */
   readonly level: LogLevel;
   /** The format of log lines. */
   readonly format: "text" | "json";

@@ -6,9 +6,9 @@ const CONNECT_MS = 5_000;
 
 /** The address of the agent, and its token. */
 export interface RemoteAddress {
-  /** `host:port` of the RPC server. */
+  /** The address of the RPC server, as `host:port`. */
   readonly address: string;
-  /** The agent's `rpc_auth`; empty if it has none. */
+  /** The agent's RPC token (`rpc_auth`), or an empty string if the agent has no token. */
   readonly authKey: string;
 }
 

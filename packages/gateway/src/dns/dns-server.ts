@@ -48,8 +48,8 @@ export interface DnsServerOptions {
   /** Receives internal errors for logging, at most once a minute. */
   readonly onFault: (text: string) => void;
   /**
-   * Called when the server is reachable from other machines, and when those machines exceed the
-   * rate limit.
+   * Receives a warning if the server is reachable from other machines, and a warning when those
+   * machines exceed the rate limit.
    */
   readonly onWarning?: (text: string) => void;
 }

@@ -16,13 +16,13 @@ export const httpLimits = {
    */
   pipelinedRequests: 32,
   /**
-   * The maximum number of bytes that may follow a queued pipelined request. A connection that
-   * exceeds it is closed.
+   * The maximum number of further bytes that a client may send while one of its pipelined requests
+   * is queued. A connection that exceeds it is closed.
    */
   pipelinedBytes: 32_768,
   /**
-   * The maximum total size in bytes of distinct large responses that clients have not read yet, per
-   * token.
+   * The maximum number of bytes buffered per token for large responses that clients have not read
+   * yet. A response that several clients share counts once.
    */
   unreadBytes: 16_777_216,
   /** The maximum number of concurrent event streams, log streams and queries. */

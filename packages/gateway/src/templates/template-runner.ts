@@ -43,7 +43,8 @@ export interface TemplateRunnerOptions {
   /** Receives log messages that are not specific to one file. */
   readonly report?: (text: string) => void;
   /**
-   * The ID of a local instance whose `ttl` check receives the result of each update as a heartbeat.
+   * The ID of a local instance that has a `ttl` check. The result of each template update is sent
+   * to that check as a heartbeat.
    */
   readonly heartbeatId?: string | undefined;
 }

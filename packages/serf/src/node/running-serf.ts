@@ -28,7 +28,9 @@ export interface Cancellable {
 export interface JoinOptions extends Cancellable {
   /** Do not deliver user events from before the join. Default `true`. */
   readonly ignoreOldEvents?: boolean;
-  /** Receives what happened at each address, before the call resolves or rejects. */
+  /**
+   * Receives the result of the join attempt for each address, before the call resolves or rejects.
+   */
   readonly onOutcomes?: (outcomes: readonly AddressOutcome[]) => void;
   /** @internal The caller tries again if this join fails. For `retry_join` of the agent. */
   readonly willRetry?: boolean;
@@ -39,8 +41,9 @@ export interface JoinOptions extends Cancellable {
 /** Options for `close`. */
 export interface CloseOptions {
   /**
-   * Called at once if `count` of the accepted events were not sent, for example because they wait for the first join.
-   * Default: a process warning.
+   * Called immediately if this member has accepted events that it has not sent, for example because
+   * they were waiting for the first join. `count` is the number of those events. Default: a process
+   * warning.
    */
   readonly onUnsent?: (count: number) => void;
 }
@@ -48,8 +51,9 @@ export interface CloseOptions {
 /** Options for `leave`. */
 export interface LeaveOptions extends Cancellable {
   /**
-   * Called before the leave completes, with the number of accepted events that no other member is
-   * known to have received, if there are any. Default: a process warning.
+   * Called before the leave completes if this member has accepted events for sending that no peer
+   * is known to have received. The argument is the number of those events. Default: a process
+   * warning.
    */
   readonly onUnsent?: (count: number) => void;
 }
@@ -57,8 +61,9 @@ export interface LeaveOptions extends Cancellable {
 /** A query's filters, timeout and response delivery options. */
 export interface QueryOptions extends Cancellable {
   /**
-   * The names of the members to query. Up to 8 live members are queried directly, in which case the
-   * query and each response can be up to 96 KiB.
+   * The names of the members to query. If you name at most 8 live members, the query is sent
+   * straight to them instead of being gossiped. In that case, the query and each response can be up
+   * to 96 KiB.
    */
   readonly filterNodes?: readonly string[];
   /** Maps tag names to RE2 expressions, each of which must match somewhere in the tag's value. */
@@ -72,7 +77,10 @@ export interface QueryOptions extends Cancellable {
   readonly relayFactor?: number;
   /** Ask each recipient to acknowledge the query. */
   readonly ack?: boolean;
-  /** End as soon as every member expected to answer has acked and responded. Default `true`. */
+  /**
+   * End the query as soon as every member that is expected to answer has acked and responded.
+   * Default `true`.
+   */
   readonly endEarly?: boolean;
   /** @internal Sends this in place of the query. For the doctor of the agent. */
   readonly probe?: PathProbe;

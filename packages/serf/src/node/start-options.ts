@@ -31,8 +31,8 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly bind?: string;
   /**
-   * The address that peers use to reach this member if it differs from `bind`, for example behind
-   * NAT. The port defaults to the bound port.
+   * The address that peers use to reach this member. Set it if that address differs from `bind`,
+   * for example behind NAT. The port defaults to the bound port.
    */
   readonly advertise?: string;
   /** The timing profile, which should match the network between the members. Default `lan`. */
@@ -42,7 +42,10 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    * responds.
    */
   readonly join?: string | readonly string[];
-  /** Do not deliver user events from before `join`, or the first join of `retryJoin`. Default `true`. */
+  /**
+   * Do not deliver user events that were sent before this member joined. This applies to `join`,
+   * and to the first join made through `retryJoin`. Default `true`.
+   */
   readonly ignoreOldEvents?: boolean;
   /**
    * @internal For the agent, which opens its ports before it joins, and logs why it waits: whether it has seeds.
@@ -66,7 +69,10 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly keyring?: Keyring;
 
-  /** A file that stores the known members, to rejoin after a restart. */
+  /**
+   * The path of a file that stores the known members, so that this member can rejoin them after a
+   * restart.
+   */
   readonly snapshotPath?: string;
   /** Rejoin after a restart even if this member had left. Default `false`. */
   readonly rejoinAfterLeave?: boolean;
@@ -95,11 +101,11 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly onEvent?: (event: SerfEvent) => void;
   /**
-   * Receives diagnostic reports, whose log level `serfReportLevel` and `swimReportLevel` return.
-   * Default: reports are dropped, except that a name conflict emits a process warning.
+   * Receives diagnostic reports. Call `serfReportLevel` or `swimReportLevel` to get a report's log
+   * level. Default: reports are dropped, except that a name conflict emits a process warning.
    */
   readonly onReport?: (report: SerfReport | SwimReport) => void;
-  /** Reports about the snapshot file. Default: dropped. */
+  /** Receives diagnostic reports about the snapshot file. Default: reports are dropped. */
   readonly onSnapshotReport?: (report: SnapshotReport | SnapshotRecoveryReport) => void;
   /** Receives diagnostic reports about the sockets. Default: reports are dropped. */
   readonly onTransportReport?: (report: TransportReport) => void;

@@ -27,8 +27,9 @@ export interface MemberSettings {
   /** The Serf protocol version. Default: a version that supports tags. */
   readonly protocol?: number | undefined;
   /**
-   * Which state persists across restarts. `drains` persists drains and `saved`. `tags` also
-   * persists all other tags, which a reload then leaves unchanged. Default `nothing`.
+   * Which state persists across restarts. With `drains`, the member's drains and the `saved` field
+   * of its state persist. With `tags`, all other tags persist too, and a reload does not change
+   * them. Default `nothing`.
    */
   readonly keeps?: "nothing" | "drains" | "tags" | undefined;
 }

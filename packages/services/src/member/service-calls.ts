@@ -96,13 +96,13 @@ export interface OwnInstance extends InstanceFields {
 export interface RegisterOptions {
   /**
    * When re-registering an instance in Consul's format, remove the health checks that the new
-   * definition omits. The native format always does this.
+   * definition omits. Re-registering in the native format always removes those checks.
    */
   readonly replacesChecks?: boolean | undefined;
   /**
    * Marks a caller that must not learn the secrets in health checks. Such a caller cannot redirect
-   * an existing check that may contain a secret to another address or port. This always applies to
-   * the services token.
+   * an existing check that may contain a secret to another address or port. Callers that use the
+   * services token always have this restriction.
    */
   readonly isLimited?: boolean | undefined;
 }

@@ -15,8 +15,9 @@ export interface FollowServicesOptions {
    */
   readonly waitMs?: number | undefined;
   /**
-   * When a service only has instances on failed members, test TCP connections to those instances
-   * and route traffic to any that accept. Default `true`, except on a test network.
+   * If all instances of a service are on failed members, test TCP connections to those instances
+   * and route traffic to the instances that accept a connection. Default `true`, except on a test
+   * network.
    */
   readonly makesTries?: boolean | undefined;
   /**

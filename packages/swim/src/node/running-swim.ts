@@ -54,7 +54,9 @@ export interface Timed extends Cancellable {
 }
 
 export interface JoinOptions extends Cancellable {
-  /** Receives what happened at each address, before the call resolves or rejects. */
+  /**
+   * Receives the result of the join attempt for each address, before the call resolves or rejects.
+   */
   readonly onOutcomes?: (outcomes: readonly AddressOutcome[]) => void;
   /** @internal Set if the addresses come from `retryJoin` or `retry_join`. */
   readonly listed?: ListedJoin;

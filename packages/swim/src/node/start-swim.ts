@@ -51,8 +51,8 @@ export interface StartSwimOptions
    */
   readonly bind?: string;
   /**
-   * The address that peers use to reach this member if it differs from `bind`, for example behind
-   * NAT. The port defaults to the bound port.
+   * The address that peers use to reach this member. Set it if that address differs from `bind`,
+   * for example behind NAT. The port defaults to the bound port.
    */
   readonly advertise?: string;
   /**
@@ -73,8 +73,8 @@ export interface StartSwimOptions
   /** Hooks through which the application takes part in the protocol. */
   readonly delegate?: SwimDelegate;
   /**
-   * Receives diagnostic reports, whose log level `swimReportLevel` returns. Default: reports are
-   * dropped, except that a failing hook or a name conflict emits a process warning.
+   * Receives diagnostic reports. Call `swimReportLevel` to get a report's log level. Default:
+   * reports are dropped, except that a failing hook or a name conflict emits a process warning.
    */
   readonly onReport?: (report: SwimReport) => void;
   /** Receives diagnostic reports about the sockets. Default: reports are dropped. */

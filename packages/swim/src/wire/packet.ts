@@ -33,15 +33,18 @@ import type { WireLimits } from "./wire-limits.ts";
 export interface PacketSettings {
   /** The cluster label, as up to 255 raw bytes. An empty array means no label. */
   readonly label: Uint8Array;
-  /** A proxy has already checked and removed the labels of received data. */
+  /** Set this if a proxy has already checked and removed the labels of received data. */
   readonly skipInboundLabelCheck: boolean;
-  /** Encryption is on if there is a keyring with a key. */
+  /** The encryption keys. Encryption is enabled if the keyring contains at least one key. */
   readonly keyring?: Keyring;
   /** Reject unencrypted data when a key is set. */
   readonly verifyIncoming: boolean;
   /** Encrypt outgoing data when a key is set. */
   readonly verifyOutgoing: boolean;
-  /** Protocol 1 uses encryption version 0, all others use version 1. */
+  /**
+   * The memberlist protocol version. Protocol version 1 uses encryption version 0, and all later
+   * protocol versions use encryption version 1.
+   */
   readonly protocolVersion: number;
   /** The AES-GCM implementation. It is required only if the keyring has, or will have, a key. */
   readonly aead?: Aead;

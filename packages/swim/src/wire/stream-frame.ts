@@ -33,7 +33,8 @@ const writer = new MsgpackWriter();
 /** Options for encoding a message on a stream. */
 export interface EncodeStreamOptions {
   /**
-   * Which end of the connection is writing. Only the dialler prefixes its message with the label.
+   * Which end of the connection is writing. Only the end that opened the connection prefixes its
+   * message with the label.
    */
   readonly role: StreamRole;
   /** Compress if that makes the message shorter. */

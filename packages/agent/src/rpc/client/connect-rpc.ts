@@ -15,7 +15,9 @@ export interface ConnectRpcOptions {
    * `unix:/run/serf/serf.sock`. Default `127.0.0.1:7373`.
    */
   readonly address?: string;
-  /** The agent's RPC token (`rpc_auth`). Empty or absent if it has none. */
+  /**
+   * The agent's RPC token (`rpc_auth`). Omit it or pass an empty string if the agent has no token.
+   */
   readonly authKey?: string;
   /**
    * The timeout in milliseconds for connecting, for the handshake response, and for sending each

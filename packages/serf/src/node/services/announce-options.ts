@@ -17,8 +17,9 @@ export interface AnnounceServiceOptions {
   /** The service name. */
   readonly name: string;
   /**
-   * A server of `node:http`, `node:net` or the like, on which `listen` was called. It is announced with its
-   * port as soon as it listens, and closed when the service stops.
+   * A server from `node:http`, `node:net` or a similar module, on which you have called `listen`.
+   * The service is announced with the server's port as soon as the server is listening. Stopping
+   * the service closes the server.
    */
   readonly server?: Server;
   /** The port of the instance. Default: the port of `server`. */
@@ -36,7 +37,7 @@ export interface AnnounceServiceOptions {
    * The health check. It may be async, and may return `passing`, `warning` or `critical`. It fails
    * if it throws, times out, or returns `false`, `null`, 0, an empty string, an error, or a `fetch`
    * response that is not `ok`. Any other result passes. The first result applies immediately. After
-   * that, a state change takes two consecutive results.
+   * that, the state changes only after two consecutive results call for a change.
    */
   readonly check?: (signal: AbortSignal) => unknown;
   /** The delay between runs of `check` in milliseconds. Default 1,000. */

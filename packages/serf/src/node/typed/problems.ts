@@ -23,8 +23,8 @@ export interface PayloadProblem {
 /** Error handling options shared by all calls that receive payloads. */
 export interface ProblemOptions {
   /**
-   * Called when handling an event or query fails. Default: a process warning for the first problem
-   * of each kind and name.
+   * Called when handling an event or query fails. Default: a process warning the first time that
+   * each kind of problem occurs for an event or query name.
    */
   readonly onProblem?: (problem: PayloadProblem) => void;
 }

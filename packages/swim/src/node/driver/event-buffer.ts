@@ -16,7 +16,9 @@ export interface Overflow {
 
 /** Options for an event consumer. */
 export interface SubscribeOptions {
-  /** Aborting frees the queue and makes the iteration throw `signal.reason`. */
+  /**
+   * Aborting this signal discards the buffered events and makes the iterator throw `signal.reason`.
+   */
   readonly signal?: AbortSignal;
   /**
    * The maximum number of events buffered for this consumer. Default: the member's

@@ -31,15 +31,17 @@ export type FindAddresses = (signal: AbortSignal) => readonly string[] | Promise
 /** Options for joining a cluster in the background, with retries. */
 export interface RetryJoinOptions {
   /**
-   * The seeds: `[name/]host[:port]`, a name with SRV records (`_serf._tcp.example.com`), an array of these, or a
-   * function that returns them. The list may include the member itself. The member retries in the background
-   * until it has joined, and then keeps polling the list for unknown members until it leaves or closes, so remove
-   * retired seeds from the list. The start fails if an entry is malformed, but not if no seed answers.
+   * The seeds to join. Pass an address as `[name/]host[:port]`, a name with SRV records
+   * (`_serf._tcp.example.com`), an array of these, or a function that returns them. The list may
+   * include the member itself. The member retries in the background until it has joined. After
+   * that, it keeps polling the listed addresses for unknown members until it leaves or closes, so
+   * remove retired seeds from the list. A malformed entry makes startup fail, but unreachable seeds
+   * do not.
    */
   readonly retryJoin?: string | readonly string[] | FindAddresses;
   /**
-   * The delay between join attempts, at least 1 ms. It backs off while the member is alone. Default
-   * 5,000.
+   * The delay between join attempts, at least 1 ms. The delay increases while the member has no
+   * peers. Default 5,000.
    */
   readonly retryJoinIntervalMs?: number;
   /**
@@ -48,8 +50,9 @@ export interface RetryJoinOptions {
    */
   readonly readyTimeoutMs?: number;
   /**
-   * Receives the last outcome at each address after each attempt. An error that it throws is an uncaught exception.
-   * Default: one process warning, if the member is not `ready` after 3 s.
+   * Called after each join attempt with the latest result for each address. An error thrown by this
+   * callback becomes an uncaught exception. Default: a single process warning is emitted if the
+   * member is not `ready` after 3 s.
    */
   readonly onRetryJoin?: (outcomes: readonly AddressOutcome[]) => void;
 }

@@ -22,13 +22,15 @@ export interface SocketTransportOptions {
   readonly bindAddress: string;
   /** The port to listen on. 0 picks a port that is free for both UDP and TCP. */
   readonly bindPort: number;
-  /** Aborting while binding rejects with `signal.reason`. */
+  /**
+   * Cancels the call while the sockets are being bound. The call then rejects with `signal.reason`.
+   */
   readonly signal?: AbortSignal;
   /** Overrides for the default limits. */
   readonly limits?: Partial<TcpStreamLimits>;
   /**
-   * The size of the UDP receive buffer in bytes, halved until the operating system accepts it.
-   * Default 2 MiB.
+   * The size of the UDP receive buffer in bytes. If the operating system rejects the size, it is
+   * halved until it is accepted. Default 2 MiB.
    */
   readonly receiveBufferBytes?: number;
   /** The maximum number of bytes in the UDP send queue. Default 4 MiB. */

@@ -35,8 +35,9 @@ export interface RpcServerOptions {
   /** The token that clients must send. An empty string disables authentication. Default: empty. */
   readonly authKey?: string;
   /**
-   * A restricted token in addition to `authKey`. Its clients can only read, and register instances,
-   * send heartbeats and drain on this agent. An empty string disables it. Default: empty.
+   * A restricted token in addition to `authKey`. Clients with this token have read access. Their
+   * only write operations are registering instances, sending heartbeats and draining on this agent.
+   * An empty string disables the token. Default: empty.
    */
   readonly servicesToken?: string;
   /**
@@ -45,7 +46,10 @@ export interface RpcServerOptions {
    * is no such client, the new client is disconnected. Default 1024.
    */
   readonly connectionLimit?: number;
-  /** A client that accepts no data for this time is disconnected. Default 30 000 ms. */
+  /**
+   * A client that reads none of its pending output for this many milliseconds is disconnected.
+   * Default 30,000.
+   */
   readonly writeTimeoutMs?: number;
   /** Overrides for the default limits. */
   readonly limits?: Partial<ConnectionLimits>;
