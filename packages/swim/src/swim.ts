@@ -226,6 +226,13 @@ export class Swim implements ProtocolCore<SwimEvent, SwimReport> {
     if (this.#phase === "running") this.#pushPull.repairSoon(nowMs);
   }
 
+  /** Stops gossip to a dead member that was removed on purpose, because another cluster may get its address. @internal */
+  retire(name: string): void {
+    const { table } = this.#context;
+    const row = table.find(name);
+    if (row !== undefined && table.state(row) === "dead") table.markRetired(row);
+  }
+
   /** Exchanges state with a random live member now. @param merged - not called if that fails. @internal */
   refreshState(nowMs: number, merged: (nowMs: number) => void): void {
     if (this.#phase !== "running") return;

@@ -366,6 +366,7 @@ export class Membership {
 
   #raise(kind: MemberEventKind, entry: RegistryEntry, nowMs: number, isForced: boolean): void {
     const member = entry.member;
+    if (kind === "member-leave" || kind === "member-reap") this.#context.swim.retire(entry.name);
     this.#context.report({ kind: "member-changed", change: CHANGE_OF[kind], member, isForced });
     this.#partition.note(kind, member, nowMs);
     this.#chain.raise({ kind, members: [member] }, nowMs);

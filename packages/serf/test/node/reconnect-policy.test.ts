@@ -103,6 +103,23 @@ describe.each(Object.entries(SOURCES))("the address of %s", (_, setUp) => {
   });
 });
 
+it.each([false, true])(
+  "force-leave ends gossip to a member that has only just failed (prune: %s)",
+  async (prune) => {
+    const [a] = await network.startCluster(["a", "b", "gone"], options);
+    network.crash("gone");
+    await network.until(() => a.member("gone")?.status === "failed");
+    await network.until(a.forceLeave("gone", { prune }));
+    const transport = network.transport("gone");
+    await using stranger = await startSerf({ ...options, name: "stranger", transport });
+
+    await start("new", { join: "a" });
+    await network.advance(MINUTE_MS);
+
+    expect(alive(stranger)).toBe("stranger");
+  },
+);
+
 it("an address that is removed from retryJoin is not contacted again", async () => {
   await network.transport("gone").close();
   await start("b");

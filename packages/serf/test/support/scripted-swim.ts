@@ -133,6 +133,8 @@ export class ScriptedSwim {
     this.states.push({ recipient, state, settled });
   }
 
+  retire(): void {}
+
   member(name: string): Member | undefined {
     const state = this.memberStates.get(name);
     return state === undefined ? undefined : swimMember(name, { state });

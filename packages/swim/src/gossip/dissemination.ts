@@ -172,6 +172,6 @@ export class Dissemination {
   #isTarget(row: number, nowMs: number): boolean {
     const { options, table } = this.#context;
     if (table.isLive(row)) return table.record(row).name !== options.name;
-    return table.state(row) === "dead" && nowMs - table.changedMs(row) <= options.gossipToTheDeadMs;
+    return table.isRecentlyDead(row, nowMs - options.gossipToTheDeadMs);
   }
 }

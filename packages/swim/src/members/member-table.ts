@@ -31,6 +31,8 @@ const STATE_NUMBERS: Readonly<Record<MemberState, number>> = {
 
 /** The bit beside the number of the state that `markBack` sets. */
 const BACK_BIT = 4;
+/** The bit that `markRetired` sets. */
+const RETIRED_BIT = 8;
 
 /** Words in a cell: incarnation, number of the state, and two for the time of the last change. */
 const CELL_WORDS = 4;
@@ -134,6 +136,12 @@ export class MemberTable {
     return this.#times[row * 2 + 1] ?? -Infinity;
   }
 
+  /** Whether the member died at or after this time, and still gets gossip so that it can refute its death. */
+  isRecentlyDead(row: number, sinceMs: number): boolean {
+    const isRetired = ((this.#words[row * CELL_WORDS + 1] ?? 0) & RETIRED_BIT) !== 0;
+    return this.state(row) === "dead" && !isRetired && this.changedMs(row) >= sinceMs;
+  }
+
   /** Whether the last change of state was a return, and not a join. */
   isBack(row: number): boolean {
     return ((this.#words[row * CELL_WORDS + 1] ?? 0) & BACK_BIT) !== 0;
@@ -198,6 +206,11 @@ export class MemberTable {
     this.#words[row * CELL_WORDS + 1] = this.#stateNumber(row) | BACK_BIT;
   }
 
+  /** Notes that a dead member is not expected to return. The next change of state clears it. */
+  markRetired(row: number): void {
+    this.#words[row * CELL_WORDS + 1] = this.#stateNumber(row) | RETIRED_BIT;
+  }
+
   /** Removes a row. The last row gets its number. @returns the number that the last row had before. */
   remove(row: number): number {
     const record = this.record(row);
@@ -235,7 +248,7 @@ export class MemberTable {
   }
 
   #stateNumber(row: number): number {
-    return (this.#words[row * CELL_WORDS + 1] ?? 0) & ~BACK_BIT;
+    return (this.#words[row * CELL_WORDS + 1] ?? 0) & ~(BACK_BIT | RETIRED_BIT);
   }
 
   #reserve(row: number, number: number): void {

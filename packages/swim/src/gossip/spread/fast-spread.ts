@@ -301,10 +301,9 @@ export class FastSpread implements SpreadPolicy {
     const deadCount = table.count("dead");
     if (deadCount === 0) return [];
     const expected = (liveTargetCount * deadCount) / table.liveCount;
-    const rows = chooseRows(random, table.size, Math.floor(expected + random()), (row) => {
-      const isRecent = nowMs - table.changedMs(row) <= options.gossipToTheDeadMs;
-      return table.state(row) === "dead" && isRecent;
-    });
+    const rows = chooseRows(random, table.size, Math.floor(expected + random()), (row) =>
+      table.isRecentlyDead(row, nowMs - options.gossipToTheDeadMs),
+    );
     return rows.map((row) => table.record(row));
   }
 }
