@@ -153,7 +153,7 @@ it("reads HCL, and keeps checks by themselves across a reload and a crash", asyn
   expect((await other.get("catalog/service/web")).text).toContain(
     '{"wan":{"Address":"2001:db8::5","Port":443}}',
   );
-  expect(agent.output).toMatch(/not datacenter[^]*leaves out an entry of .*mesh\.hcl/);
+  expect(agent.output).toMatch(/ignoring datacenter[^]*skips an entry of .*mesh\.hcl/);
 
   await api.put("agent/check/register", { Name: "sealed", ServiceID: "web", TTL: "1h" });
   const load = join(lab.folder, "load.hcl");

@@ -149,11 +149,11 @@ describe.skipIf(reference === undefined)("an operator of a mixed cluster", () =>
 
     expect(reload).toMatchObject({
       exitCode: 1,
-      stdout: expect.stringMatching(/HashiCorp's[^]*kill -HUP/) as string,
+      stdout: expect.stringMatching(/HashiCorp Serf[^]*kill -HUP/) as string,
     });
     expect(config).toMatchObject({
       exitCode: 1,
-      stdout: expect.stringMatching(/HashiCorp's[^]*serf info/) as string,
+      stdout: expect.stringMatching(/HashiCorp Serf[^]*serf info/) as string,
     });
     expect(agent.output).not.toContain("not recognized");
   });

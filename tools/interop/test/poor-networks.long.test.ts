@@ -158,7 +158,7 @@ describe.skipIf(reference === undefined || !canMakeNetworks()).concurrent("agent
 
       const confused = start();
       for (const agent of confused)
-        await agent.sees(/WARN.* announces 10\.0\.2\.15:7946, .*-advertise or -iface/);
+        await agent.sees(/WARN.* advertises 10\.0\.2\.15:7946, .*-advertise or -iface/);
       await confused[1]?.sees(`EventMemberFailed: ${nameOf(0)}`);
       expect(await doctor()).toMatch(
         /^1 problem.*the same address as this agent.*-advertise=ADDRESS.*-iface=NAME/s,
