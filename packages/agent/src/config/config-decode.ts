@@ -144,7 +144,11 @@ function decodeValue(entry: ConfigKey, value: JsonValue, faults: Faults): unknow
     case "duration":
     case "seconds": {
       if (kind === "seconds" && typeof value === "number") return value;
-      if (typeof value !== "string") return expected("string", "string");
+      if (typeof value !== "string") {
+        const advice = 'A duration is a string with a unit, such as "200ms" or "30s"';
+        faults.decoding.push(`${wrongType(key, "string", value)}. ${advice}`);
+        return undefined;
+      }
       if (kind === "duration" && !isSet(entry, value)) return undefined;
       const ms = decodeDuration(key, value, faults);
       return ms === undefined || kind === "duration" ? ms : ms / 1_000;

@@ -18,6 +18,7 @@ const AGENT_KEYS: Readonly<Record<string, string>> = {
   enable_script_checks:
     "remove it, because script checks in configuration files are always enabled",
   encrypt: "use 'encrypt_key'",
+  gossip_lan: "put 'probe_interval', 'probe_timeout' and 'suspicion_mult' at the top level",
   node_meta: "use 'tags'",
   ports: "specify the ports in 'bind', 'consul_addr' and 'dns_addr'",
   server: "remove it, because Serf has no servers",
