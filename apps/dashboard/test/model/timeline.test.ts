@@ -104,7 +104,7 @@ describe("an incident in the timeline", () => {
   });
 
   it.each([
-    [["install", "use", "remove"], "replaced"],
+    [["install", "use", "remove"], "rotated"],
     [["install"], "installed"],
     [["install", "use", "refused"], "installed; not changed, see the log"],
   ] as const)("tells the steps %j of a change of keys as one", (steps, verb) => {
