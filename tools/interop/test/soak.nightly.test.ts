@@ -16,14 +16,14 @@ import type { Usage } from "./soak/measured-process.ts";
 import { libraryCall, type Operation, OPERATIONS } from "./soak/operations.ts";
 
 /** Without any leak, hash tables are resized, log buffers fill, and rare paths run for the first time. */
-const TOLERANCE: Usage = { bytes: 192 * 1_024, descriptors: 4 };
+const TOLERANCE = { bytes: 192 * 1_024, descriptors: 4 };
 /** Covers delayed writes of state files, and responses that are cached for a moment. */
 const DEFAULT_RETENTION_MS = 4_000;
 /** By then, every periodic task has run once, and the agent's minute of metrics history is full. */
 const START_UP_MS = 65_000;
 const SNAPSHOT_DIRECTORY = process.env["SOAK_SNAPSHOTS"];
 
-interface Growth extends Usage {
+interface Growth extends Omit<Usage, "bufferBytes"> {
   readonly name: string;
 }
 
@@ -63,7 +63,8 @@ async function measureGrowth(deployment: Deployment, operation: Operation): Prom
   return deployment.processes.map(({ name }, index) => {
     const growth = (key: keyof Usage) =>
       (after[index]?.[key] ?? NaN) - (before[index]?.[key] ?? NaN);
-    return { name, bytes: growth("bytes"), descriptors: growth("descriptors") };
+    const pooled = Math.min(operation.pooledBytes ?? 0, Math.max(0, growth("bufferBytes")));
+    return { name, bytes: growth("bytes") - pooled, descriptors: growth("descriptors") };
   });
 }
 

@@ -9,10 +9,6 @@ import { followServices } from "@x/agent/services";
 import { announceService, startSerf } from "@x/serf/node";
 import { defineEvent, defineQuery } from "@x/serf/typed";
 import { followShards } from "../../../../packages/shards/dist/index.js";
-import { spareBytes } from "../../../../packages/swim/dist/wire/stream-buffer.js";
-
-// Joining members slowly fill the 4 MiB pool of stream buffers, so `usage-probe.mjs` excludes the pool.
-globalThis.pooledBytes = spareBytes;
 
 const { memberOptions, address } = JSON.parse(process.argv[2]);
 const { signal } = new AbortController();

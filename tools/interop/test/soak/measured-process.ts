@@ -5,6 +5,8 @@ import { cleanEnvironment } from "../../src/running-program.ts";
 export interface Usage {
   /** The JavaScript heap and all buffers after a full garbage collection, without compiled code. */
   readonly bytes: number;
+  /** The part of `bytes` that is in buffers. */
+  readonly bufferBytes: number;
   readonly descriptors: number;
 }
 

@@ -20,6 +20,8 @@ export interface Operation {
   readonly retentionMs?: number;
   /** The bytes that each repetition may add to bounded tables that are too large to fill here. */
   readonly cachedBytes?: number;
+  /** How much buffer memory the operation may add to bounded pools in total. */
+  readonly pooledBytes?: number;
   /** @param name - is different for each repetition. */
   readonly run: (deployment: Deployment, name: string) => Promise<unknown>;
 }
@@ -42,6 +44,8 @@ export const OPERATIONS: readonly Operation[] = [
     ...libraryCall("member churn", "joinAndDepart", 40),
     // The gateway keeps the last 1,024 events, and members remember the last 8,192 event senders.
     cachedBytes: 3_000,
+    // Joins slowly fill the pool of stream buffers.
+    pooledBytes: 4 * 1_048_576,
     consumers: ALL,
     concurrency: 2,
     retentionMs: HISTORY_MS,
@@ -74,15 +78,16 @@ export const OPERATIONS: readonly Operation[] = [
     consumers: ["application"],
     warmUpCount: 250,
     retentionMs: HISTORY_MS,
-    run: ({ client }, name) =>
-      first(
-        client.query({
-          name,
-          ack: true,
-          filterTags: { version: `initial|${name}` },
-          timeoutMs: 5_000,
-        }),
-      ),
+    // Nobody responds, so each query lasts until its timeout. A connection may have 256 open queries.
+    concurrency: 100,
+    async run({ client }, name) {
+      const filterTags = { version: `initial|${name}` };
+      const records = [];
+      for await (const record of client.query({ name, ack: true, filterTags, timeoutMs: 5_000 })) {
+        records.push(record);
+      }
+      expect(records).not.toEqual([]);
+    },
   },
   {
     title: "handler scripts",

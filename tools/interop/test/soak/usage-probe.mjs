@@ -21,6 +21,7 @@ process.on("message", async ({ id, command, argument: snapshotPath }) => {
     result.bytes = Math.min(result.bytes, liveBytes());
     result.descriptors = Math.min(result.descriptors, readdirSync("/proc/self/fd").length);
   }
+  result.bufferBytes = process.memoryUsage().arrayBuffers;
   if (snapshotPath) writeHeapSnapshot(snapshotPath);
   process.send({ id, result });
 });
@@ -32,5 +33,5 @@ function liveBytes() {
   const memory = process.memoryUsage();
   const code = getHeapCodeStatistics();
   const codeBytes = code.code_and_metadata_size + code.bytecode_and_metadata_size;
-  return memory.heapUsed + memory.arrayBuffers - codeBytes - (globalThis.pooledBytes?.() ?? 0);
+  return memory.heapUsed + memory.arrayBuffers - codeBytes;
 }
