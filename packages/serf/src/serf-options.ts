@@ -143,8 +143,8 @@ export interface SerfOptions {
    */
   readonly reapIntervalMs: number;
   /**
-   * How long this member remembers and tries to reconnect to failed members, members listed in the
-   * snapshot, and seeds that did not respond to a `join`. Default 24 h.
+   * How long to keep reconnecting to a peer before forgetting it. This applies to failed members,
+   * snapshot entries and seeds that did not respond to a `join`. Default 24 h.
    */
   readonly reconnectTimeoutMs: number;
   /** How long a member with the status `left` stays in the member list. Default 24 h. */

@@ -161,7 +161,7 @@ function headlineTable(all: AllResults): string {
   ];
   return (
     `${table([head, ...rows])}\n\n` +
-    `Results are medians, measured on one machine (${cluster.machine}). Brackets show the range of at least ` +
+    `Results are medians, measured on one machine (${cluster.machine}). Parentheses show the minimum and maximum over at least ` +
     `${Math.min(runCount(detection), runCount(faults))} runs. Settings are the defaults except in the tuned rows, ` +
     "and health checks run every second. Consul ran with one server; with three, it would survive the loss of one. " +
     "The [cluster benchmark](docs/bench/cluster.md) and the " +

@@ -164,11 +164,19 @@ export const scenes: Readonly<Record<string, Scene>> = {
       await Promise.all([seed.start(), sick.start()]);
     },
   },
-  "seed restarted": afterStart(async ({ seed, sick }) => {
-    await seed.kill("SIGINT");
-    await sick.sees(1, "left");
-    await seed.start();
-  }),
+  "seed restarted": {
+    async cause(lab) {
+      const { other, seed, sick } = lab;
+      // Members that keep polling their seed list would reconnect by themselves.
+      const once = `-config-file=${lab.file("once.json", { retry_join_once: true })}`;
+      for (const machine of [other, sick])
+        if (machine.program.name !== "reference") machine.flags.push(once);
+      await lab.start();
+      await seed.kill("SIGINT");
+      await sick.sees(1, "left");
+      await seed.start();
+    },
+  },
   "wrong address": {
     async cause(lab) {
       const { seed, sick } = lab;

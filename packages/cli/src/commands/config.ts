@@ -13,7 +13,7 @@ export const configCommand: Command = {
     "Prints the effective configuration of a running agent as a configuration file, without " +
     "encryption keys and tokens. Not supported by HashiCorp Serf agents.",
   flags: [
-    { ...formatFlag, help: "Output format. Both formats print a JSON configuration file." },
+    { ...formatFlag, help: "Output format. The output is always a JSON configuration file." },
     ...connectionFlags,
   ],
   run: (invocation) =>

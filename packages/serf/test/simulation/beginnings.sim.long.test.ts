@@ -325,7 +325,8 @@ describe("a newcomer that joins through a plain member", () => {
   it.each([1, 2])("gives its events to a cluster that has merged meanwhile (%i)", (seed) => {
     const story = new Story(2, {
       seed,
-      options: { eventBufferSlots: 1 },
+      // Reconnect attempts are random, and one must succeed while the events are still retained.
+      options: { eventBufferSlots: 1, reconnectIntervalMs: 5_000 },
       optionsOf: (name) => (name === "m1" ? PLAIN : {}),
     });
     for (const name of ["new", "x", "y"]) story.add(name);

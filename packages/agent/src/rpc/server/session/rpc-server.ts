@@ -35,8 +35,8 @@ export interface RpcServerOptions {
   /** The token that clients must send. An empty string disables authentication. Default: empty. */
   readonly authKey?: string;
   /**
-   * A restricted token in addition to `authKey`. Clients with this token have read access. Their
-   * only write operations are registering instances, sending heartbeats and draining on this agent.
+   * A restricted token in addition to `authKey`. Clients with this token have read access. On this
+   * agent only, they can also register instances, send heartbeats and drain.
    * An empty string disables the token. Default: empty.
    */
   readonly servicesToken?: string;
