@@ -170,7 +170,7 @@ export const scenes: Readonly<Record<string, Scene>> = {
       // Members that keep polling their seed list would reconnect by themselves.
       const once = `-config-file=${lab.file("once.json", { retry_join_once: true })}`;
       for (const machine of [other, sick])
-        if (machine.program.name !== "reference") machine.flags.push(once);
+        if (lab.setup.theirs?.includes(machine.role) !== true) machine.flags.push(once);
       await lab.start();
       await seed.kill("SIGINT");
       await sick.sees(1, "left");
