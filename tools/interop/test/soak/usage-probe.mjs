@@ -11,8 +11,11 @@ const inspector = new Session();
 inspector.connect();
 
 process.on("disconnect", () => process.exit(1));
-process.on("message", async ({ id, command, argument: snapshotPath }) => {
-  if (command !== "measure") return;
+process.on("message", ({ id, command, argument }) => {
+  if (command === "measure") void measure(id, argument);
+});
+
+async function measure(id, snapshotPath) {
   // Unlike `gc()`, this also empties V8's own caches, which could otherwise shrink and hide a leak.
   await inspector.post("HeapProfiler.collectGarbage");
   const result = { bytes: Infinity, descriptors: Infinity };
@@ -24,7 +27,7 @@ process.on("message", async ({ id, command, argument: snapshotPath }) => {
   result.bufferBytes = process.memoryUsage().arrayBuffers;
   if (snapshotPath) writeHeapSnapshot(snapshotPath);
   process.send({ id, result });
-});
+}
 
 /** Compiled code is excluded, because it grows whenever a rare path runs for the first time. */
 function liveBytes() {
