@@ -98,12 +98,12 @@ export class SnapshotMembers implements AddressSource<KnownMember> {
     });
   }
 
-  #tryFrom(first: number, nowMs: number): void {
+  #tryFrom(index: number, nowMs: number): void {
     const { missing, registry, state } = this.#context;
     if (state !== "alive") return;
     if (registry.presentCount > 1) return this.#beginSearch();
-    const index = this.#members.findIndex(({ name }, at) => at >= first && missing.has(name));
-    const member = this.#members[index];
+    let member = this.#members[index];
+    while (member !== undefined && !missing.has(member.name)) member = this.#members[++index];
     if (member === undefined) return this.#retryLater(nowMs);
     this.#try(member, nowMs, (hasAnswered) => {
       if (!hasAnswered) return this.#tryFrom(index + 1, this.#context.nowMs);

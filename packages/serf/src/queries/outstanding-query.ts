@@ -3,7 +3,7 @@ import type { Timer } from "@x/swim/core/internal";
 import type { QueryMessage } from "../wire/message.ts";
 
 /** This query has no answers, only acks. */
-const PING_QUERY = "_serf_ping";
+export const PING_QUERY = "_serf_ping";
 
 /** Why a query has ended. `all-answered` also ends a direct query whose silent members are all gone. */
 export type QueryEnd = "deadline" | "all-answered" | "closed" | "shut-down";

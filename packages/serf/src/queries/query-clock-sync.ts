@@ -13,6 +13,8 @@
 import type { SerfContext } from "../serf-context.ts";
 import type { PushPullStateMessage } from "../wire/message.ts";
 import { encodeSerfMessage } from "../wire/message-codec.ts";
+import { PING_QUERY } from "./outstanding-query.ts";
+import { nanoseconds } from "./query-parameters.ts";
 
 /** The minimum time between two broadcasts, and their timeout. */
 const SYNC_INTERVAL_MS = 5_000;
@@ -55,8 +57,8 @@ export class QueryClockSync {
       filters: undefined,
       flags: 0,
       relayFactor: 0,
-      timeoutNs: BigInt(SYNC_INTERVAL_MS) * 1_000_000n,
-      name: "_serf_ping",
+      timeoutNs: nanoseconds(SYNC_INTERVAL_MS),
+      name: PING_QUERY,
       payload: undefined,
     });
     queues.queueNews("query", encoded, `${lamportTime}:${id}`);
