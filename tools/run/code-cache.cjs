@@ -38,8 +38,16 @@ let isOpen = !(
  * @param use - scripts with the same file name share their code if this is the same too.
  */
 function compile(source, options, use) {
-  const file = isOpen ? fileOf(options.filename, use) : undefined;
-  if (file === undefined) return new Script(source.toString(), options);
+  try {
+    const file = isOpen ? fileOf(options.filename, use) : undefined;
+    if (file !== undefined) return compileCached(source, options, file);
+  } catch {
+    // For example, Node 22.1 has no `zlib.crc32`. A syntax error in the source is thrown again below.
+  }
+  return new Script(source.toString(), options);
+}
+
+function compileCached(source, options, file) {
   const sourceSum = checksum(source);
   const cachedData = read(file, sourceSum);
   const script = new Script(source.toString(), { ...options, cachedData });

@@ -63,6 +63,16 @@ describe.runIf(hasCache && process.platform !== "win32")("the cache of compiled 
     expect(fs.statSync(join(home, ".cache", "serf-ts")).mode & 0o777).toBe(0o700);
   });
 
+  it("is bypassed if Node has no zlib.crc32, as in version 22.1", () => {
+    const preload = join(emptyHome(), "preload.cjs");
+    fs.writeFileSync(
+      preload,
+      'delete require("node:zlib").crc32; delete process.getBuiltinModule;',
+    );
+
+    expect(filesAfterCommand(emptyHome(), { NODE_OPTIONS: `--require "${preload}"` })).toEqual([]);
+  });
+
   // A file that is not written again was accepted by V8.
   it.each(NODES)("serves the next start of an agent that was killed: %s", async (node) => {
     const home = emptyHome();
