@@ -14,7 +14,6 @@ import { isMain, manifestOf, npmCommand, packageFolders, root } from "./workspac
 export { root };
 
 const stampFile = join(root, "node_modules", ".prepared");
-const oldestNode = [20, 19];
 
 /** Prints an error that says what to do, and ends the process. */
 export function fail(message, exitCode = 1) {
@@ -117,12 +116,23 @@ function build(log) {
     fail(`${error?.message ?? stdout + stderr}\nBuilding failed: see the lines above.`);
 }
 
+/**
+ * Exits if Node is older than the packages' `engines` allow. Warns about later versions that the
+ * development tools (Vite, oxlint and oxfmt) do not support.
+ */
+export function checkNodeVersion(version) {
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
+  const advice = "Install Node 22.12 or later, or Node 20.19.";
+  if (major <= 20) fail(`Node ${version} is too old. ${advice}`);
+  process.stderr.write(
+    `Warning: the development tools do not support Node ${version}, so this command may fail. ${advice}\n`,
+  );
+}
+
 /** Installs and builds what is missing. @param log - prints the progress; to stderr by default. */
 export async function prepare(log = (line) => process.stderr.write(`${line}\n`)) {
-  const [major = 0, minor = 0] = process.versions.node.split(".").map(Number);
-  if (major < oldestNode[0] || (major === oldestNode[0] && minor < oldestNode[1])) {
-    fail(`Node ${process.versions.node} is too old: install Node 20.19 or newer.`);
-  }
+  checkNodeVersion(process.versions.node);
   install(log);
   build(log);
 }
