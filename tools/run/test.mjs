@@ -58,7 +58,7 @@ let { failed } = reports.totals;
 if (status !== 0 && failed === 0) failed = 1;
 if (skipped > 0) {
   console.log(
-    `${skipped} tests were skipped: they need a program that is missing (see .ci/run), or run under CI.`,
+    `${skipped} tests were skipped: they run only under CI, or need something that is missing here (Linux, root, IPv6 or a program listed in .ci/run).`,
   );
   if (isCi) failed += skipped;
 }

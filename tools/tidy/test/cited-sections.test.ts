@@ -1,8 +1,8 @@
-import { execFileSync } from "node:child_process";
 import { existsSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { describe, expect, it } from "vitest";
+import { files } from "./project-files.ts";
 
 const root = fileURLToPath(new URL("../../../", import.meta.url));
 
@@ -18,13 +18,6 @@ const pages: Readonly<Record<string, string>> = {
   cli: "command-line.md",
   "command line": "command-line.md",
 };
-
-function files(...patterns: readonly string[]): string[] {
-  const words = ["ls-files", "--cached", "--others", "--exclude-standard", "--", ...patterns];
-  return execFileSync("git", words, { cwd: root, encoding: "utf8", maxBuffer: 1 << 26 })
-    .split("\n")
-    .filter((path) => path !== "" && existsSync(join(root, path)));
-}
 
 /** The numbers a page can be cited by: of its headings, and of the items of numbered lists in them. */
 function sectionsOf(page: string): Set<string> {

@@ -1,18 +1,10 @@
-import { execFileSync } from "node:child_process";
 import { existsSync, readdirSync, readFileSync } from "node:fs";
 import { basename, join } from "node:path";
 import { describe, expect, it } from "vitest";
 import { packageFolders, root } from "../../run/workspace.mjs";
+import { files } from "./project-files.ts";
 
 const packages = packageFolders(["packages"]).map((folder) => basename(folder));
-
-/** Every file git knows or would add, as paths from the root. */
-function files(...patterns: readonly string[]): string[] {
-  const words = ["ls-files", "--cached", "--others", "--exclude-standard", "--", ...patterns];
-  return execFileSync("git", words, { cwd: root, encoding: "utf8", maxBuffer: 1 << 26 })
-    .split("\n")
-    .filter((path) => path !== "" && existsSync(join(root, path)));
-}
 
 function read(path: string): string {
   return readFileSync(join(root, path), "utf8");

@@ -1,6 +1,6 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { freePort, until } from "@x/test-support";
+import { freePort, loopback, until } from "@x/test-support";
 import { decode, encode, type Packet, type Question } from "dns-packet";
 import { afterEach, describe, expect, it } from "vitest";
 import type { ResponsePacket } from "multicast-dns";
@@ -121,7 +121,7 @@ describe("MdnsDiscovery", () => {
   async function start(options: Partial<MdnsOptions>): Promise<void> {
     const discovery = await MdnsDiscovery.start({
       ...me,
-      interfaceName: "lo",
+      interfaceName: loopback.interfaceName,
       disableIpv4: false,
       disableIpv6: true,
       join: () => Promise.resolve(1),
@@ -220,7 +220,8 @@ describe("MdnsDiscovery", () => {
     const holder = createSocket("udp4");
     await new Promise<void>((resolve) => holder.bind(port, "0.0.0.0", resolve));
     const holder6 = createSocket({ type: "udp6", ipv6Only: true });
-    await new Promise<void>((resolve) => holder6.bind(port, "::", resolve));
+    // This fails if the kernel has no IPv6, in which case discovery cannot bind the port either.
+    await once(holder6.bind(port, "::"), "listening").catch(() => {});
 
     try {
       await expect(start({ port })).rejects.toThrow(/could be started \(ipv4: .*EADDRINUSE/);

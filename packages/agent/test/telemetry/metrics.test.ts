@@ -1,7 +1,7 @@
 import { createSocket } from "node:dgram";
 import { createServer } from "node:net";
 import type { AddressInfo } from "node:net";
-import { until } from "@x/test-support";
+import { hasIpv6, until } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import {
   METRIC_INTERVAL_LIMIT,
@@ -206,27 +206,30 @@ describe("Metrics (agent specification §12)", () => {
     expect(receivedBytes).toBeLessThanOrEqual(STATSITE_PENDING_LIMIT);
   });
 
-  it("looks a daemon's name up once for many packets, and finds one that has only IPv6", async () => {
-    const socket = createSocket("udp6");
-    const packets: string[] = [];
-    socket.on("message", (bytes) => packets.push(String(bytes)));
-    await new Promise<void>((resolve) => socket.bind(0, "::1", resolve));
-    const asked: string[] = [];
-    const lookup = (host: string): Promise<{ address: string; family: number }[]> => {
-      asked.push(host);
-      return Promise.resolve([{ address: "::1", family: 6 }]);
-    };
-    const sink = openStatsd(`statsd.example.com:${socket.address().port}`, { lookup });
+  it.runIf(hasIpv6)(
+    "looks a daemon's name up once for many packets, and finds one that has only IPv6",
+    async () => {
+      const socket = createSocket("udp6");
+      const packets: string[] = [];
+      socket.on("message", (bytes) => packets.push(String(bytes)));
+      await new Promise<void>((resolve) => socket.bind(0, "::1", resolve));
+      const asked: string[] = [];
+      const lookup = (host: string): Promise<{ address: string; family: number }[]> => {
+        asked.push(host);
+        return Promise.resolve([{ address: "::1", family: 6 }]);
+      };
+      const sink = openStatsd(`statsd.example.com:${socket.address().port}`, { lookup });
 
-    for (let count = 0; count <= 100; count += 1) sink.write("counter", "x".repeat(700), count);
+      for (let count = 0; count <= 100; count += 1) sink.write("counter", "x".repeat(700), count);
 
-    // Only so many wait for the lookup. The last line is sent later.
-    await until("the last line", () => packets.at(-1)?.includes(":100.") === true);
-    expect(packets).toHaveLength(STATSD_WAITING_LIMIT + 1);
-    sink.close();
-    socket.close();
-    expect(asked).toEqual(["statsd.example.com"]);
-  });
+      // Only so many wait for the lookup. The last line is sent later.
+      await until("the last line", () => packets.at(-1)?.includes(":100.") === true);
+      expect(packets).toHaveLength(STATSD_WAITING_LIMIT + 1);
+      sink.close();
+      socket.close();
+      expect(asked).toEqual(["statsd.example.com"]);
+    },
+  );
 
   it("says once that metrics do not reach their daemon", async () => {
     const server = createServer();

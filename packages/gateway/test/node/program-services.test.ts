@@ -8,6 +8,7 @@ import { followServices as followAny } from "@x/agent/services";
 import { type RunningNode, startNode } from "@x/gateway/node";
 import { announceService, setServiceState } from "@x/serf/node";
 import { followServices } from "@x/serf/services/node";
+import { loopback } from "@x/test-support";
 import { expect, it, onTestFinished, vi } from "vitest";
 
 const SHOP = "ip-10-0-1-185.eu-west-1.compute.internal";
@@ -48,7 +49,7 @@ async function folder() {
   return path;
 }
 
-it.each(["127.0.0.1", "[::1]"])(
+it.each(["127.0.0.1", loopback.host])(
   "readers get the program's instances and the agent's, across a reload and new tags: %s",
   { timeout: 60_000 },
   async (host) => {

@@ -6,7 +6,7 @@ import { type AgentConfig, AgentLog } from "@x/agent";
 import { connectRpc } from "@x/agent/rpc-client";
 import { startNode } from "@x/gateway/node";
 import { defineQuery } from "@x/serf/typed";
-import { freePort } from "@x/test-support";
+import { freePort, loopback } from "@x/test-support";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 
 const WEB = "ip-10-0-1-185.eu-west-1.compute.internal";
@@ -31,7 +31,7 @@ async function listenOnce(port: number): Promise<void> {
 describe("startNode", () => {
   it.each([
     ["127.0.0.1", "localhost"],
-    ["[::1]", "[::1]"],
+    [loopback.host, loopback.host],
   ])("opens every server with its token, and joins: %s", async (address, host) => {
     const warn = vi.spyOn(process, "emitWarning");
     onTestFinished(() => warn.mockRestore());

@@ -1,6 +1,7 @@
 import { once } from "node:events";
 import { createServer, type ServerResponse } from "node:http";
 import { type AddressInfo, connect } from "node:net";
+import { hasIpv6, loopback } from "@x/test-support";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { announceService, startSerf } from "@x/serf/node";
 import { decodeDocument, DOCUMENT_QUERY, DOCUMENT_TAG, instancesOf } from "@x/serf/services";
@@ -69,12 +70,12 @@ describe("announceService", () => {
   it("closes a WebSocket after `finishMs`, and not before", async () => {
     await using network = createTestNetwork();
     const [serf] = await network.startCluster(["web-1"]);
-    const server = createServer().listen(0, "::1");
+    const server = createServer().listen(0, loopback.address);
     await once(server, "listening");
     const { port } = server.address() as { port: number };
-    const options = { name: "web", server, address: "::1", drainMs: 0, finishMs: 1_000 };
+    const options = { name: "web", server, address: loopback.address, drainMs: 0, finishMs: 1_000 };
     const stop = await network.until(announceService(serf, options));
-    const client = connect(port, "::1").resume();
+    const client = connect(port, loopback.address).resume();
     client.write(
       "GET / HTTP/1.1\r\nHost: web\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n",
     );
@@ -112,7 +113,7 @@ describe("announceService", () => {
     expect([await (await answer).text(), serf.state]).toEqual(["done", "shutdown"]);
   });
 
-  it.each<[string, string, object, boolean]>([
+  it.for<[string, string, object, boolean]>([
     ["127.0.0.1", "10.0.1.185", {}, true],
     ["::1", "[fd00::185]", {}, true],
     ["127.0.0.1", "127.0.0.2", {}, true],
@@ -123,7 +124,8 @@ describe("announceService", () => {
     ["::", "10.0.1.185", {}, false],
   ])(
     "of a server at %s on a member at %s with %j, warns: %s",
-    async (host, advertise, more, isWarned) => {
+    async ([host, advertise, more, isWarned], { skip }) => {
+      skip(host.includes(":") && !hasIpv6, "this machine has no IPv6");
       const warned = vi.spyOn(process, "emitWarning").mockReturnValue();
       await using network = createTestNetwork();
       const serf = await network.start({ name: "web-1", advertise });

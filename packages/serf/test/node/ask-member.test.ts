@@ -1,3 +1,4 @@
+import { loopback } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { type LocalSerf, startSerf } from "@x/serf/node";
 import { createTestNetwork, type SerfTestNetwork } from "@x/serf/testing";
@@ -153,9 +154,12 @@ describe("a plain query that names a member", () => {
 });
 
 it("gives a failure only to the typed caller, with a key, IPv6 and a thread", async () => {
-  const options = { bind: "[::1]:0", encryptKey: Buffer.alloc(32, 1).toString("base64") };
+  const options = {
+    bind: `${loopback.host}:0`,
+    encryptKey: Buffer.alloc(32, 1).toString("base64"),
+  };
   await using asked = await startSerf({ ...options, name: HOST });
-  const join = `[::1]:${asked.localMember.endpoint.port}`;
+  const join = `${loopback.host}:${asked.localMember.endpoint.port}`;
   await using asker = await startSerfThread({ ...options, name: "asker", join });
   void echo.answer(asked, () => Promise.reject(new Error("disk full")), quiet);
 

@@ -3,7 +3,7 @@ import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { until } from "@x/test-support";
+import { loopback, until } from "@x/test-support";
 import { describe, expect, it, onTestFinished } from "vitest";
 import { announceService, startSerf, type RunningSerf } from "@x/serf/node";
 import { createTestNetwork } from "@x/serf/testing";
@@ -81,12 +81,12 @@ describe("a member with a snapshot", () => {
   it.each(starts)("gives a late reader of $title the events of its downtime", async ({ start }) => {
     const folder = mkdtempSync(join(tmpdir(), "late-reader-"));
     onTestFinished(() => rmSync(folder, { recursive: true }));
-    const shared = { bind: "[::1]:0", encryptKey: "6TT/jqsMbQKNl8nFsBPLfA==" };
+    const shared = { bind: `${loopback.host}:0`, encryptKey: "6TT/jqsMbQKNl8nFsBPLfA==" };
     await using seed = await startSerf({ name: "seed", ...shared });
     const options = {
       ...shared,
       name: "ip-10-0-1-185.eu-west-1.compute.internal",
-      join: `[::1]:${seed.localMember.endpoint.port}`,
+      join: `${loopback.host}:${seed.localMember.endpoint.port}`,
       snapshotPath: join(folder, "snapshot"),
     };
     const first = await start(options);
@@ -97,7 +97,7 @@ describe("a member with a snapshot", () => {
 
     await using serf = await start({
       ...options,
-      bind: `[::1]:${first.localMember.endpoint.port}`,
+      bind: `${loopback.host}:${first.localMember.endpoint.port}`,
     });
     seed.userEvent("c");
     await until(() => serf.stats()["event_time"] === seed.stats()["event_time"]);

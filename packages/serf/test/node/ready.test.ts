@@ -1,6 +1,7 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { loopback } from "@x/test-support";
 import { describe, expect, it, onTestFinished, vi } from "vitest";
 import type { SerfEvent } from "@x/serf";
 import { startSerf } from "@x/serf/node";
@@ -72,7 +73,7 @@ describe("a member is ready", () => {
 
   it.each([
     ["127.0.0.1", "localhost"],
-    ["[::1]", "[::1]"],
+    [loopback.host, loopback.host],
   ])("at once if its only seed is itself, at %s", async (address, host) => {
     const encryptKey = "5K9OtfP7efFrNKe5WCQvXvnaXJ5cWP0SvXiwe0kkjM4=";
     let resolve = (_seeds: string[]): void => undefined;

@@ -1,3 +1,4 @@
+import { loopback } from "@x/test-support";
 import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import {
   announceService,
@@ -282,9 +283,12 @@ it.each([
   ["startSerf", startSerf],
   ["startSerfThread", startSerfThread],
 ])("health and tags work on a member of %s, with a key and IPv6", async (_, start) => {
-  const options = { bind: "[::1]:0", encryptKey: Buffer.alloc(32, 1).toString("base64") };
+  const options = {
+    bind: `${loopback.host}:0`,
+    encryptKey: Buffer.alloc(32, 1).toString("base64"),
+  };
   await using client = await startSerf({ ...options, name: "client" });
-  const join = `[::1]:${client.localMember.endpoint.port}`;
+  const join = `${loopback.host}:${client.localMember.endpoint.port}`;
   await using serf = await start({ ...options, name: HOST, join });
   const services = await followServices(client);
   const serving = () =>

@@ -1,3 +1,4 @@
+import { loopback } from "@x/test-support";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { Keyring } from "@x/swim";
 import { endpointText, startSwim } from "@x/swim/node";
@@ -12,7 +13,7 @@ afterEach(() => void vi.restoreAllMocks());
 describe("the options encryptKey and join", () => {
   it.each([
     ["127.0.0.1:0", startSwim],
-    ["[::1]:0", startSwimThread],
+    [`${loopback.host}:0`, startSwimThread],
   ])("admit only members with the key, at %s", async (bind, start) => {
     await using seed = await startSwim({ name: "seed", bind, keyring: Keyring.create([], key) });
     const join = endpointText(seed.localEndpoint);

@@ -1,4 +1,4 @@
-import { freePort } from "@x/test-support";
+import { freePort, hasIpv6, loopback } from "@x/test-support";
 import { describe, expect, it } from "vitest";
 import { advertisedAddress, startSwim } from "@x/swim/node";
 import {
@@ -14,7 +14,7 @@ import {
 const on = (interfaceName: string, address: string) => ({ interfaceName, address, prefixBits: 64 });
 
 describe("the default bind", () => {
-  it.each(["[::1]", "127.0.0.1"])("answers and sends at %s", async (host) => {
+  it.each([loopback.host, "127.0.0.1"])("answers and sends at %s", async (host) => {
     await using every = await startSwim({ name: "every", bind: "0.0.0.0:0", advertise: host });
     await using other = await startSwim({ name: "other", bind: `${host}:0` });
 
@@ -24,7 +24,7 @@ describe("the default bind", () => {
     await expect.poll(() => other.ping("every"), { timeout: 20_000 }).toBeGreaterThan(0);
   });
 
-  it("fails, and keeps no socket, if the port is taken for IPv6", async () => {
+  it.runIf(hasIpv6)("fails, and keeps no socket, if the port is taken for IPv6", async () => {
     // A port that the system chooses for IPv6 may be in use for IPv4.
     const port = await freePort();
     await using _six = await startSwim({ name: "six", bind: `[::1]:${port}` });

@@ -1,3 +1,4 @@
+import { loopback } from "@x/test-support";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { TransmitLimitedQueue } from "@x/gossip-broadcast";
 import { payloadText, type SwimDelegate, type SwimReport } from "@x/swim";
@@ -79,7 +80,7 @@ describe("a hook of a program", () => {
     const delegate: SwimDelegate = {
       mergeRemoteState: (state) => void JSON.parse(payloadText(state)),
     };
-    const bind = "[::1]:0";
+    const bind = `${loopback.host}:0`;
     await using own = await startSwim({ name: "own", bind, delegate });
     const localState = (): Uint8Array => Buffer.from("no JSON");
     await using peer = await startSwim({ name: "peer", bind, delegate: { localState } });

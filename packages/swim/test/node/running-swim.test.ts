@@ -1,7 +1,6 @@
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
-import { networkInterfaces } from "node:os";
-import { freePort, until } from "@x/test-support";
+import { freePort, hasIpv6, until } from "@x/test-support";
 import { afterEach, describe, expect, it } from "vitest";
 import { MemoryTransport, type MemoryNetwork } from "../../examples/memory-transport.ts";
 import { SwimError } from "../../src/errors.ts";
@@ -296,7 +295,7 @@ describe("RunningSwim", () => {
     await expect(a.sendReliable("b", Uint8Array.of(1))).resolves.toBeUndefined();
   });
 
-  it.runIf(hasIpv6Loopback())("lives on IPv6", async () => {
+  it.runIf(hasIpv6)("lives on IPv6", async () => {
     const [a, b] = await cluster(["a", "b"], { bind: "[::1]:0" });
 
     expect(a?.member("b")?.endpoint).toEqual(b?.localEndpoint);
@@ -362,10 +361,4 @@ async function collect(swim: RunningSwim | undefined): Promise<(SwimEvent | Over
   const events: (SwimEvent | Overflow)[] = [];
   for await (const event of swim?.events() ?? []) events.push(event);
   return events;
-}
-
-function hasIpv6Loopback(): boolean {
-  return Object.values(networkInterfaces()).some((addresses) =>
-    addresses?.some(({ address }) => address === "::1"),
-  );
 }

@@ -1,4 +1,4 @@
-import { networkInterfaces } from "node:os";
+import { hasIpv6 } from "@x/test-support";
 import { describe } from "vitest";
 import { MemoryTransport, type MemoryNetwork } from "../../examples/memory-transport.ts";
 import { SocketTransport } from "../../src/node/transport/socket-transport.ts";
@@ -13,19 +13,13 @@ async function desertedPort(bindAddress: string): Promise<Endpoint> {
   return transport.localEndpoint;
 }
 
-function hasIpv6Loopback(): boolean {
-  return Object.values(networkInterfaces()).some((addresses) =>
-    addresses?.some(({ address }) => address === "::1"),
-  );
-}
-
 describeTransport({
   name: "sockets over IPv4",
   open: () => SocketTransport.bind({ bindAddress: "127.0.0.1", bindPort: 0 }),
   deserted: () => desertedPort("127.0.0.1"),
 });
 
-describe.runIf(hasIpv6Loopback())("with IPv6", () => {
+describe.runIf(hasIpv6)("with IPv6", () => {
   describeTransport({
     name: "sockets over IPv6",
     open: () => SocketTransport.bind({ bindAddress: "::1", bindPort: 0 }),
