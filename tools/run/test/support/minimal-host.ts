@@ -1,0 +1,93 @@
+/** Emulates the least that a developer's machine may offer. Needs Linux and root. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, symlinkSync } from "node:fs";
+import { join } from "node:path";
+import { programOnPath } from "../../../interop/src/programs.ts";
+import { RunningProgram } from "../../../interop/src/running-program.ts";
+import { root } from "../../workspace.mjs";
+
+const NOBODY = 65_534;
+
+/** Everything on the `PATH` besides Node: npm, and utilities that both macOS and Linux provide. */
+const PROGRAMS =
+  `npm npx awk basename bash cat chmod cp cut date dd dirname echo env false grep head
+  id ln ls mkdir mkfifo mv od printenv printf ps readlink rm sed seq sh sleep sort tail tee test touch
+  tr true uname wc xargs yes`.split(/\s+/);
+
+/** Disables IPv6. As on macOS, the loopback is named `lo0`, and 127.0.0.2 cannot be bound. */
+const NETWORK_SETUP = `
+  [ ! -d /proc/sys/net/ipv6 ] || echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6
+  ip link set lo name lo0
+  ip link set lo0 up
+  ip address del 127.0.0.1/8 dev lo0
+  ip address add 127.0.0.1/32 dev lo0`;
+
+export class MinimalHost {
+  readonly #folder: string;
+  readonly #home: string;
+  readonly #project: string;
+  readonly #bin: string;
+
+  /** @param folder - an empty directory outside any Git repository. */
+  constructor(folder: string) {
+    this.#folder = folder;
+    this.#home = join(folder, "home");
+    this.#project = join(this.#home, "My Projects", "serf main");
+    this.#bin = join(folder, "bin");
+  }
+
+  /**
+   * Unpacks the last commit and installs its dependencies. The installation uses the caller's network
+   * and npm configuration, because the emulated host cannot reach a registry.
+   */
+  install(): void {
+    for (const path of [this.#project, this.#bin, join(this.#folder, "private")]) {
+      mkdirSync(path, { recursive: true });
+    }
+    // On macOS, the path of the temporary directory contains a symbolic link.
+    symlinkSync("private", join(this.#folder, "tmp"));
+    symlinkSync(process.execPath, join(this.#bin, "node"));
+    for (const name of PROGRAMS) {
+      const path = programOnPath(name);
+      if (path !== undefined) symlinkSync(path, join(this.#bin, name));
+    }
+
+    const archive = join(this.#folder, "source.tar");
+    execFileSync("git", ["archive", `--output=${archive}`, "HEAD"], { cwd: root });
+    execFileSync("tar", ["-xf", archive], { cwd: this.#project });
+    execFileSync(process.execPath, ["tools/run/prepare.mjs", "--no-build"], {
+      cwd: this.#project,
+      // With hard links, `chown` would also change the files in the caller's pnpm store.
+      env: { ...process.env, PATH: this.#bin, npm_config_package_import_method: "copy" },
+      stdio: "pipe",
+    });
+    execFileSync("chown", ["-hR", `${NOBODY}:${NOBODY}`, this.#folder]);
+  }
+
+  /** Starts a shell command in new network and PID namespaces. Killing it kills all of its descendants. */
+  start(command: string): RunningProgram {
+    const namespaces = ["--net", "--pid", "--mount-proc", "--kill-child"];
+    // The final `exit` keeps the shell alive as PID 1, where it reaps orphans.
+    const init = ["sh", "-ec", `${NETWORK_SETUP}\n"$@"\nexit`, "sh"];
+    const words = [...namespaces, ...init, ...this.#asUser(command)];
+    return new RunningProgram("unshare", words, {}, command);
+  }
+
+  /** Starts a shell command in the network of a running one, as if in a second terminal. */
+  startBeside({ pid }: RunningProgram, command: string): RunningProgram {
+    const words = [`--net=/proc/${pid}/ns/net`, ...this.#asUser(command)];
+    return new RunningProgram("nsenter", words, {}, command);
+  }
+
+  #asUser(command: string): string[] {
+    const user = ["setpriv", `--reuid=${NOBODY}`, `--regid=${NOBODY}`, "--clear-groups"];
+    const variables = [
+      `PATH=${this.#bin}`,
+      `HOME=${this.#home}`,
+      `TMPDIR=${this.#folder}/tmp/`,
+      "NO_COLOR=1",
+      "npm_config_update_notifier=false",
+    ];
+    return [...user, "env", "-i", `--chdir=${this.#project}`, ...variables, "sh", "-c", command];
+  }
+}
