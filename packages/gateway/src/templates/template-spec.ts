@@ -12,7 +12,7 @@ export interface TemplateSpec {
  * Parses `IN:OUT` or `IN:OUT:COMMAND`. The command may contain colons, and a path may begin with a
  * drive, as in `C:\serf\web.liquid`.
  *
- * @throws {RangeError} with the text, if it is invalid.
+ * @throws {RangeError} if the text is invalid.
  */
 export function parseTemplateSpec(text: string): TemplateSpec {
   return parseSpecOn(process.platform, text);
@@ -26,8 +26,11 @@ export function parseSpecOn(platform: NodeJS.Platform, text: string): TemplateSp
   const [, source = "", target = "", command = ""] =
     new RegExp(`^(${path}):(${path})(?::(.*))?$`, "s").exec(text) ?? [];
   if (source === "") {
+    // The command may contain a secret, so quote only the leading path.
+    const [start = ""] = new RegExp(String.raw`^(?:${drive})?[^\s:;,=]*`).exec(text) ?? [];
+    const shown = start === text ? text : `${start}…`;
     throw new RangeError(
-      `invalid template ${JSON.stringify(text)}: expected IN:OUT or IN:OUT:COMMAND`,
+      `invalid template ${JSON.stringify(shown)}: expected IN:OUT or IN:OUT:COMMAND`,
     );
   }
   return { source, target, command };

@@ -17,6 +17,17 @@ describe("the value of -template", () => {
     expect(parseSpecOn(platform, text)).toEqual({ source, target, command });
   });
 
+  it.each([
+    ["in::curl -u SECRET", "in…"],
+    [":out:SECRET", "…"],
+    ["in out curl -u SECRET", "in…"],
+    ["in", "in"],
+  ])("is quoted without its command in the error about %j", (text, shown) => {
+    expect(() => parseSpecOn("linux", text)).toThrow(
+      new RangeError(`invalid template "${shown}": expected IN:OUT or IN:OUT:COMMAND`),
+    );
+  });
+
   it("needs an OUT after a path with a drive", () => {
     expect(() => parseSpecOn("win32", "C:\\in")).toThrow("expected IN:OUT");
   });
