@@ -10,6 +10,7 @@ import { argumentKinds, checkArgument } from "@x/swim/core/internal";
 import { configuredAddresses, lookupHost } from "@x/swim/internal";
 import { isLinkLocal, withoutZone } from "@x/swim/address/internal";
 import type { AgentConfig } from "./agent-config.ts";
+import { interfaceAdvice } from "./interface-advice.ts";
 import { parsePort, splitHostOptionalPort } from "../formats/host-port.ts";
 
 /** A resolved address and port. */
@@ -77,10 +78,13 @@ async function resolve(field: "bind" | "advertise", text: string): Promise<Resol
     if (isIP(withoutZone(host)) !== 0) return { address: host, port: number };
     return { address: await resolveHost(host), port: number };
   } catch (error) {
-    throw new NetworkError(`Invalid ${field} address: ${(error as Error).message}`, {
-      cause: error,
-      field,
-    });
+    throw new NetworkError(
+      `Invalid ${field} address: ${(error as Error).message}${interfaceAdvice(text)}`,
+      {
+        cause: error,
+        field,
+      },
+    );
   }
 }
 

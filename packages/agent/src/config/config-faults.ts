@@ -9,6 +9,7 @@ import { settings } from "./config-keys.ts";
 import { detectionErrors } from "./detection-timing.ts";
 import { PACKET_BYTES } from "./settings/network.ts";
 import type { ValueOrigins } from "./value-origin.ts";
+import { interfaceAdvice } from "./interface-advice.ts";
 import { AddressError, parsePort, splitHostOptionalPort } from "../formats/host-port.ts";
 import { InvalidHandlerError, parseHandlerSpec } from "../handler/handler-spec.ts";
 import { isLogLevel, logLevels } from "../log/log-level.ts";
@@ -68,7 +69,8 @@ export function findFaults(config: CompleteAgentConfig, origins: ValueOrigins): 
     const parse = (): unknown =>
       config[field] && parsePort(splitHostOptionalPort(config[field]).port);
     const fault = parserFault(parse, AddressError);
-    if (fault !== undefined) add(field, `Invalid ${field} address: ${fault}`);
+    if (fault !== undefined)
+      add(field, `Invalid ${field} address: ${fault}${interfaceAdvice(config[field])}`);
   }
   const keyFault = parserFault(() => decodeBase64(config.encryptKey), Base64Error);
   if (keyFault !== undefined) {

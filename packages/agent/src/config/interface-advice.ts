@@ -1,0 +1,26 @@
+/** Recognises attempts to select a network interface through `bind` or `advertise`. */
+import { networkInterfaces } from "node:os";
+
+/** Common names are recognised too, because `serf validate` may run on another machine. */
+const INTERFACE_NAME = /^(?:eth|en[opsx]?|wlan|wlp|bond|br|tun|wg)\d\w*$/;
+const USE_IFACE = "To use the address of a network interface, specify -iface=NAME";
+
+/** @returns a sentence to append to the error about an invalid address, or an empty string. */
+export function interfaceAdvice(address: string): string {
+  if (address.includes("{{")) return `. Address templates are not supported. ${USE_IFACE}`;
+  if (/^\[?[\da-f.:]+\]?\/\d/i.test(address))
+    return `. CIDR ranges are not supported. ${USE_IFACE}`;
+  const name = address.replace(/:\d*$/, "");
+  return INTERFACE_NAME.test(name) || isLocalInterface(name)
+    ? `. To use the address of this network interface, specify -iface=${name}`
+    : "";
+}
+
+function isLocalInterface(name: string): boolean {
+  try {
+    return Object.hasOwn(networkInterfaces(), name);
+  } catch {
+    // A sandbox may forbid listing interfaces, which must not hide the original error.
+    return false;
+  }
+}
