@@ -2,7 +2,15 @@
 "use strict";
 // Loading takes some time, in which a signal to reload must not end the agent.
 process.on("SIGHUP", () => {});
+const { writeFileSync } = require("node:fs");
 const { loadBundle } = require("../dist/bundle/load-bundle.cjs");
+
+// Init scripts stop the process by name. Setting `process.title` would also replace its arguments.
+try {
+  if (process.platform === "linux") writeFileSync("/proc/self/comm", "serf");
+} catch {
+  // /proc is missing or read-only, so the process keeps Node's name.
+}
 
 const { main } = loadBundle("serf-agent.cjs");
 main(process.argv.slice(2), () => require("../package.json").version);

@@ -78,6 +78,7 @@ async function startAndRun(
     level: config.logLevel.toUpperCase() as LogLevel,
     format: config.logFormat === "json" ? "json" : "text",
     writeTerminal: (text) => world.writeOut(text),
+    withPriority: (level, text) => world.withPriority?.("stdout", level, text) ?? text,
     now: () => new Date(),
   });
   const signals = new SignalLoop(world);

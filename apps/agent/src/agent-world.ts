@@ -1,7 +1,11 @@
+import type { WithPriority } from "@x/agent/formats/internal";
+
 /** The process facilities that the agent program depends on. */
 export interface AgentWorld {
   writeOut(text: string): void;
   writeErr(text: string): void;
+  /** Adds journal priorities to text before it is written. @internal */
+  readonly withPriority?: WithPriority;
   /** The usage text for invalid arguments, without a newline at its end. */
   readonly usage: string;
   /** Calls the handler on INT, TERM, HUP and USR1. @returns a function that stops this. */

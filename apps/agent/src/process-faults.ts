@@ -6,6 +6,7 @@
  * it, and a supervisor starts a new one.
  */
 import { inspect } from "node:util";
+import { journalPriorities } from "@x/agent/formats/internal";
 import { isCoreFault } from "@x/swim/internal";
 
 /** @returns a function after which uncaught errors end the process again. */
@@ -13,7 +14,7 @@ export function surviveSideFaults(report: (text: string) => void): () => void {
   // Node also passes rejections that nobody handles to this listener.
   const listener = (error: unknown): void => {
     if (isCoreFault(error)) {
-      process.stderr.write(`${inspect(error)}\n`);
+      process.stderr.write(journalPriorities()("stderr", "ERR", `${inspect(error)}\n`));
       process.exit(1);
     }
     const details = error instanceof Error ? (error.stack ?? error.message) : inspect(error);

@@ -1,4 +1,5 @@
 /** Connects the agent program to this process. */
+import { journalPriorities } from "@x/agent/formats/internal";
 import type { AgentWorld } from "./agent-world.ts";
 import { BoundedOutput } from "./bounded-output.ts";
 import { redirectWarnings, surviveSideFaults } from "./process-faults.ts";
@@ -43,6 +44,7 @@ export function processWorld(usage: () => string): ProcessWorld {
       open("stderr").write(text);
       open("stderr").flush();
     },
+    withPriority: journalPriorities(),
     get usage(): string {
       return usage();
     },

@@ -8,12 +8,14 @@ import type { LogLevel } from "@x/agent";
 import { formatLogJson } from "@x/agent/internal";
 import type { AgentWorld } from "./agent-world.ts";
 
+type Streams = Pick<AgentWorld, "writeOut" | "writeErr" | "withPriority">;
+
 /** Writes to the standard output and standard error of the program. */
 export class ProgramOutput {
   readonly isJson: boolean;
-  readonly #world: Pick<AgentWorld, "writeOut" | "writeErr">;
+  readonly #world: Streams;
 
-  constructor(world: Pick<AgentWorld, "writeOut" | "writeErr">, logFormat: string) {
+  constructor(world: Streams, logFormat: string) {
     this.#world = world;
     this.isJson = logFormat === "json";
   }
@@ -26,13 +28,15 @@ export class ProgramOutput {
   /** Text with its own layout. As JSON it is one record, without arrow and indentation. */
   write(text: string, level: LogLevel = "INFO"): void {
     const message = text.trim().replace(/^==> /, "").replaceAll(/\n +/g, "\n");
-    this.#world.writeOut(this.isJson ? recordOf(message, level) : text);
+    const formatted = this.isJson ? recordOf(message, level) : text;
+    this.#world.writeOut(this.#world.withPriority?.("stdout", level, formatted) ?? formatted);
   }
 
   /** Writes to standard error. As JSON, each line is a record. */
   writeErr(text: string, level: LogLevel): void {
     const lines = text.split("\n").filter((line) => line !== "");
-    this.#world.writeErr(this.isJson ? lines.map((line) => recordOf(line, level)).join("") : text);
+    const formatted = this.isJson ? lines.map((line) => recordOf(line, level)).join("") : text;
+    this.#world.writeErr(this.#world.withPriority?.("stderr", level, formatted) ?? formatted);
   }
 }
 

@@ -44,10 +44,11 @@ export class Reloader {
   /** Applies nothing of a configuration that has a fault. Reloads run one after the other. */
   reload(): Promise<ReloadOutcome> {
     const reloaded = this.#last.then(async () => {
-      const { output } = this.#parts;
+      const { agent, output } = this.#parts;
       output.say("Reloading configuration...");
       const logged: string[] = [];
       const outcome = await this.#apply((text) => logged.push(text));
+      agent.files.reloadFailedAt = outcome.faults.length > 0 ? new Date().toISOString() : undefined;
       for (const notice of outcome.notices) output.say(notice, "WARN");
       for (const fault of outcome.faults) output.say(fault, "ERR");
       for (const key of outcome.restartKeys) output.say(`Warning: ${restartWarning(key)}`, "WARN");

@@ -6,6 +6,9 @@ import { listenerClashes } from "./listener-clashes.ts";
 import { readConfig } from "./read-config.ts";
 import { runChecks, startChecks } from "./start-checks.ts";
 
+const NO_FILE_WARNING =
+  "No configuration file was read, so only flags and defaults were checked. Specify files with -config-file or -config-dir.";
+
 /** The errors and warnings found in a configuration. */
 export interface Validation {
   /**
@@ -22,9 +25,13 @@ export interface Validation {
  * it can run beside the agent that has them.
  *
  * @param words - the flags of `serf agent`.
+ * @param options - with `expectsFile`, a notice is added if no configuration file was read.
  * @throws {FlagError} if the words are not valid flags.
  */
-export async function validateConfig(words: readonly string[]): Promise<Validation> {
+export async function validateConfig(
+  words: readonly string[],
+  options: { readonly expectsFile?: boolean } = {},
+): Promise<Validation> {
   const read = await readConfig(words);
   // A check may find again what the values alone have shown.
   const faults = [...new Set([...read.faults, ...(await runChecks(startChecks, read))])];
@@ -33,6 +40,9 @@ export async function validateConfig(words: readonly string[]): Promise<Validati
     ({ entry, text }) => `Warning: ${text}${read.origin("services", entry)}`,
   );
   const ofFiles = (await savedFileWarnings(read.config)).map((text) => `Warning: ${text}`);
+  // A file that could not be read already has its own error.
+  const lacksFile =
+    options.expectsFile === true && read.fileCount === 0 && read.faults.length === 0;
   return {
     faults: [
       ...faults,
@@ -40,6 +50,13 @@ export async function validateConfig(words: readonly string[]): Promise<Validati
       ...(await listenerClashes(read)),
       ...joinFaults(read, ["startJoin", "retryJoin"]),
     ],
-    notices: [...read.notices, ...foreign, ...handlerWarnings(read), ...ofServices, ...ofFiles],
+    notices: [
+      ...read.notices,
+      ...foreign,
+      ...handlerWarnings(read),
+      ...ofServices,
+      ...ofFiles,
+      ...(lacksFile ? [NO_FILE_WARNING] : []),
+    ],
   };
 }

@@ -3,7 +3,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { diagnose } from "@x/agent/doctor";
 import { connectRpc } from "@x/agent/rpc-client";
-import { afterEach, beforeEach, describe, expect, it } from "vitest";
+import { afterEach, beforeEach, describe, expect, it, vi } from "vitest";
 import { writeCertificate } from "../../../packages/gateway/test/support/certificates.ts";
 import { runAgentProgram } from "../src/agent-program.ts";
 import { validateConfig } from "../src/validate.ts";
@@ -116,6 +116,21 @@ describe("a reload", () => {
       "Failed to reload configs",
     ]);
     expect(await client.members()).toMatchObject([{ tags: { v: "1" } }]);
+  });
+
+  it("that failed is reported by the doctor until a reload succeeds", async () => {
+    const { client, world } = await start({});
+    const kinds = async (): Promise<unknown> =>
+      (await diagnose(client)).findings.map(({ kind }) => kind);
+
+    file("a.json", { servces: [] });
+    world.send("SIGHUP");
+    await world.prints("Failed to reload configs");
+    expect(await kinds()).toContain("failed-reload");
+
+    file("a.json", {});
+    await client.reload();
+    expect(await kinds()).not.toContain("failed-reload");
   });
 
   it("only warns of a fault that the running configuration has too", async () => {
@@ -502,5 +517,49 @@ describe("validateConfig", () => {
       notices: [],
     });
     expect(readdirSync(folder)).toEqual(["a.json"]);
+  });
+});
+
+describe("a stray argument", () => {
+  it.each([
+    [
+      ["-rejoin", "true", "-encrypt=SECRET"],
+      /after -rejoin .*: -encrypt, -config-file\. .*-rejoin=true/,
+    ],
+    [["-encrypt=", "SECRET", "--tag", "-SECRET"], /after -encrypt .*: -tag, -config-file\. Remove/],
+  ])(
+    "in %j causes a warning that lists the ignored flags without values",
+    async (more, warning) => {
+      const { world } = await start({}, "", more);
+
+      expect(world.stdout).toMatch(warning);
+      expect(world.stdout + world.stderr).not.toContain("SECRET");
+    },
+  );
+});
+
+describe("the left-members call", () => {
+  it("lists the most recent departure first", async () => {
+    const { client } = await start({});
+    const [self] = await client.members();
+    const others = await Promise.all(
+      ["foo-a", "foo-b", "foo-c"].map((name) =>
+        start({}, "", [`-node=${name}`, `-join=127.0.0.1:${self?.port}`]),
+      ),
+    );
+
+    const names: string[] = [];
+    for (const [index, name] of [
+      [1, "foo-b"],
+      [0, "foo-a"],
+      [2, "foo-c"],
+    ] as const) {
+      others[index]?.world.send("SIGINT");
+      names.unshift(name);
+      await vi.waitFor(
+        async () => expect(await client.call("left-members", null)).toEqual({ names }),
+        { timeout: 20_000 },
+      );
+    }
   });
 });

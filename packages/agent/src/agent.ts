@@ -134,7 +134,7 @@ export class Agent {
       handlers: () => this.#handlers.handlers,
       persistTags: () => {},
       changeTags: (next) => own.changeTags(next),
-      agentStats: () => ({ ...own.stats, ...fileFaultStats({ broken: files.broken }) }),
+      agentStats: () => ({ ...own.stats, ...fileFaultStats(files) }),
       services: this.services,
       onJoined: () => this.#retries?.noteJoined(),
       onJoinOutcomes: (outcomes) => this.#readiness.noteAnswers(outcomes),

@@ -304,6 +304,11 @@ export class Serf implements ProtocolCore<SerfEvent, SerfReport | SwimReport> {
     return this.#membership.members();
   }
 
+  /** The names of the members that have left, the most recent first. @internal */
+  leftNames(): readonly string[] {
+    return [...this.#context.registry.left].map(({ name }) => name).reverse();
+  }
+
   /** Members of the snapshot that have neither come back nor left. */
   missingMembers(): readonly MissingMember[] {
     return this.#context.missing.list();

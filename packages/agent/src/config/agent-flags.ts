@@ -78,11 +78,13 @@ export interface AgentFlags {
   readonly configPaths: readonly string[];
   /** All invalid tags and durations, in the reference's words. */
   readonly faults: readonly string[];
+  /** Warnings about ignored arguments. */
+  readonly notices: readonly string[];
 }
 
 /** @throws {FlagError} for words that do not belong to a flag. */
 export function readAgentFlags(words: readonly string[]): AgentFlags {
-  const { values, lists } = parseFlags(words, agentFlags);
+  const { values, lists, positional } = parseFlags(words, agentFlags);
   const config: Record<string, unknown> = {};
   const faults: string[] = [];
   for (const setting of fieldKeys) {
@@ -99,7 +101,27 @@ export function readAgentFlags(words: readonly string[]): AgentFlags {
       config[field] = readDuration(flag, String(value), kind === "seconds" ? 1_000 : 1, faults);
     }
   }
-  return { config, configPaths: lists.get(CONFIG_LIST.sharedList) ?? [], faults };
+  const notices = positional.length === 0 ? [] : [strayArgumentWarning(words, positional)];
+  return { config, configPaths: lists.get(CONFIG_LIST.sharedList) ?? [], faults, notices };
+}
+
+/**
+ * Deviation: HashiCorp Serf silently ignores everything from the first argument that is not a flag.
+ * The warning contains only known flag names, because any other text may be a key or token.
+ */
+function strayArgumentWarning(words: readonly string[], ignored: readonly string[]): string {
+  const flagsIn = (part: readonly string[]): FlagSpec[] =>
+    part.flatMap((word) => agentFlags.filter(({ name }) => name === /^--?([^=]+)/.exec(word)?.[1]));
+  const previous = flagsIn(words.slice(0, -ignored.length)).at(-1);
+  const names = [...new Set(flagsIn(ignored))].map(({ name }) => `-${name}`);
+  const argument =
+    previous === undefined ? "the first argument" : `the argument after -${previous.name}`;
+  const rest = names.length === 0 ? "" : ` and all later flags: ${names.join(", ")}`;
+  const advice =
+    previous?.kind === "boolean"
+      ? `To give a boolean flag a value, write -${previous.name}=true or -${previous.name}=false`
+      : "Remove the argument, or add quotes if it is part of a value";
+  return `Warning: ${argument} is not a flag, so the agent ignores it${rest}. ${advice}`;
 }
 
 function readTags(texts: readonly string[], faults: string[]): Readonly<Record<string, string>> {

@@ -56,6 +56,8 @@ export interface ExaminedConfig extends LoadedConfig {
 export interface ExaminedFiles extends ExaminedConfig {
   /** A start goes on without them. For a validation and a reload they are faults. */
   readonly brokenFiles: readonly BrokenFile[];
+  /** How many configuration files were loaded. */
+  readonly fileCount: number;
 }
 
 const SHORTEST_RETRY_MS = 1_000;
@@ -76,10 +78,10 @@ export function loadConfig(
   checkArgument("words", words, argumentKinds.texts);
   checkArgument("hostName", hostName, argumentKinds.callback);
   checkOptions("loadConfig", options, { keepLevel: argumentKinds.text });
-  const { faults, brokenFiles, ...loaded } = examineConfig(words, hostName, options);
+  const { faults, brokenFiles, config, notices, origin } = examineConfig(words, hostName, options);
   const ofReload = options.keepLevel === undefined ? [] : brokenFiles.map(({ fault }) => fault);
   if (faults.length + ofReload.length > 0) throw new ConfigError([...faults, ...ofReload]);
-  return { ...loaded, notices: [...loaded.notices, ...brokenFiles.map(brokenFileText)] };
+  return { config, origin, notices: [...notices, ...brokenFiles.map(brokenFileText)] };
 }
 
 /**
@@ -100,7 +102,7 @@ export function examineConfig(
   config = mergeConfig(config, flags.config);
 
   const origins = new ValueOrigins(flags.config, files.configs);
-  const notices: string[] = [...files.notices, ...origins.ignoredValues(config)];
+  const notices: string[] = [...flags.notices, ...files.notices, ...origins.ignoredValues(config)];
   const changes: PartialAgentConfig = {};
   if (config.nodeName === "") changes.nodeName = hostName();
   if (config.role !== "") {
@@ -130,5 +132,12 @@ export function examineConfig(
   config = { ...config, ...changes };
   faults.push(...findFaults(config, origins));
   const { brokenFiles } = files;
-  return { config, faults, notices, brokenFiles, origin: (field, item) => origins.of(field, item) };
+  return {
+    config,
+    faults,
+    notices,
+    brokenFiles,
+    fileCount: files.configs.length,
+    origin: (field, item) => origins.of(field, item),
+  };
 }

@@ -14,6 +14,7 @@ export {
 export { harmless } from "./harmless.ts";
 export { hasJoinCommand, withoutHandlers, withoutJoinCommand } from "./hidden-commands.ts";
 export { readInputFile, readSecret } from "./input-file.ts";
+export { journalPriorities, type WithPriority } from "./journal.ts";
 export { sortedKeys, unicodeJson } from "./json.ts";
 export { goQuote, parseBooleanText } from "./literals.ts";
 export { didYouMean } from "@x/swim/words/internal";

@@ -26,6 +26,8 @@ export interface AgentLogOptions {
   readonly format: "text" | "json";
   /** Writes one formatted line, including its newline, to the terminal. */
   readonly writeTerminal: (text: string) => void;
+  /** Adds the journal priority to a formatted record. @internal */
+  readonly withPriority?: (level: LogLevel, text: string) => string;
   /** Returns the current time, for timestamps. */
   readonly now: () => Date;
 }
@@ -92,7 +94,9 @@ export class AgentLog {
   }
 
   #shown(record: LazyRecord): string {
-    return this.#options.format === "json" ? `${formatLogJson(record)}\n` : `    ${record.line}\n`;
+    const { format, withPriority } = this.#options;
+    const text = format === "json" ? `${formatLogJson(record)}\n` : `    ${record.line}\n`;
+    return withPriority?.(record.level, text) ?? text;
   }
 
   close(): void {

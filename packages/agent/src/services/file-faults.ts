@@ -7,6 +7,7 @@ export const ASIDE_ENDING = ".damaged";
 const UNWRITTEN = "unwritten_file:";
 const SET_ASIDE = "damaged_file:";
 const BROKEN = "broken_file:";
+const RELOAD_FAILED_AT = "reload_failed_at";
 
 /** The faults of one agent. */
 export interface FileFaults {
@@ -16,6 +17,11 @@ export interface FileFaults {
   readonly setAside: readonly string[];
   /** The paths of configuration files whose services or checks the start has left out. */
   readonly broken?: readonly string[];
+  /**
+   * The time of the last reload, if it failed. The errors are omitted because they may quote the
+   * configuration, and every token can read the statistics.
+   */
+  readonly reloadFailedAt?: string | undefined;
 }
 
 /** Keys for the group `agent`; none if nothing is wrong. */
@@ -23,11 +29,13 @@ export function fileFaultStats({
   unwritten = [],
   setAside = [],
   broken = [],
+  reloadFailedAt,
 }: Partial<FileFaults>): Tags {
   return Object.fromEntries([
     ...unwritten.map(({ path, fault }) => [UNWRITTEN + path, fault]),
     ...setAside.map((path) => [SET_ASIDE + path, "set aside"]),
     ...broken.map((path) => [BROKEN + path, "left out"]),
+    ...(reloadFailedAt === undefined ? [] : [[RELOAD_FAILED_AT, reloadFailedAt]]),
   ]);
 }
 
@@ -38,5 +46,10 @@ export function readFileFaults(stats: Tags): FileFaults {
       key.startsWith(start) ? { path: key.slice(start.length), fault } : [],
     );
   const pathsOf = (start: string): readonly string[] => having(start).map(({ path }) => path);
-  return { unwritten: having(UNWRITTEN), setAside: pathsOf(SET_ASIDE), broken: pathsOf(BROKEN) };
+  return {
+    unwritten: having(UNWRITTEN),
+    setAside: pathsOf(SET_ASIDE),
+    broken: pathsOf(BROKEN),
+    reloadFailedAt: stats[RELOAD_FAILED_AT],
+  };
 }

@@ -27,6 +27,8 @@ export interface AgentSetup {
 export interface AgentFiles {
   /** The paths of the `BrokenFile`s of its start, for the doctor. Its program sets them. */
   broken: readonly string[];
+  /** When the last reload failed (RFC 3339). The program clears it after a successful reload. */
+  reloadFailedAt?: string | undefined;
   /** Whether a restart would find other keys in the keyring file than the member has, or none. */
   hasOtherKeys(): Promise<boolean>;
 }

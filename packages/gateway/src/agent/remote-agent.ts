@@ -49,6 +49,8 @@ import { isPending, listedMembers, listForFiles, whilePending } from "./service-
 export interface RemoteAgentOptions extends RemoteAddress {
   /** Called with a log message when the agent disconnects, reconnects or is not ready. */
   readonly onChange?: (text: string) => void;
+  /** Receives the messages that report a problem. Default: `onChange`. @internal */
+  readonly onWarning?: (text: string) => void;
 }
 
 /**
@@ -106,7 +108,7 @@ export class RemoteAgent implements ClusterAgent {
     this.#logs = new LogFeeds((level, feed) => followRemoteLog(remote, level, feed));
     this.#follower = new RpcFollower({
       dial: (signal) => dialAgent(remote, signal),
-      warn: (text) => remote.onChange?.(text),
+      warn: (text) => (remote.onWarning ?? remote.onChange)?.(text),
       onOpen: (connection) => this.#follow(connection),
       onLink: ({ isAnswering, fault }, { isLost }) => {
         if (isLost) this.#noteLoss();
@@ -286,7 +288,9 @@ export class RemoteAgent implements ClusterAgent {
   #tell(fault: string): void {
     if (fault === this.#toldFault) return;
     this.#toldFault = fault;
-    this.#remote.onChange?.(fault || `Connected to the agent at ${this.#remote.address}`);
+    const { address, onChange, onWarning = onChange } = this.#remote;
+    if (fault === "") onChange?.(`Connected to the agent at ${address}`);
+    else onWarning?.(fault);
   }
 
   async #read<Value>(call: (client: RpcClient) => Promise<Value>): Promise<Value> {

@@ -28,6 +28,10 @@ export interface TemplateJobOptions {
   readonly check: string;
   /** Receives log messages, with control characters escaped. */
   readonly report: (text: string) => void;
+  /** Receives warnings. Default: `report`. @internal */
+  readonly onWarning?: (text: string) => void;
+  /** Receives errors. Default: `report`. @internal */
+  readonly onFault?: (text: string) => void;
 }
 
 /** The result of an update. */
@@ -46,6 +50,8 @@ export class TemplateJob {
   readonly spec: TemplateSpec;
   readonly #check: string;
   readonly #report: (text: string) => void;
+  readonly #warn: (text: string) => void;
+  readonly #reportError: (text: string) => void;
   #template: Template;
   #reported = new Set<string>();
   readonly #reportedDoubts = new Set<string>();
@@ -63,6 +69,9 @@ export class TemplateJob {
     this.#template = template;
     this.#check = options.check;
     this.#report = (text) => options.report(harmless(text));
+    const { onWarning, onFault } = options;
+    this.#warn = onWarning ? (text) => onWarning(harmless(text)) : this.#report;
+    this.#reportError = onFault ? (text) => onFault(harmless(text)) : this.#report;
     this.#reportDoubts();
   }
 
@@ -87,7 +96,7 @@ export class TemplateJob {
     try {
       this.#template = await readTemplate(this.spec);
     } catch (error) {
-      this.#report(`${this.spec.target} keeps its old template: ${(error as Error).message}`);
+      this.#reportError(`${this.spec.target} keeps its old template: ${(error as Error).message}`);
       return;
     }
     this.#report(`${this.spec.source} was reloaded`);
@@ -103,7 +112,7 @@ export class TemplateJob {
     const { text, refused, failures } = this.#template.render(catalogue);
     const warnings = new Set([...refused.map(refusalText), ...failures.map(failureText)]);
     for (const warning of warnings) {
-      if (!this.#reported.has(warning)) this.#report(`${this.spec.target}: ${warning}`);
+      if (!this.#reported.has(warning)) this.#warn(`${this.spec.target}: ${warning}`);
     }
     this.#reported = warnings;
     this.#reportDoubts();
@@ -137,7 +146,7 @@ export class TemplateJob {
       this.#written = stats?.isFile() === false ? bytes : undefined;
     } catch (error) {
       this.#writeFault = `${target} was not updated: ${(error as Error).message}`;
-      this.#report(this.#writeFault);
+      this.#reportError(this.#writeFault);
       return "failed";
     }
     this.#report(`${target} was written`);
@@ -162,7 +171,7 @@ export class TemplateJob {
       if (first === undefined) continue;
       const { fault, output } = await first.#run(command, signal);
       for (const job of [first, ...others]) await job.#noteCommand(fault);
-      if (output !== "") first.#report(output);
+      if (output !== "") (fault === undefined ? first.#report : first.#reportError)(output);
     }
     return due.every((job) => !job.#isCommandDue);
   }
@@ -177,7 +186,7 @@ export class TemplateJob {
     await marked.catch(() => {});
     this.#commandFault =
       fault === undefined ? "" : `${target} was written, but its command failed: ${fault}`;
-    if (fault !== undefined) this.#report(this.#commandFault);
+    if (fault !== undefined) this.#reportError(this.#commandFault);
   }
 
   async #checkFault(text: string, signal: AbortSignal | undefined): Promise<string | undefined> {
@@ -213,7 +222,7 @@ export class TemplateJob {
     const name = examined.find((each) => this.#template.ignoresDrain(catalogue, each, text));
     if (name === undefined) return;
     this.#hasReportedDrain = true;
-    this.#report(
+    this.#warn(
       `${this.spec.target}: member ${goQuote(name)} is drained, but this file still lists it. ` +
         'If the file routes traffic, loop over "services.NAME" instead of "members"',
     );
@@ -221,7 +230,7 @@ export class TemplateJob {
 
   #reportDoubts(): void {
     for (const doubt of this.#template.doubts()) {
-      if (!this.#reportedDoubts.has(doubt)) this.#report(`${this.spec.source}: ${doubt}`);
+      if (!this.#reportedDoubts.has(doubt)) this.#warn(`${this.spec.source}: ${doubt}`);
       this.#reportedDoubts.add(doubt);
     }
   }

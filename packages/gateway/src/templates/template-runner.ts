@@ -42,6 +42,8 @@ export interface TemplateRunnerOptions {
   readonly wait: ChangeWait;
   /** Receives log messages that are not specific to one file. */
   readonly report?: (text: string) => void;
+  /** Receives warnings. Default: `report`. @internal */
+  readonly onWarning?: (text: string) => void;
   /**
    * The ID of a local instance that has a `ttl` check. The result of each template update is sent
    * to that check as a heartbeat.
@@ -69,11 +71,11 @@ export class TemplateRunner {
   #isReloadWanted = false;
 
   constructor(options: TemplateRunnerOptions) {
-    const { agent, heartbeatId = "", report = () => {} } = options;
+    const { agent, heartbeatId = "", report = () => {}, onWarning = report } = options;
     this.#options = options;
     this.#agent = completeAgent(agent, "files");
     if (heartbeatId !== "")
-      this.#heartbeat = new TemplateHeartbeat(this.#agent, heartbeatId, report);
+      this.#heartbeat = new TemplateHeartbeat(this.#agent, heartbeatId, onWarning);
   }
 
   /** Whether the last update had a list. @internal */

@@ -110,6 +110,9 @@ export class LiveSerf implements LocalSerf {
   get missingMembers(): readonly MissingMember[] {
     return this.#core.missingMembers();
   }
+  get leftNames(): readonly string[] {
+    return this.#core.leftNames();
+  }
   get memberRevision(): number {
     return this.#core.memberRevision;
   }

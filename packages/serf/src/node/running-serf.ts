@@ -264,4 +264,6 @@ export interface LocalSerf extends StartedSerf {
   noteSeeds?(outcomes: readonly AddressOutcome[]): void;
   /** @internal For the agent: takes a member out of `missingMembers` and of the snapshot. */
   giveUpMissing?(name: string): void;
+  /** @internal For the agent: the members that have left, the most recent first. */
+  readonly leftNames?: readonly string[];
 }

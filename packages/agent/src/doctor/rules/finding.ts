@@ -25,6 +25,7 @@ export type FindingKind =
   | "file-not-writable"
   | "damaged-file"
   | "broken-definition"
+  | "failed-reload"
   | "clock-jump"
   | "certificate"
   | "system-limit";

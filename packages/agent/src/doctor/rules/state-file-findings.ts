@@ -1,4 +1,4 @@
-/** Findings about the files that keep an agent's services. The agent reports them itself. */
+/** Findings about the files that hold an agent's state and configuration. The agent reports them itself. */
 import type { Examination } from "../facts/examination.ts";
 import { quoted, shellWord, shown } from "../facts/wording.ts";
 import type { Finding } from "./finding.ts";
@@ -6,7 +6,7 @@ import { remedy } from "./remedies.ts";
 
 /** A file that is behind the agent's state, and those that a start has set aside or left out. */
 export function stateFileFindings({ fileFaults, host, self }: Examination): readonly Finding[] {
-  const { unwritten = [], setAside = [], broken = [] } = fileFaults ?? {};
+  const { unwritten = [], setAside = [], broken = [], reloadFailedAt } = fileFaults ?? {};
   // The finding about the snapshot or tags file beside it has the cause, and a better remedy.
   const isExplained = (path: string): boolean =>
     host?.unwritable.some((each) => path.startsWith(each.path)) === true;
@@ -44,5 +44,20 @@ export function stateFileFindings({ fileFaults, host, self }: Examination): read
         "here: the reload reports the error, or applies the file once you have fixed it",
       ),
     })),
+    ...(reloadFailedAt === undefined ? [] : [failedReload(self.name, reloadFailedAt)]),
   ];
+}
+
+function failedReload(member: string, time: string): Finding {
+  return {
+    kind: "failed-reload",
+    member,
+    problem:
+      "The last configuration reload failed, so the agent may not start after a restart or upgrade.",
+    evidence: `The agent rejected its configuration at ${shown(time)}.`,
+    fix: remedy(
+      "serf reload",
+      "here: the reload reports the errors, or applies the files once you have fixed them",
+    ),
+  };
 }

@@ -3,7 +3,7 @@
  *
  * @packageDocumentation
  */
-export { NO_ROOM, UNSUPPORTED_COMMAND } from "../commands/command.ts";
+export { AUTHENTICATION_REQUIRED, NO_ROOM, UNSUPPORTED_COMMAND } from "../commands/command.ts";
 export {
   type CallFields,
   callOf,

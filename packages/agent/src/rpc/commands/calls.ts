@@ -137,6 +137,15 @@ export const calls = {
       })),
     }),
   },
+  /** For `serf keys`: the names of the members that have left, the most recent first. */
+  "left-members": {
+    needs: "keys",
+    request: null,
+    response: "json",
+    run: ({ runningAgent }: CallHost): { readonly names: readonly string[] } => ({
+      names: runningAgent.serf.leftNames ?? [],
+    }),
+  },
   reload: {
     needs: "change",
     request: null,
