@@ -2,8 +2,15 @@
 "use strict";
 // Loading takes some time, in which a signal to reload must not end an agent.
 if (process.argv[2] === "agent") process.on("SIGHUP", () => {});
-const { existsSync } = require("node:fs");
+const { existsSync, writeFileSync } = require("node:fs");
 const { join } = require("node:path");
+
+// Init scripts stop the process by name. Setting `process.title` would also replace its arguments.
+try {
+  if (process.platform === "linux") writeFileSync("/proc/self/comm", "serf");
+} catch {
+  // /proc is missing or read-only, so the process keeps Node's name.
+}
 
 const built = join(__dirname, "../dist/bundle");
 if (existsSync(join(built, "load-bundle.cjs"))) start(built);

@@ -1,7 +1,7 @@
 /** Connects the commands to this process. */
 import { fstatSync, readFileSync, statSync } from "node:fs";
 import { hideSecrets } from "@x/agent/flags/internal";
-import { readInputFile } from "@x/agent/formats/internal";
+import { journalPriorities, readInputFile } from "@x/agent/formats/internal";
 import { encodeText } from "@x/agent/rpc-client";
 import type { Terminal } from "@x/cli";
 
@@ -31,6 +31,7 @@ export function processTerminal(): ProcessTerminal {
   return {
     writeOut: (text) => write(process.stdout, text),
     writeErr: (text) => write(process.stderr, text),
+    withPriority: journalPriorities(),
     environment: process.env,
     get isInteractive(): boolean {
       return process.stdout.isTTY === true;

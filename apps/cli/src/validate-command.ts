@@ -1,4 +1,5 @@
 /** The command `serf validate`. The reference does not have it. */
+import type { LogLevel } from "@x/agent";
 import type { Command } from "@x/cli";
 import { agentFlags, hideSecrets } from "@x/agent/flags/internal";
 import { harmless } from "@x/agent/formats/internal";
@@ -15,18 +16,27 @@ export const validateCommand: Command = {
   flags: agentFlags,
   async run({ words, positional: [extra], terminal }) {
     hideSecrets();
-    const say = (text: string): void => terminal.writeOut(`${harmless(text)}\n`);
+    const say = (level: LogLevel, text: string): void => {
+      const line = `${harmless(text)}\n`;
+      terminal.writeOut(terminal.withPriority?.("stdout", level, line) ?? line);
+    };
     if (extra !== undefined) {
       // The agent ignores such a word and all flags after it, so nothing of them would be checked.
       say(
+        "ERR",
         `${JSON.stringify(extra)} is not a flag. Specify files with -config-file or -config-dir.`,
       );
       return 1;
     }
     const { validateConfig } = await import("@x/agent-app");
-    const { faults, notices } = await validateConfig(words);
-    for (const line of [...notices, ...faults]) say(`==> ${line}`);
-    say(faults.length === 0 ? "The configuration is valid." : "The configuration is not valid.");
-    return faults.length === 0 ? 0 : 1;
+    const { faults, notices } = await validateConfig(words, { expectsFile: true });
+    for (const notice of notices) say("WARN", `==> ${notice}`);
+    for (const fault of faults) say("ERR", `==> ${fault}`);
+    if (faults.length > 0) {
+      say("ERR", "The configuration is not valid.");
+      return 1;
+    }
+    say("INFO", "The configuration is valid.");
+    return 0;
   },
 };

@@ -6,9 +6,18 @@
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
 import { readSecret } from "@x/agent/formats/internal";
 import { connectRpc, DEFAULT_RPC_ADDRESS, RpcError, type RpcClient } from "@x/agent/rpc-client";
+import { AUTHENTICATION_REQUIRED } from "@x/agent/rpc-client/internal";
 import { exitFailure, type Invocation, textFlag } from "./command.ts";
 import { shownText } from "./format/shown-text.ts";
-import { readInput, type Terminal } from "./terminal.ts";
+import { readInput, type Terminal, writeLog } from "./terminal.ts";
+
+/** The commands of HashiCorp Serf that connect to an agent. Scripts may compare their output. */
+const HASHICORP_COMMANDS: ReadonlySet<string> = new Set(
+  "event force-leave info join keys leave members monitor query reachability rtt tags".split(" "),
+);
+
+const TOKEN_HINT =
+  "The agent requires an RPC token. Pass -rpc-auth-file=PATH, or set SERF_RPC_AUTH_FILE or SERF_RPC_AUTH.";
 
 /** The flags of every command that connects to an agent. */
 export const connectionFlags: readonly FlagSpec[] = [
@@ -25,7 +34,12 @@ export const connectionFlags: readonly FlagSpec[] = [
     "token",
     "RPC auth token. Use SERF_RPC_AUTH or -rpc-auth-file instead to keep the token out of process lists.",
   ),
-  valueFlag("text", "rpc-auth-file", "path", "File that contains the RPC auth token."),
+  valueFlag(
+    "text",
+    "rpc-auth-file",
+    "path",
+    "File that contains the RPC auth token. Can also be set with SERF_RPC_AUTH_FILE.",
+  ),
 ];
 
 /**
@@ -38,8 +52,20 @@ export function fail(terminal: Terminal, text: string): number {
   // An agent's error may quote other members.
   if (terminal.environment["SERF_ERRORS"] === "stderr") {
     const isInteractive = terminal.isErrInteractive === true;
-    terminal.writeErr(`${shownText({ isInteractive }, text)}\n`);
-  } else terminal.writeOut(`${shownText(terminal, text)}\n`);
+    writeLog(terminal, "ERR", shownText({ isInteractive }, text));
+  } else writeLog(terminal, "ERR", shownText(terminal, text), "stdout");
+  return exitFailure;
+}
+
+/**
+ * Like `fail`, for a request that the agent may have rejected because it had no token.
+ *
+ * Deviation: HashiCorp Serf prints no hint, so its commands print ours only to a terminal.
+ */
+export function failRequest({ command, terminal }: Invocation, text: string): number {
+  fail(terminal, text);
+  const showsHint = terminal.isErrInteractive === true || !HASHICORP_COMMANDS.has(command.name);
+  if (showsHint && text.endsWith(AUTHENTICATION_REQUIRED)) writeLog(terminal, "ERR", TOKEN_HINT);
   return exitFailure;
 }
 
@@ -70,7 +96,7 @@ export async function withAgent(
   try {
     return await body(client);
   } catch (error) {
-    return fail(terminal, `${failure}: ${errorText(error)}`);
+    return failRequest(invocation, `${failure}: ${errorText(error)}`);
   } finally {
     await client.close();
   }
@@ -131,11 +157,17 @@ function connectionAdvice(error: unknown, address: string): string {
 async function rpcToken({ flags, terminal }: Invocation, address: string): Promise<string> {
   const given = textFlag(flags, "rpc-auth");
   if (given !== "") return given;
+  const readToken = (path: string): Promise<string> =>
+    readSecret(`@${path}`, (...input) => readInput(terminal, ...input), "token");
   const file = textFlag(flags, "rpc-auth-file");
-  if (file !== "") {
-    return readSecret(`@${file}`, (...input) => readInput(terminal, ...input), "token");
-  }
-  const { SERF_RPC_AUTH = "", SERF_SELF_RPC_ADDR, SERF_SELF_RPC_AUTH } = terminal.environment;
-  // No other agent gets the token of a script's own one.
-  return (address === SERF_SELF_RPC_ADDR && SERF_SELF_RPC_AUTH) || SERF_RPC_AUTH;
+  if (file !== "") return readToken(file);
+  const { SERF_RPC_AUTH, SERF_RPC_AUTH_FILE, SERF_SELF_RPC_ADDR, SERF_SELF_RPC_AUTH } =
+    terminal.environment;
+  // The token that an agent passes to its scripts is never sent to another agent.
+  const token = (address === SERF_SELF_RPC_ADDR && SERF_SELF_RPC_AUTH) || SERF_RPC_AUTH;
+  if (token) return token;
+  if (!SERF_RPC_AUTH_FILE) return "";
+  return readToken(SERF_RPC_AUTH_FILE).catch((error: unknown) => {
+    throw new Error(`${errorText(error)} (SERF_RPC_AUTH_FILE)`, { cause: error });
+  });
 }

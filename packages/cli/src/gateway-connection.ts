@@ -1,8 +1,9 @@
 /** The common part of the commands that run a gateway for an agent. */
 import { type FlagSpec, valueFlag } from "@x/agent/flags";
 import type { RemoteAgent } from "@x/gateway";
-import { agentAddress, errorText, fail } from "./agent-connection.ts";
+import { agentAddress, errorText, failRequest } from "./agent-connection.ts";
 import type { Invocation } from "./command.ts";
+import { writeLog } from "./terminal.ts";
 
 /** For the commands that name a datacenter as Consul does. */
 export const datacenterFlag: FlagSpec = valueFlag(
@@ -34,16 +35,25 @@ export async function withGatewayAgent(
   body: (session: GatewaySession) => Promise<number>,
 ): Promise<number> {
   const { terminal } = invocation;
-  const say = (text: string): void => terminal.writeErr(`${text}\n`);
   // Loaded only here, since the other commands do not need it.
   const gateway = await import("@x/gateway");
   let agent: RemoteAgent | undefined;
   try {
     const { address, authKey } = await agentAddress(invocation);
-    agent = await gateway.RemoteAgent.open({ address, authKey, onChange: say });
-    return await body({ agent, address, authKey, onFault: say });
+    agent = await gateway.RemoteAgent.open({
+      address,
+      authKey,
+      onChange: (text) => writeLog(terminal, "INFO", text),
+      onWarning: (text) => writeLog(terminal, "WARN", text),
+    });
+    return await body({
+      agent,
+      address,
+      authKey,
+      onFault: (text) => writeLog(terminal, "ERR", text),
+    });
   } catch (error) {
-    return fail(terminal, `Error: ${errorText(error)}`);
+    return failRequest(invocation, `Error: ${errorText(error)}`);
   } finally {
     await agent?.close();
   }

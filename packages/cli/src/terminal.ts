@@ -4,6 +4,8 @@
  * Commands take it as an argument, so that tests run them without a process.
  */
 
+import type { LogLevel } from "@x/agent";
+import type { WithPriority } from "@x/agent/formats/internal";
 import { encodeText } from "@x/agent/rpc-client";
 
 /** The process I/O and signals available to commands. */
@@ -12,6 +14,8 @@ export interface Terminal {
   writeOut(text: string): void;
   /** Only for the list of commands, help, and errors of the flag parser. */
   writeErr(text: string): void;
+  /** Adds journal priorities to text before it is written. @internal */
+  readonly withPriority?: WithPriority;
   readonly environment: Readonly<Record<string, string | undefined>>;
   /** Whether the output is a terminal. Only then are there colours and updated lines. */
   readonly isInteractive: boolean;
@@ -41,6 +45,18 @@ export interface Terminal {
   readBytes?(path: string, limitBytes: number): Promise<Uint8Array>;
   /** Hides the command line of this process in process lists, as far as the system allows it. */
   hideWords(): void;
+}
+
+/** Writes a message and a newline. The level only sets the priority in the systemd journal. */
+export function writeLog(
+  terminal: Terminal,
+  level: LogLevel,
+  text: string,
+  stream: "stdout" | "stderr" = "stderr",
+): void {
+  const lines = `${terminal.withPriority?.(stream, level, text) ?? text}\n`;
+  if (stream === "stdout") terminal.writeOut(lines);
+  else terminal.writeErr(lines);
 }
 
 /**

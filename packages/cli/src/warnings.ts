@@ -7,7 +7,7 @@
 import type { FlagSpec } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
-import type { Terminal } from "./terminal.ts";
+import { type Terminal, writeLog } from "./terminal.ts";
 
 /** A warning names at most so many members. */
 const NAME_LIMIT = 20;
@@ -19,7 +19,7 @@ export function strictFlag(help: string): FlagSpec {
 
 /** Prints each text as a line of its own. It may quote other members. */
 export function warn(terminal: Terminal, warnings: readonly string[]): void {
-  for (const text of warnings) terminal.writeErr(`Warning: ${harmless(text)}\n`);
+  for (const text of warnings) writeLog(terminal, "WARN", `Warning: ${harmless(text)}`);
 }
 
 /** `a, b and 4 more`. */

@@ -3,7 +3,7 @@ import { type AddressInfo, createServer } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { freePort } from "@x/test-support";
-import { afterEach, describe, expect, it } from "vitest";
+import { afterEach, describe, expect, it, onTestFinished } from "vitest";
 import { runCli } from "../src/main.ts";
 import { FakeAgent, member } from "./support/fake-agent.ts";
 import { FakeTerminal } from "./support/fake-terminal.ts";
@@ -124,6 +124,28 @@ describe("the connection of a command (CLI specification §3)", () => {
     }
   });
 
+  it("reads SERF_RPC_AUTH_FILE only if there is no other token", async () => {
+    const agent = await start("one", "secret");
+    const folder = mkdtempSync(join(tmpdir(), "cli-auth-"));
+    onTestFinished(() => rmSync(folder, { recursive: true }));
+    const file = join(folder, "token");
+    writeFileSync(file, "secret\n");
+    const environment = { SERF_RPC_AUTH_FILE: join(folder, "missing") };
+
+    const results = [
+      await agent.serf(["members"], {
+        environment: { SERF_RPC_AUTH_FILE: file, SERF_RPC_AUTH: "" },
+      }),
+      await agent.serf(["members"], { environment: { ...environment, SERF_RPC_AUTH: "secret" } }),
+      await agent.serf(["members", "-rpc-auth=secret"], { environment }),
+      await agent.serf(["members", "-rpc-auth-file", file], { environment }),
+      await agent.serf(["members"], { environment }),
+    ];
+
+    expect(results.map(({ exitCode }) => exitCode)).toEqual([0, 0, 0, 0, 1]);
+    expect(results.at(-1)?.stdout).toMatch(/missing.* \(SERF_RPC_AUTH_FILE\)\n$/);
+  });
+
   it("distinguishes a wrong token from a missing one, and names a missing token file", async () => {
     const agent = await start("one", "secret");
 
@@ -150,5 +172,49 @@ describe("the connection of a command (CLI specification §3)", () => {
     });
     expect(fine).toMatchObject({ exitCode: 0, stderr: "" });
     expect(fine.stdout).toMatch(/^one /);
+  });
+});
+
+describe("the hint about a missing token", () => {
+  const hint = "The agent requires an RPC token.";
+
+  it.each([
+    "event a",
+    "force-leave a",
+    "info",
+    "join 127.0.0.1",
+    "keys -list",
+    "leave",
+    "members",
+    "monitor",
+    "query a",
+    "reachability",
+    "rtt a",
+    "rtt a b",
+    "tags -set a=b",
+  ])("is printed by `%s` only to a terminal", async (line) => {
+    const agent = await start("one", "secret");
+
+    expect((await agent.serf(line.split(" "))).stderr).toBe("");
+    expect((await agent.serf(line.split(" "), { isErrInteractive: true })).stderr).toContain(hint);
+  });
+
+  it.each([
+    "check -service=web:80",
+    "config",
+    "deregister a",
+    "dns",
+    "doctor",
+    "drain",
+    "heartbeat a",
+    "register -service=web:80",
+    "reload",
+    "services",
+    "ui",
+    "versions",
+  ])("is always printed by `%s`", async (line) => {
+    const agent = await start("one", "secret");
+
+    expect((await agent.serf(line.split(" "))).stderr).toContain(hint);
   });
 });

@@ -5,7 +5,7 @@ import type { Program } from "./programs.ts";
 
 /** The environment of this process, without the address of the user's own agent. */
 export function cleanEnvironment(extra: Record<string, string> = {}): NodeJS.ProcessEnv {
-  return { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "", ...extra };
+  return { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "", SERF_RPC_AUTH_FILE: "", ...extra };
 }
 
 /** A program that runs until it is stopped. */

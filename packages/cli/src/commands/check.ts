@@ -1,9 +1,17 @@
 /** Runs the checks of services beside an agent that cannot run them itself. */
+import type { LogLevel } from "@x/agent";
 import { valueFlag } from "@x/agent/flags";
 import { harmless } from "@x/agent/formats/internal";
-import { agentAddress, connectionFlags, errorText, fail } from "../agent-connection.ts";
+import {
+  agentAddress,
+  connectionFlags,
+  errorText,
+  fail,
+  failRequest,
+} from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { serviceFlag } from "../service-flag.ts";
+import { writeLog } from "../terminal.ts";
 import { usage } from "../usage.ts";
 
 const CONFIG_LIST = "config";
@@ -45,7 +53,7 @@ export const checkCommand: Command = {
     try {
       return await runChecks(invocation);
     } catch (error) {
-      return fail(terminal, `Error: ${errorText(error)}`);
+      return failRequest(invocation, `Error: ${errorText(error)}`);
     }
   },
 };
@@ -54,8 +62,8 @@ async function runChecks(invocation: Invocation): Promise<number> {
   const { terminal, flags } = invocation;
   const { brokenFileText, readDefinitionFiles, RemoteInstances } =
     await import("@x/agent/services/internal");
-  const log = (level: string, text: string): void =>
-    terminal.writeErr(`[${level}] ${harmless(text)}\n`);
+  const log = (level: LogLevel, text: string): void =>
+    writeLog(terminal, level, `[${level}] ${harmless(text)}`);
   const read = (): ReturnType<typeof readDefinitionFiles> => {
     const [paths = [], texts = []] = [flags.lists.get(CONFIG_LIST), flags.lists.get("service")];
     const files = readDefinitionFiles(paths, texts, { refusesTtl: true });

@@ -3,6 +3,7 @@ import { valueFlag } from "@x/agent/flags";
 import { connectionFlags } from "../agent-connection.ts";
 import { type Command, numberFlag, textFlag } from "../command.ts";
 import { datacenterFlag, untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
+import { writeLog } from "../terminal.ts";
 
 const DEFAULT_PORT = 8653;
 
@@ -51,7 +52,7 @@ export const dnsCommand: Command = {
         ttlSeconds: numberFlag(flags, "dns-ttl", 0) / 1_000,
         preferredTag: textFlag(flags, "dns-prefer"),
         onFault,
-        onWarning: (text) => onFault(`Warning: ${text}`),
+        onWarning: (text) => writeLog(terminal, "WARN", `Warning: ${text}`),
       });
       // Supervisors send it for a reload, and it would end the process.
       terminal.onHangUp?.(() =>

@@ -11,7 +11,7 @@ import { connectionFlags, errorText, fail, withAgent } from "../agent-connection
 import { booleanFlag, type Command, exitFailure, formatFlag, textFlag } from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
 import { shownJson, shownText, shownValue } from "../format/shown-text.ts";
-import { keyringWarnings, lackWarnings } from "../key-warnings.ts";
+import { keyringWarnings, lackWarnings, leftMemberWarnings } from "../key-warnings.ts";
 import { readInput, type Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
 import { findUnreached, strictFlag, warn } from "../warnings.ts";
@@ -111,7 +111,12 @@ export const keysCommand: Command = {
       if (isStrict && warnings.length > 0) {
         return fail(terminal, `${failure}: -strict treats warnings as errors. Nothing was changed`);
       }
+      // Most members that leave never return, so `-strict` does not fail for them.
+      const locksOut = action.flag === "use" || action.flag === "remove";
+      const ofLeft = locksOut ? await leftMemberWarnings(client) : [];
       const outcome = await action.run(client, key);
+      if (outcome.error === undefined || outcome.responseCount > outcome.errorCount)
+        warn(terminal, ofLeft);
       return isJson ? showJson(terminal, action, outcome) : show(terminal, action, outcome);
     });
   },

@@ -8,7 +8,7 @@ import {
   type RpcEvent,
   type RpcMember,
 } from "@x/agent/rpc-client";
-import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
+import { connectionFlags, errorText, fail, failRequest, withAgent } from "../agent-connection.ts";
 import { booleanFlag, type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
 import { type GoValue, goSyntax } from "../format/go-syntax.ts";
 import { shownJson, shownText } from "../format/shown-text.ts";
@@ -32,7 +32,8 @@ export const monitorCommand: Command = {
   run: (invocation) => withAgent(invocation, "Error", (client) => watch(client, invocation)),
 };
 
-async function watch(client: RpcClient, { terminal, flags }: Invocation): Promise<number> {
+async function watch(client: RpcClient, invocation: Invocation): Promise<number> {
+  const { terminal, flags } = invocation;
   const level = textFlag(flags, "log-level") || "INFO";
   const format = textFlag(flags, "format") || "text";
   if (format !== "text" && format !== "json") return fail(terminal, `Invalid format: ${format}`);
@@ -64,7 +65,7 @@ async function watch(client: RpcClient, { terminal, flags }: Invocation): Promis
   } catch (error) {
     if (terminal.interrupt.aborted) return 0;
     const isLost = error instanceof RpcError && error.code !== "remote";
-    if (!isLost) return fail(terminal, errorText(error));
+    if (!isLost) return failRequest(invocation, errorText(error));
   }
   if (terminal.interrupt.aborted) return 0;
   return fail(

@@ -7,7 +7,7 @@ import { connectionFlags, errorText, fail } from "../agent-connection.ts";
 import { booleanFlag, type Command, type Invocation, textFlag } from "../command.ts";
 import { shownText } from "../format/shown-text.ts";
 import { untilInterrupt, withGatewayAgent } from "../gateway-connection.ts";
-import type { Terminal } from "../terminal.ts";
+import { type Terminal, writeLog } from "../terminal.ts";
 import { usage } from "../usage.ts";
 
 const DEFAULT_WAIT = "500ms:5s";
@@ -104,14 +104,13 @@ async function openJobs(
   texts: readonly string[],
 ): Promise<readonly TemplateJob[]> {
   const { parseTemplateSpec, TemplateJob } = await import("@x/gateway");
-  const report = (text: string): void => terminal.writeErr(`${text}\n`);
   const check = textFlag(flags, "check");
   const specs = texts.map(parseTemplateSpec);
   const targets = specs.map(({ target }) => resolve(target));
   const twice = targets.find((target, index) => targets.indexOf(target) !== index);
   if (twice !== undefined)
     throw new RangeError(`two templates write to ${twice}: give each template its own output file`);
-  return Promise.all(specs.map((spec) => TemplateJob.open(spec, { check, report })));
+  return Promise.all(specs.map((spec) => TemplateJob.open(spec, { check, ...loggers(terminal) })));
 }
 
 async function printAll(
@@ -137,8 +136,7 @@ async function writeAll(
   hangUps: HangUps | undefined,
 ): Promise<number> {
   const { TemplateRunner } = await import("@x/gateway");
-  const report = (text: string): void => terminal.writeErr(`${text}\n`);
-  const runner = new TemplateRunner({ ...options, report });
+  const runner = new TemplateRunner({ ...options, ...loggers(terminal) });
   void untilInterrupt(terminal.stop ?? terminal.interrupt).then(() => runner.close());
   const isWell = await runner.updateAll();
   if (hangUps === undefined) {
@@ -146,9 +144,19 @@ async function writeAll(
     return runner.hasList ? 1 : refuse(terminal, options.agent);
   }
   hangUps.listen(() => runner.reload());
-  report("Following the members; press Ctrl-C to exit");
+  writeLog(terminal, "INFO", "Following the members; press Ctrl-C to exit");
   await runner.follow();
   return 0;
+}
+
+function loggers(
+  terminal: Terminal,
+): Record<"report" | "onWarning" | "onFault", (text: string) => void> {
+  return {
+    report: (text) => writeLog(terminal, "INFO", text),
+    onWarning: (text) => writeLog(terminal, "WARN", text),
+    onFault: (text) => writeLog(terminal, "ERR", text),
+  };
 }
 
 function refuse(terminal: Terminal, { link }: GatewayAgent): number {

@@ -4,7 +4,7 @@
 import { goQuote } from "@x/agent/formats/internal";
 import type { RpcClient } from "@x/agent/rpc-client";
 import { estimatedRttSeconds } from "@x/vivaldi";
-import { connectionFlags, errorText, fail, withAgent } from "../agent-connection.ts";
+import { connectionFlags, errorText, fail, failRequest, withAgent } from "../agent-connection.ts";
 import type { Command, Invocation } from "../command.ts";
 import { usage } from "../usage.ts";
 
@@ -32,7 +32,7 @@ async function estimate(client: RpcClient, invocation: Invocation): Promise<numb
     try {
       second = (await client.stats())["agent"]?.["name"] ?? "";
     } catch (error) {
-      return fail(terminal, `Error querying agent: ${errorText(error)}`);
+      return failRequest(invocation, `Error querying agent: ${errorText(error)}`);
     }
   }
   const from = await client.coordinate(first);

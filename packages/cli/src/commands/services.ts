@@ -3,16 +3,24 @@ import { jsonText } from "@x/agent/formats";
 import { didYouMean } from "@x/agent/formats/internal";
 import type { RpcClient, RpcMember } from "@x/agent/rpc-client";
 import { fetchInstanceDetails } from "@x/agent/readers/internal";
-import { isSameService, serviceJson } from "@x/services/internal";
+import { type InstanceJson, isSameService, serviceJson, shownState } from "@x/services/internal";
 import { type CatalogueView, followServices } from "@x/agent/services";
 import { connectionFlags, fail, withAgent } from "../agent-connection.ts";
-import { type Command, formatFlag, type Invocation, textFlag } from "../command.ts";
+import {
+  booleanFlag,
+  type Command,
+  exitFailure,
+  formatFlag,
+  type Invocation,
+  textFlag,
+} from "../command.ts";
 import { formatColumns } from "../format/columns.ts";
 import { instanceCells, lastResortNote, lineText, usableText } from "../format/service-line.ts";
 import { shownJson } from "../format/shown-text.ts";
 import { withLateFlags } from "../late-flags.ts";
-import type { Terminal } from "../terminal.ts";
+import { type Terminal, writeLog } from "../terminal.ts";
 import { usage } from "../usage.ts";
+import { namesText, strictFlag } from "../warnings.ts";
 
 /** How long members have to send their documents, in milliseconds. */
 const DOCUMENTS_MS = 5_000;
@@ -27,7 +35,13 @@ export const servicesCommand: Command = {
     "Lists each service with its number of usable and total instances. Given a service name, " +
     "lists the instances of that service with their health states and the latest output of " +
     "any check that is not passing.",
-  flags: [formatFlag, ...connectionFlags],
+  flags: [
+    strictFlag(
+      "Fail if the named service has no instance or an unusable one. Standbys and members that have left are ignored.",
+    ),
+    formatFlag,
+    ...connectionFlags,
+  ],
   run: withLateFlags(async (invocation) => {
     const { terminal, flags, positional } = invocation;
     const format = textFlag(flags, "format") || "text";
@@ -36,6 +50,9 @@ export const servicesCommand: Command = {
     }
     if (positional.length > 1) return fail(terminal, usage(servicesCommand));
     const [name] = positional;
+    if (name === undefined && booleanFlag(flags, "strict")) {
+      return fail(terminal, "-strict requires a service name, as in: serf services web -strict");
+    }
     return withAgent(invocation, "Error retrieving services", async (client) => {
       const catalogue = await readCatalogue(client, terminal);
       return name === undefined
@@ -105,15 +122,38 @@ async function listInstances(
     return fail(terminal, `No member has a service "${name}".${didYouMean(name, names)}`);
   }
   const details = await fetchInstanceDetails(service.instances, (query) => client.query(query));
+  const json = serviceJson(service, details);
+  const { instances } = json;
   if (textFlag(flags, "format") === "json") {
-    terminal.writeOut(`${shownJson(terminal, jsonText(serviceJson(service, details)))}\n`);
+    terminal.writeOut(`${shownJson(terminal, jsonText(json))}\n`);
   } else {
-    const { instances } = serviceJson(service, details);
     const hasIds = instances.some(({ id }) => !isSameService(id, name));
     const rows = instances.map((each) =>
       instanceCells(each).toSpliced(1, 0, ...(hasIds ? [lineText(each.id)] : [])),
     );
     terminal.writeOut(`${[formatColumns(rows), ...lastResortNote(service)].join("\n")}\n`);
   }
-  return 0;
+  const error = booleanFlag(flags, "strict") ? strictError(name, instances) : undefined;
+  if (error === undefined) return 0;
+  // Standard output holds the listing, which may be JSON.
+  writeLog(terminal, "ERR", `Error: ${lineText(error)}`);
+  return exitFailure;
+}
+
+/** Why `-strict` fails for these instances, or `undefined` if it succeeds. */
+function strictError(service: string, instances: readonly InstanceJson[]): string | undefined {
+  const active = instances.filter((each) => !["left", "standby"].includes(shownState(each)));
+  if (active.length === 0) {
+    return `every instance of "${service}" is a standby or belongs to a member that has left.`;
+  }
+  const unusable = active.filter(({ state }) => state !== "passing" && state !== "warning");
+  if (unusable.length === 0) return undefined;
+  const labels = unusable.map(
+    (each) =>
+      `${isSameService(each.id, service) ? "" : `${each.id} on `}${each.name} (${shownState(each)})`,
+  );
+  const advice = unusable.some(({ state }) => state === "failed")
+    ? " If a failed member is permanently gone, run 'serf force-leave NAME'."
+    : "";
+  return `"${service}" has unusable instances: ${namesText(labels)}.${advice}`;
 }

@@ -10,6 +10,7 @@ import {
   untilInterrupt,
   withGatewayAgent,
 } from "../gateway-connection.ts";
+import { writeLog } from "../terminal.ts";
 
 const DEFAULT_PORT = 8373;
 const CONSUL_PORT = 8500;
@@ -69,7 +70,7 @@ export const uiCommand: Command = {
 
 async function serve(invocation: Invocation, session: GatewaySession): Promise<number> {
   const { terminal, flags } = invocation;
-  const { agent, address, authKey, onFault: say } = session;
+  const { agent, address, authKey, onFault } = session;
   const { parseDatacenter, parseListenAddress, readHttpSecrets, startConsulApi, startHttpServer } =
     await import("@x/gateway");
   const names = flags.lists.get("http-name") ?? [];
@@ -90,7 +91,8 @@ async function serve(invocation: Invocation, session: GatewaySession): Promise<n
     ...(await readHttpSecrets(sources)),
     isRpcPrivate: address.startsWith("unix:"),
     names,
-    onFault: say,
+    onFault,
+    onWarning: (text: string) => writeLog(terminal, "WARN", text),
   };
   const server = await startHttpServer({
     ...options,
@@ -101,9 +103,9 @@ async function serve(invocation: Invocation, session: GatewaySession): Promise<n
     try {
       const settings = { names, ...(await readHttpSecrets(sources)) };
       for (const each of [server, consul]) each?.reload(settings);
-      say("Reloaded the files of the HTTP server");
+      writeLog(terminal, "INFO", "Reloaded the files of the HTTP server");
     } catch (error) {
-      say(`Failed to reload, so nothing has changed: ${errorText(error)}`);
+      onFault(`Failed to reload, so nothing has changed: ${errorText(error)}`);
     }
   };
   // Without files to read, SIGHUP ends the command, as closing its terminal should.

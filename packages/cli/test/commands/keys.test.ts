@@ -1,7 +1,7 @@
 import { afterEach, beforeEach, describe, expect, it } from "vitest";
 import { keysCommand } from "../../src/commands/keys.ts";
 import { usage } from "../../src/usage.ts";
-import { FakeAgent } from "../support/fake-agent.ts";
+import { FakeAgent, member } from "../support/fake-agent.ts";
 
 let agent: FakeAgent;
 beforeEach(async () => {
@@ -21,6 +21,18 @@ describe("serf keys (CLI specification §5.11)", () => {
 
     expect(result).toEqual({ exitCode: 0, stdout: `==> ${first}\n==> ${last}\n`, stderr: "" });
     expect(agent.asked).toEqual([["keys", action, key]]);
+  });
+
+  it.each([
+    ["use", /^Warning: members that have left .*: stopped\. .*\n$/],
+    ["remove", /^Warning: members that have left .*: stopped\. .*\n$/],
+    ["install", /^$/],
+  ])("-strict -%s succeeds although a member has left, and prints %s", async (action, warning) => {
+    agent.memberList = [member("running"), member("stopped", { status: "left" })];
+
+    const { exitCode, stderr } = await agent.serf(["keys", "-strict", `-${action}`, key]);
+
+    expect([exitCode, stderr]).toEqual([0, expect.stringMatching(warning)]);
   });
 
   it("lists the keys, sorted and aligned, with how many members hold each", async () => {

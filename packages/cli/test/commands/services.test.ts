@@ -43,6 +43,54 @@ describe("serf services", () => {
     expect((await agent.serf(["services", "db", "-frmat=json"])).exitCode).toBe(1);
   });
 
+  describe("-strict", () => {
+    const web = (state: string) => ({ "service.web": `80:${state}` });
+    const ignored = [
+      member("gone", { tags: web("critical"), status: "left" }),
+      member("spare", { tags: { ...web("critical"), "serf.withheld": "web:standby" } }),
+    ];
+
+    it("fails for unusable instances, and keeps the listing intact", async () => {
+      const { exitCode, stdout, stderr } = await agent.serf([
+        "services",
+        "web",
+        "-strict",
+        "-format=json",
+      ]);
+
+      expect([exitCode, JSON.parse(stdout)]).toMatchObject([1, { usable: 1 }]);
+      expect(stderr).toBe(
+        'Error: "web" has unusable instances: b c (critical), d (critical), e (failed). ' +
+          "If a failed member is permanently gone, run 'serf force-leave NAME'.\n",
+      );
+    });
+
+    it.each([
+      ["passing", 0, ""],
+      ["warning", 0, ""],
+      ["critical", 1, 'Error: "web" has unusable instances: a (critical).\n'],
+    ])(
+      "ignores standbys and departed members beside a %s instance",
+      async (state, exitCode, stderr) => {
+        agent.memberList = [member("a", { tags: web(state) }), ...ignored];
+
+        expect(await agent.serf(["services", "web", "-strict"])).toMatchObject({
+          exitCode,
+          stderr,
+        });
+      },
+    );
+
+    it.each([[["web"]], [["unknown"]], [[]]])(
+      "fails without an active instance of %j",
+      async (name) => {
+        agent.memberList = ignored;
+
+        expect((await agent.serf(["services", ...name, "-strict"])).exitCode).toBe(1);
+      },
+    );
+  });
+
   it("fails for a service that nobody has", async () => {
     expect(await agent.serf(["services", "wep"])).toMatchObject({
       exitCode: 1,

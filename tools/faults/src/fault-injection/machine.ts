@@ -31,7 +31,7 @@ export class Machine {
     const words = ["--uts", "--mount", "sh", "-ec", setUp, this.name, ...line];
     const child = this.host.spawn("unshare", words, {
       cwd: this.folder,
-      env: { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "" },
+      env: { ...process.env, SERF_RPC_ADDR: "", SERF_RPC_AUTH: "", SERF_RPC_AUTH_FILE: "" },
       stdio: ["ignore", log, log],
     });
     closeSync(log);

@@ -152,6 +152,14 @@ export const testedElsewhere: Readonly<Record<string, readonly [file: string, ti
   "rpc config": changes,
   "command versions": versions,
   "command versions -format": versions,
+  "command services -strict": [
+    "packages/cli/test/commands/services.test.ts",
+    "fails for unusable instances, and keeps the listing intact",
+  ],
+  "rpc left-members": [
+    "apps/agent/test/operating.test.ts",
+    "lists the most recent departure first",
+  ],
   "command keys -strict": [
     "tools/interop/test/key-change.long.test.ts",
     "stops while a member is down, and works once it is back",
