@@ -1,5 +1,6 @@
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
+import { readFileSync } from "node:fs";
 import { type AddressInfo, createServer } from "node:net";
 import { afterEach, describe, expect, it, vi } from "vitest";
 import { ourProgram } from "../../../tools/interop/src/programs.ts";
@@ -19,8 +20,11 @@ describe("process lists do not show", () => {
   }
 
   async function isHidden({ pid }: ChildProcess): Promise<void> {
+    // Slim Linux images have no `ps`.
     const shown = (): string =>
-      execFileSync("ps", ["-o", "args=", "-p", String(pid)], { encoding: "utf8" });
+      process.platform === "linux"
+        ? readFileSync(`/proc/${pid}/cmdline`, "utf8")
+        : execFileSync("ps", ["-o", "args=", "-p", String(pid)], { encoding: "utf8" });
     await vi.waitFor(() => expect(shown()).not.toContain(secret), { timeout: 20_000 });
   }
 

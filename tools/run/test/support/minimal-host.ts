@@ -11,7 +11,7 @@ const NOBODY = 65_534;
 /** Everything on the `PATH` besides Node: npm, and utilities that both macOS and Linux provide. */
 const PROGRAMS =
   `npm npx awk basename bash cat chmod cp cut date dd dirname echo env false grep head
-  id ln ls mkdir mkfifo mv od printenv printf ps readlink rm sed seq sh sleep sort tail tee test touch
+  id ln ls mkdir mkfifo mv od printenv printf readlink rm sed seq sh sleep sort tail tee test touch
   tr true uname wc xargs yes`.split(/\s+/);
 
 /** Disables IPv6. As on macOS, the loopback is named `lo0`, and 127.0.0.2 cannot be bound. */
