@@ -64,6 +64,12 @@ export function runTool(packageName, binary, args, options = {}) {
   return run(process.execPath, [toolScript(packageName, binary), ...args], options);
 }
 
+/** Whether the `engines` of Vite, oxlint and oxfmt include this version of Node. */
+function toolsSupport(version) {
+  const [major = 0, minor = 0] = version.split(".").map(Number);
+  return major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19);
+}
+
 /** A digest of everything that an installation depends on: the lock file and all manifests. */
 function manifestDigest() {
   const hash = createHash("sha256");
@@ -71,6 +77,8 @@ function manifestDigest() {
   for (const file of ["pnpm-lock.yaml", "pnpm-workspace.yaml", ...manifests]) {
     hash.update(file).update(readFileSync(join(root, file)));
   }
+  // On an unsupported Node, pnpm omits the tools' native binaries, so an upgrade must install again.
+  if (!toolsSupport(process.versions.node)) hash.update("unsupported Node");
   return hash.digest("hex");
 }
 
@@ -118,13 +126,12 @@ function build(log) {
 
 /**
  * Exits if Node is older than the packages' `engines` allow. Warns about later versions that the
- * development tools (Vite, oxlint and oxfmt) do not support.
+ * development tools do not support.
  */
 export function checkNodeVersion(version) {
-  const [major = 0, minor = 0] = version.split(".").map(Number);
-  if (major > 22 || (major === 22 && minor >= 12) || (major === 20 && minor >= 19)) return;
+  if (toolsSupport(version)) return;
   const advice = "Install Node 22.12 or later, or Node 20.19.";
-  if (major <= 20) fail(`Node ${version} is too old. ${advice}`);
+  if (Number.parseInt(version, 10) <= 20) fail(`Node ${version} is too old. ${advice}`);
   process.stderr.write(
     `Warning: the development tools do not support Node ${version}, so this command may fail. ${advice}\n`,
   );
