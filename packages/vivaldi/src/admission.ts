@@ -7,8 +7,8 @@ import type { Coordinate } from "./coordinate.ts";
 import { isFiniteCoordinate, isList } from "./coordinate.ts";
 import type { RejectionReason } from "./errors.ts";
 import { magnitude } from "./euclidean.ts";
-import type { VivaldiOptions } from "./vivaldi-options.ts";
-import { defaultVivaldiOptions } from "./vivaldi-options.ts";
+import type { VivaldiOptionsInput } from "./vivaldi-options.ts";
+import { defaultVivaldiOptions, withDefaults } from "./vivaldi-options.ts";
 
 /** The longest RTT that counts, both ends of `[0, 10]` included (coordinates specification §4). */
 export const RTT_MAX_SECONDS = 10;
@@ -22,9 +22,10 @@ export const RTT_MAX_SECONDS = 10;
  * @example
  * isCoordinate(JSON.parse('{ "vector": [0, 0] }')); // => false
  */
-export function isCoordinate(value: unknown, options?: VivaldiOptions): value is Coordinate {
+export function isCoordinate(value: unknown, options?: VivaldiOptionsInput): value is Coordinate {
   // `list.filter(isCoordinate)` gives an index here.
-  const { dimensionality, defence } = typeof options === "object" ? options : defaultVivaldiOptions;
+  const { dimensionality, defence } =
+    typeof options === "object" && options !== null ? withDefaults(options) : defaultVivaldiOptions;
   const boundSeconds = defence?.coordinateBoundSeconds;
   return judgeCoordinate(value as Coordinate, dimensionality, boundSeconds) === undefined;
 }

@@ -16,8 +16,8 @@ import type { Motion } from "./motion.ts";
 import { Position } from "./position.ts";
 import { ReferenceMotion } from "./reference-motion.ts";
 import { RefinedMotion } from "./refined-motion.ts";
-import type { VivaldiOptions } from "./vivaldi-options.ts";
-import { checkVivaldiOptions, defaultVivaldiOptions } from "./vivaldi-options.ts";
+import type { VivaldiOptions, VivaldiOptionsInput } from "./vivaldi-options.ts";
+import { resolveVivaldiOptions } from "./vivaldi-options.ts";
 
 /** Counts since the client was created, and its current size. */
 export interface CoordinateStats {
@@ -59,17 +59,17 @@ export class CoordinateClient {
   #zeroRtts = 0;
 
   /**
-   * @param options - a preset, or one spread with changes. Default: `defaultVivaldiOptions`.
+   * @param settings - a preset, or the options that differ from `defaultVivaldiOptions`.
    * @param random - uniform in `[0, 1)`. Used only to move members apart that are at the same point.
    *   Default: `Math.random`.
-   * @throws {RangeError} naming the option that cannot work.
+   * @throws {RangeError | TypeError} naming the option that cannot work.
    */
   constructor(
-    options: VivaldiOptions = defaultVivaldiOptions,
+    settings: VivaldiOptionsInput = {},
     // oxlint-disable-next-line no-restricted-properties -- Only the default of the port. Our cores give their own.
     random: () => number = Math.random,
   ) {
-    checkVivaldiOptions(options);
+    const options = resolveVivaldiOptions(settings);
     this.#options = options;
     this.#position = new Position(options);
     this.#motion =

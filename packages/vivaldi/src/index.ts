@@ -28,5 +28,10 @@ export { CoordinateClient } from "./coordinate-client.ts";
 export type { Outcome, RejectionReason } from "./errors.ts";
 
 export type { EvenMedian } from "./latency-filter.ts";
-export type { DefenceOptions, RefinementOptions, VivaldiOptions } from "./vivaldi-options.ts";
+export type {
+  DefenceOptions,
+  RefinementOptions,
+  VivaldiOptions,
+  VivaldiOptionsInput,
+} from "./vivaldi-options.ts";
 export { defaultVivaldiOptions, referenceVivaldiOptions } from "./vivaldi-options.ts";

@@ -76,10 +76,7 @@ export interface RefinementOptions {
   readonly heightGuesses: number;
 }
 
-/**
- * The parameters of the Vivaldi algorithm. To change one:
- * `{ ...defaultVivaldiOptions, gravityRho: 60 }`.
- */
+/** The parameters of the Vivaldi algorithm. */
 export interface VivaldiOptions {
   /** The number of dimensions, from 1 to 64. Serf clusters use 8 and reject any other value. */
   readonly dimensionality: number;
@@ -133,6 +130,20 @@ export interface VivaldiOptions {
 }
 
 /**
+ * Any subset of the options, such as `{ gravityRho: 100 }`. Omitted options take their values from
+ * `defaultVivaldiOptions`. The exception is a complete set such as `referenceVivaldiOptions`, in
+ * which omitting `defence` or `refinement` disables that feature.
+ */
+export interface VivaldiOptionsInput extends Partial<
+  Omit<VivaldiOptions, "defence" | "refinement">
+> {
+  /** Protection against bad input. */
+  readonly defence?: Partial<DefenceOptions>;
+  /** Settings that make coordinates converge in fewer samples. */
+  readonly refinement?: Partial<RefinementOptions>;
+}
+
+/**
  * The settings used by HashiCorp Serf. Results are bit-for-bit identical, including its weaknesses.
  *
  * Source: coordinates specification §1. `trackedMembersLimit` is ours: the reference has none.
@@ -181,8 +192,61 @@ export const defaultVivaldiOptions: VivaldiOptions = Object.freeze({
   }),
 });
 
+const NUMERIC_OPTIONS = Object.entries(referenceVivaldiOptions).flatMap(([name, value]) =>
+  typeof value === "number" ? [name as keyof VivaldiOptions] : [],
+);
+
+function isComplete(given: VivaldiOptionsInput): boolean {
+  return NUMERIC_OPTIONS.every((name) => given[name] !== undefined);
+}
+
+/** Fills in the omitted options, without validating the result. */
+export function withDefaults(given: VivaldiOptionsInput): VivaldiOptions {
+  const { defence, refinement, ...topLevel } = defaultVivaldiOptions;
+  return {
+    ...overridden(isComplete(given) ? topLevel : defaultVivaldiOptions, given),
+    ...(defence && given.defence && { defence: overridden(defence, given.defence) }),
+    ...(refinement && given.refinement && { refinement: overridden(refinement, given.refinement) }),
+  };
+}
+
+function overridden<Options extends object>(defaults: Options, given: object): Options {
+  const entries = Object.entries(defaults).map(([name, value]) => [
+    name,
+    Reflect.get(given, name) ?? value,
+  ]);
+  return Object.fromEntries(entries) as Options;
+}
+
+/**
+ * Fills in the omitted options and validates the result.
+ *
+ * @throws {TypeError} if partial options contain an unknown name, since the default would hide the typo.
+ * @throws {RangeError} if a value is out of range.
+ */
+export function resolveVivaldiOptions(given: VivaldiOptionsInput): VivaldiOptions {
+  if (typeof given !== "object" || given === null) {
+    throw new TypeError(`options must be an object, got ${given === null ? "null" : typeof given}`);
+  }
+  if (!isComplete(given)) {
+    checkNames("", given, defaultVivaldiOptions);
+    checkNames("defence.", given.defence, defaultVivaldiOptions.defence);
+    checkNames("refinement.", given.refinement, defaultVivaldiOptions.refinement);
+  }
+  const options = withDefaults(given);
+  checkVivaldiOptions(options);
+  return options;
+}
+
+function checkNames(prefix: string, given: object = {}, defaults: object = {}): void {
+  const unknown = Object.keys(given).find((name) => !(name in defaults));
+  if (unknown === undefined) return;
+  const known = Object.keys(defaults).join(", ");
+  throw new TypeError(`${prefix}${unknown} is not an option: expected one of ${known}`);
+}
+
 /** @throws {RangeError} naming the first option that cannot work, its value and its bounds. */
-export function checkVivaldiOptions(options: VivaldiOptions): void {
+function checkVivaldiOptions(options: VivaldiOptions): void {
   requireWhole("dimensionality", options.dimensionality, 1, 64);
   requireWithin("errorMax", options.errorMax, Number.MIN_VALUE, 1e3);
   requireWithin("errorGain", options.errorGain, Number.MIN_VALUE, 1);

@@ -32,6 +32,7 @@ const RESOLVED: Readonly<Record<string, readonly (object | undefined)[]>> = {
   WireLimits: [defaultWireLimits],
   TcpStreamLimits: [defaultTcpStreamLimits],
   VivaldiOptions: [defaultVivaldiOptions],
+  VivaldiOptionsInput: [defaultVivaldiOptions],
   DefenceOptions: [defaultVivaldiOptions.defence],
   RefinementOptions: [defaultVivaldiOptions.refinement],
 };

@@ -24,7 +24,7 @@ type Call = readonly [name: string, declaration: ts.SignatureDeclaration];
 
 const OPTIONS_TYPE = /^\w*(Options|OptionsInput|Settings|Timed)\b/;
 /** Options of these types are listed field by field. */
-const NESTED_TYPE = /^(Partial<\w+Limits|DefenceOptions|RefinementOptions|CoalescePeriods)\b/;
+const NESTED_TYPE = /^(Partial<(\w+Limits|DefenceOptions|RefinementOptions)|CoalescePeriods)\b/;
 
 /** Calls with identical options share a set. Calls that take only a `signal` are left out. */
 export function optionSets({ entries }: Library): readonly OptionSet[] {

@@ -22,7 +22,7 @@ const NOTES: Readonly<Record<string, string>> = {
     "To drive the `Serf` state machine yourself, pass the protocol options to `resolveSerfOptions`, which requires `name` and `swim.advertiseEndpoint`.",
   startNode: "[Agent configuration](configuration.md) lists the settings that `config` accepts.",
   "new CoordinateClient":
-    "If you pass options, the object must be complete. To change one value, write `{ ...defaultVivaldiOptions, gravityRho: 150 }`.",
+    "Pass only the options that you want to change, such as `{ gravityRho: 150 }`. To disable `defence` or `refinement`, pass a complete set of options without that group, such as `referenceVivaldiOptions`.",
 };
 
 /** The whole page. */
