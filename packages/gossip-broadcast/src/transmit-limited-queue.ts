@@ -22,6 +22,12 @@ export const DEFAULT_QUEUE_LIMIT: number = 131_072;
 /** The default maximum payload size, which is the largest UDP payload over IPv4. */
 export const DEFAULT_MAX_PAYLOAD_BYTES: number = 65_507;
 
+/**
+ * A limit below the overhead is normal when a packet is nearly full. The two arguments count as
+ * swapped only if the overhead is as large as a packet and the limit is as small as a header.
+ */
+const SWAPPED = { minOverheadBytes: 256, maxLimitBytes: 64 };
+
 /** The retransmit and size limits of a queue. */
 export interface TransmitLimitedQueueOptions {
   /**
@@ -61,11 +67,16 @@ export class TransmitLimitedQueue {
   #size = 0;
   #lastId = 0;
 
-  /** @throws {RangeError} if an option is out of its bounds. */
+  /** @throws {RangeError | TypeError} if an option is missing or out of range. */
   constructor(options: TransmitLimitedQueueOptions) {
     const { retransmitMultiplier, memberCount } = options;
     const { limit = DEFAULT_QUEUE_LIMIT, maxPayloadBytes = DEFAULT_MAX_PAYLOAD_BYTES } = options;
     checkWhole("retransmitMultiplier", retransmitMultiplier, 0);
+    if (typeof memberCount !== "function") {
+      throw new TypeError(
+        `memberCount must be a function that returns the cluster size, got ${String(memberCount)}`,
+      );
+    }
     if (!(limit >= 1)) throw new RangeError(`limit must be >= 1, got ${limit}`);
     if (!(maxPayloadBytes >= 0)) {
       throw new RangeError(`maxPayloadBytes must be >= 0, got ${maxPayloadBytes}`);
@@ -100,6 +111,9 @@ export class TransmitLimitedQueue {
    * @throws any error of `invalidates` or `finished`. The queue stays consistent.
    */
   enqueue(broadcast: Broadcast): void {
+    if (broadcast?.payload === undefined) {
+      throw new TypeError("the broadcast has no payload: call enqueue({ payload })");
+    }
     if (broadcast.payload.length > this.#maxPayloadBytes) {
       broadcast.finished?.("too-large");
       return;
@@ -139,11 +153,8 @@ export class TransmitLimitedQueue {
     leastTransmits: number = 0,
     copies: number = 1,
   ): Uint8Array[] {
-    if (!(overheadBytes >= 0)) {
-      throw new RangeError(`overheadBytes must be >= 0, got ${overheadBytes}`);
-    }
+    checkPacketSpace(overheadBytes, limitBytes);
     checkWhole("copies", copies, 1);
-    if (Number.isNaN(limitBytes)) throw new RangeError("limitBytes must be a number, got NaN");
     const payloads: Uint8Array[] = [];
     let freeBytes = limitBytes - overheadBytes;
     if (this.#size === 0 || freeBytes <= 0) return payloads;
@@ -200,6 +211,7 @@ export class TransmitLimitedQueue {
   ): Uint8Array[] {
     const { handOuts, isOverheard } = choice;
     checkWhole("handOuts", handOuts, 1);
+    checkPacketSpace(overheadBytes, limitBytes);
     const taken: QueuedBroadcast[] = [];
     const tier = this.#tiers[0];
     if (tier === undefined) return [];
@@ -417,4 +429,20 @@ function notifyAll(...endings: readonly Ending[]): void {
     }
   }
   if (mistakes.length > 0) throw mistakes[0];
+}
+
+function checkPacketSpace(overheadBytes: number, limitBytes: number): void {
+  if (!(overheadBytes >= 0)) {
+    throw new RangeError(`overheadBytes must be >= 0, got ${overheadBytes}`);
+  }
+  if (Number.isNaN(Number(limitBytes))) {
+    throw new RangeError(`limitBytes must be a number, got ${limitBytes}`);
+  }
+  const isHeaderSized = limitBytes >= 0 && limitBytes <= SWAPPED.maxLimitBytes;
+  if (overheadBytes >= SWAPPED.minOverheadBytes && isHeaderSized) {
+    throw new RangeError(
+      `overheadBytes (${overheadBytes}) and limitBytes (${limitBytes}) appear to be swapped: ` +
+        "pass the overhead per message first, then the packet size",
+    );
+  }
 }
