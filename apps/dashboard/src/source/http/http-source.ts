@@ -361,7 +361,7 @@ export class HttpSource implements ClusterSource {
   async #pause(ms: number, signal: AbortSignal): Promise<void> {
     const woken = new AbortController();
     this.#wake = () => woken.abort();
-    await sleep(ms, AbortSignal.any([signal, woken.signal]));
+    await sleep(ms, signal, woken.signal);
     this.#wake = undefined;
   }
 }

@@ -31,7 +31,7 @@ export function followServices(
       if (services?.some((each) => each.last_resort) ?? true) pauseMs = Math.min(pauseMs, inDoubt);
       const instanceCount = services?.reduce((sum, { total }) => sum + total, 0) ?? 0;
       await sleep(first + instanceCount * PAUSE_PER_INSTANCE_MS, signal);
-      await sleep(pauseMs, AbortSignal.any([signal, news.signal]));
+      await sleep(pauseMs, signal, news.signal);
     }
   };
   void follow();

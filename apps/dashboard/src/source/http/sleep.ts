@@ -1,13 +1,16 @@
-/** Waits, but ends early when the signal is aborted. Never rejects. */
-export function sleep(ms: number, signal: AbortSignal): Promise<void> {
+/**
+ * Waits, but resolves early when any of the signals is aborted. Never rejects. Unlike
+ * `AbortSignal.any`, it leaves nothing attached to a long-lived signal.
+ */
+export function sleep(ms: number, ...signals: readonly AbortSignal[]): Promise<void> {
   return new Promise((resolve) => {
-    if (signal.aborted) return resolve();
+    if (signals.some((signal) => signal.aborted)) return resolve();
     const end = (): void => {
       clearTimeout(timer);
-      signal.removeEventListener("abort", end);
+      for (const signal of signals) signal.removeEventListener("abort", end);
       resolve();
     };
     const timer = ms === Infinity ? undefined : setTimeout(end, ms);
-    signal.addEventListener("abort", end);
+    for (const signal of signals) signal.addEventListener("abort", end);
   });
 }
