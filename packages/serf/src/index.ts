@@ -56,5 +56,6 @@ export {
   type ReceivedKind,
   type SerfReport,
 } from "./serf-report.ts";
+export { serfReportText } from "./report-text.ts";
 
 export * from "./compat/names.ts";

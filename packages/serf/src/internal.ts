@@ -9,3 +9,5 @@ export { Re2Error } from "./queries/re2-expression.ts";
 export { leadsToOwnMachine } from "./joining/misleading-address.ts";
 export { answerBytes, respondWithin } from "./services/answer-room.ts";
 export { encodeSerfMessage } from "./wire/message-codec.ts";
+export { misleadingAddressText } from "./report-text.ts";
+export { isSwimReport } from "./serf-report.ts";

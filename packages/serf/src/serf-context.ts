@@ -186,7 +186,7 @@ export class SerfContext {
   };
   readonly queues: BroadcastQueues;
   #lineage: Lineage | undefined;
-  readonly #reportLimit: ReportLimit<SerfReport> = new ReportLimit(
+  readonly #reportLimit: ReportLimit<SerfReport> = new ReportLimit<SerfReport>(
     provokedReports,
     serfReportLevel,
   );

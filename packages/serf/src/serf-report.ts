@@ -6,7 +6,7 @@
  *
  * Source: Serf specification §3, §5, §6, §10, §11, §15, §16.
  */
-import type { Endpoint, ReportLevel } from "@x/swim";
+import { type Endpoint, type ReportLevel, type SwimReport, swimReportLevel } from "@x/swim";
 import type { Member } from "./member.ts";
 import type { LamportTime } from "./serf-event.ts";
 import type { WireErrorCode } from "@x/swim/wire";
@@ -276,8 +276,17 @@ export const provokedReports: ReadonlySet<SerfReport["kind"]> = new Set([
   "key-operation",
 ]);
 
-/** Returns the log level of a report, matching HashiCorp Serf. */
-export function serfReportLevel(report: SerfReport): ReportLevel {
+/** Whether the report comes from the membership layer. */
+export function isSwimReport(report: SerfReport | SwimReport): report is SwimReport {
+  // These two kinds exist in both layers.
+  if (report.kind === "name-conflict") return !("isOwn" in report);
+  if (report.kind === "broadcast-too-large") return !("queue" in report);
+  return !(report.kind in LEVELS);
+}
+
+/** Returns the log level of any report that `onReport` receives, matching HashiCorp Serf. */
+export function serfReportLevel(report: SerfReport | SwimReport): ReportLevel {
+  if (isSwimReport(report)) return swimReportLevel(report);
   if (report.kind === "key-operation" && report.failure !== undefined) return "error";
   if (report.kind === "name-conflict" && report.isOwn) return "error";
   if (report.kind === "name-conflict-voted" && !report.hasWon) return "warn";

@@ -30,6 +30,7 @@ export {
   type ReportLevel,
   type SwimReport,
 } from "./swim-report.ts";
+export { swimReportText } from "./report-text.ts";
 
 // A layer above.
 export type { NewsVerdict, SwimDelegate } from "./swim-delegate.ts";

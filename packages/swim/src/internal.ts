@@ -20,3 +20,5 @@ export { MemberRecordPool } from "./members/member-record.ts";
 export { NetworkList } from "./network-list.ts";
 export { type DetectionTiming, profileTiming } from "./option-defaults.ts";
 export { FEW_MEMBERS, sharedWaitMs } from "./core/shared-wait.ts";
+export { LineLimit } from "./core/line-limit.ts";
+export type { ReportTexts } from "./report-text.ts";

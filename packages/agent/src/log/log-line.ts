@@ -6,8 +6,10 @@
  *
  * Source: agent specification §4.
  */
-import { harmless } from "../formats/harmless.ts";
+import { harmless, oneLine, shortened } from "@x/swim/words/internal";
 import type { LogLevel } from "./log-level.ts";
+
+export { oneLine, shortened };
 
 /** The part of the agent that writes a line. */
 export type LogComponent = "agent" | "agent.ipc" | "agent.mdns" | "serf" | "memberlist";
@@ -48,18 +50,8 @@ export function formatLogJson(record: LogRecord): string {
   });
 }
 
-/** Escapes line breaks, so that received text cannot add a false line. */
-export function oneLine(text: string): string {
-  return text.replaceAll("\n", "\\n");
-}
-
 /** The longest name in a log line, in characters. */
 export const SHOWN_NAME_LIMIT = 256;
-
-/** @returns the first `limit` characters of the text, and its full length if it is longer. */
-export function shortened(text: string, limit: number): string {
-  return text.length <= limit ? text : `${text.slice(0, limit)}… (${text.length} characters)`;
-}
 
 /** The name of an event, a query or a member for a log line. Other members may have chosen it. */
 export function shownName(name: string): string {

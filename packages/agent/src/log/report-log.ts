@@ -4,14 +4,16 @@
  *
  * Source: wire specification §13 (logs are rate-limited).
  */
-import { type SerfReport, serfReportLevel } from "@x/serf";
-import { type ReportLevel, type SwimReport, swimReportLevel } from "@x/swim";
+import { type SerfReport, serfReportLevel, serfReportText } from "@x/serf";
+import { isSwimReport, misleadingAddressText } from "@x/serf/internal";
+import type { SnapshotRecoveryReport, SnapshotReport } from "@x/serf/node";
+import { snapshotReportLevel } from "@x/serf/node/internal";
+import type { ReportLevel, SwimReport } from "@x/swim";
 import type { TransportReport } from "@x/swim/node";
-import { joinHostPort } from "@x/swim/address/internal";
+import { transportReportText } from "@x/swim/internal";
 import type { LogLevel } from "./log-level.ts";
 import { LINE_LIMIT, LineLimit } from "./line-limit.ts";
 import { type LogComponent, oneLine, shortened } from "./log-line.ts";
-import { isSwimReport, serfReportText, swimReportText } from "./report-text.ts";
 
 /**
  * How many lines of one such kind may appear within the period. Further ones are counted, and the
@@ -97,16 +99,18 @@ export class ReportLog {
     for (const each of [this.#memberLimits, this.#updateLimit, this.#otherLimits]) {
       each.reportHidden(nowMs);
     }
-    const isSwim = isSwimReport(report);
     // The agent logs its own stop, with the reason.
     if (report.kind === "shut-down") return;
-    const level = LEVELS[isSwim ? swimReportLevel(report) : serfReportLevel(report)];
-    const component = isSwim ? "memberlist" : "serf";
+    const level = LEVELS[serfReportLevel(report)];
+    const component = isSwimReport(report) ? "memberlist" : "serf";
     const [limit, kind] = this.#limitOf(report);
     const key = report.kind === "name-conflict" ? this.#conflictKey(component, report.name) : kind;
     const reportHidden = this.#hiddenLine(level, component, kind);
     if (!limit.allows(key, nowMs, reportHidden)) return;
-    const text = isSwim ? swimReportText(report) : serfReportText(report);
+    const text =
+      report.kind === "address-misleads"
+        ? misleadingAddressText(report, "-advertise or -iface", "agent")
+        : serfReportText(report);
     this.#write(level, component, shortened(oneLine(text), REPORT_TEXT_LIMIT));
   }
 
@@ -114,11 +118,11 @@ export class ReportLog {
   handleTransport(report: TransportReport, nowMs: number): void {
     const reportHidden = this.#hiddenLine("WARN", "memberlist", report.kind);
     if (!this.#limits.allows(report.kind, nowMs, reportHidden)) return;
-    const text =
-      report.kind === "stream-refused"
-        ? `Rejected a stream from=${joinHostPort(report.remote.address, report.remote.port)} (${report.reason})`
-        : report.message;
-    this.#write("WARN", "memberlist", text);
+    this.#write("WARN", "memberlist", transportReportText(report));
+  }
+
+  handleSnapshot(report: SnapshotReport | SnapshotRecoveryReport): void {
+    this.#write(LEVELS[snapshotReportLevel(report)], "serf", report.message);
   }
 
   #limitOf(report: SerfReport | SwimReport): readonly [limit: LineLimit, kind: string] {

@@ -3,13 +3,12 @@
  * to the log and the metrics.
  */
 import type { SerfReport } from "@x/serf";
-import type { SnapshotRecoveryReport, SnapshotReport, StartSerfOptions } from "@x/serf/node";
+import type { StartSerfOptions } from "@x/serf/node";
 import type { SwimReport } from "@x/swim";
 import { joinHostPort } from "@x/swim/address/internal";
 import type { CompleteAgentParts } from "./agent-parts.ts";
 import type { AgentSetup } from "./agent-setup.ts";
 import { detectionTiming } from "../config/detection-timing.ts";
-import type { LogLevel } from "../log/log-level.ts";
 import { ReportLog } from "../log/report-log.ts";
 import { CoreMetrics } from "../telemetry/core-metrics.ts";
 
@@ -69,14 +68,7 @@ export function memberOptions(parts: CompleteAgentParts, setup: AgentSetup): Sta
       counts.handle(report);
     },
     onMeasure: (quantity, value, subject) => counts.measure(quantity, value, subject),
-    onSnapshotReport: (report) => {
-      log.log(snapshotReportLevel(report.kind), "serf", report.message);
-    },
+    onSnapshotReport: (report) => reports.handleSnapshot(report),
     onTransportReport: (report) => reports.handleTransport(report, performance.now()),
   };
-}
-
-function snapshotReportLevel(kind: (SnapshotReport | SnapshotRecoveryReport)["kind"]): LogLevel {
-  if (kind.endsWith("failed")) return "ERR";
-  return kind === "delivered-unwritten" || kind === "line-skipped" ? "WARN" : "INFO";
 }

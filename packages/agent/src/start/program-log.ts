@@ -1,14 +1,13 @@
 /** Makes the log of an agent that runs in a program, for standard error or for the program's logger. */
 import { type ArgumentKind, shownValue } from "@x/swim/core/internal";
+import { guardedWriter, isLogger } from "@x/swim/internal";
+import type { Logger } from "@x/swim/node";
 import type { AgentConfig } from "../config/agent-config.ts";
 import { harmless } from "../formats/harmless.ts";
 import { AgentLog } from "../log/agent-log.ts";
 import { isLogLevel, type LogLevel, logLevels } from "../log/log-level.ts";
 
-/** A program's logger, such as `console`, pino or winston. It gets each line as one text, without its time. */
-export type Logger = Readonly<
-  Record<"debug" | "info" | "warn" | "error", (line: string) => unknown>
->;
+export type { Logger };
 
 const METHODS: Readonly<Record<LogLevel, keyof Logger>> = {
   TRACE: "debug",
@@ -20,10 +19,6 @@ const METHODS: Readonly<Record<LogLevel, keyof Logger>> = {
 
 const has = (value: unknown, method: string): boolean =>
   typeof Object(value)[method] === "function";
-
-function isLogger(value: unknown): value is Logger {
-  return Object.values(METHODS).every((method) => has(value, method));
-}
 
 /** The option `log`. */
 export const logKind: ArgumentKind = {
@@ -51,9 +46,10 @@ export function programLog(config: AgentConfig, given: AgentLog | Logger | undef
   });
   log.openGate();
   if (given === undefined) return log;
+  const write = guardedWriter(given);
   log.addSink({
     write: (record) =>
-      void given[METHODS[record.level]](`${record.component}: ${harmless(record.text)}`),
+      write(METHODS[record.level], `${record.component}: ${harmless(record.text)}`),
     close: () => undefined,
   });
   return log;

@@ -1,7 +1,7 @@
-import type { SerfReport } from "@x/serf";
-import type { SwimReport } from "@x/swim";
+import { type SerfReport, serfReportLevel, serfReportText } from "@x/serf";
+import { type SwimReport, swimReportLevel, swimReportText } from "@x/swim";
 import { describe, expect, it } from "vitest";
-import { isSwimReport, serfReportText, swimReportText } from "../../src/log/report-text.ts";
+import { ReportLog } from "../../src/log/report-log.ts";
 import { member } from "../support/members.ts";
 
 const bar = { address: "127.0.0.1", port: 21001 };
@@ -332,9 +332,16 @@ const serfReports: { readonly [Kind in SerfReport["kind"]]: readonly [SerfReport
   "shut-down": [{ kind: "shut-down", reason: "requested" }, "Stopped (requested)"],
 };
 
+function agentLines(report: SerfReport | SwimReport): string[] {
+  const lines: string[] = [];
+  new ReportLog((_, component, text) => lines.push(`${component}: ${text}`)).handle(report, 0);
+  return lines;
+}
+
 describe("swimReportText (agent specification §4)", () => {
   it.each(Object.entries(swimReports))("has a line for %s", (_, [report, text]) => {
-    expect(isSwimReport(report)).toBe(true);
+    expect(agentLines(report)).toEqual([`memberlist: ${text}`]);
+    expect(serfReportLevel(report)).toBe(swimReportLevel(report));
     expect(swimReportText(report)).toBe(text);
   });
 
@@ -347,8 +354,14 @@ describe("swimReportText (agent specification §4)", () => {
 
 describe("serfReportText (agent specification §4)", () => {
   it.each(Object.entries(serfReports))("has a line for %s", (_, [report, text]) => {
-    expect(isSwimReport(report)).toBe(false);
-    expect(serfReportText(report)).toBe(text);
+    const withoutFlags = text.replace(
+      "-advertise or -iface to give each agent",
+      "the advertise option to give each member",
+    );
+
+    expect(agentLines(report)).toEqual(report.kind === "shut-down" ? [] : [`serf: ${text}`]);
+    expect(serfReportText(report)).toBe(withoutFlags);
+    expect(serfReportText(report)).not.toMatch(/agent| -[a-z]/);
   });
 
   it("says when a conflict about the own name is left to the operator", () => {

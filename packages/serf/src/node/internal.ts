@@ -11,3 +11,4 @@ export { removeFile, replaceFile } from "./replace-file.ts";
 export { RequestFilters } from "./request-filters.ts";
 export { searchingSerf } from "./searching-serf.ts";
 export { refuseSpecialFile } from "./special-file.ts";
+export { snapshotReportLevel } from "./snapshot-report-level.ts";

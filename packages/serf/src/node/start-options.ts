@@ -4,8 +4,13 @@
  * Read next: `start-serf.ts`.
  */
 import type { Keyring, SwimOptionsInput, SwimProfile, SwimReport } from "@x/swim";
-import { checkRetryJoin, retryJoinKinds, swimOptionNames } from "@x/swim/internal";
-import type { RetryJoinOptions, Transport, TransportReport } from "@x/swim/node";
+import {
+  checkRetryJoin,
+  logOptionAliases,
+  retryJoinKinds,
+  swimOptionNames,
+} from "@x/swim/internal";
+import type { Logger, RetryJoinOptions, Transport, TransportReport } from "@x/swim/node";
 import { warnOfExposure, warnOfMisplacing } from "@x/swim/options/internal";
 import {
   argumentKinds,
@@ -101,13 +106,18 @@ export interface StartSerfOptions extends ProtocolOptions, RetryJoinOptions {
    */
   readonly onEvent?: (event: SerfEvent) => void;
   /**
-   * Receives diagnostic reports. Call `serfReportLevel` or `swimReportLevel` to get a report's log
-   * level. Default: reports are dropped, except that a name conflict emits a process warning.
+   * A logger such as `console` or pino, which receives diagnostic reports as rate-limited log lines.
+   * `console` receives no debug lines, because it has no level filter. Default: nothing is logged.
+   */
+  readonly log?: Logger;
+  /**
+   * Receives diagnostic reports. `serfReportLevel` and `serfReportText` return a report's log level
+   * and message. Default: a name conflict emits a process warning.
    */
   readonly onReport?: (report: SerfReport | SwimReport) => void;
-  /** Receives diagnostic reports about the snapshot file. Default: reports are dropped. */
+  /** Receives diagnostic reports about the snapshot file. */
   readonly onSnapshotReport?: (report: SnapshotReport | SnapshotRecoveryReport) => void;
-  /** Receives diagnostic reports about the sockets. Default: reports are dropped. */
+  /** Receives diagnostic reports about the sockets. */
   readonly onTransportReport?: (report: TransportReport) => void;
   /**
    * Receives metric samples such as sizes, durations and queue lengths, several times per packet.
@@ -151,6 +161,7 @@ const START_KINDS: Readonly<
   dnsConfigPath: text,
   eventBufferLimit: unchecked,
   onEvent: callback,
+  log: unchecked,
   onReport: callback,
   onSnapshotReport: callback,
   onTransportReport: callback,
@@ -163,9 +174,12 @@ const KINDS = { ...serfOptionKinds, ...START_KINDS };
 const KNOWN = new Set([...Object.keys(KINDS), ...swimOptionNames.map((name) => `swim.${name}`)]);
 
 /** The options that `startSwim` takes directly, and `startSerf` in `swim`. */
-const PLACES = new Map(
-  swimOptionNames.filter((name) => !(name in KINDS)).map((name) => [name, `swim.${name}`]),
-)
+const PLACES = new Map<string, string>([
+  ...swimOptionNames
+    .filter((name) => !(name in KINDS))
+    .map((name) => [name, `swim.${name}`] as const),
+  ...logOptionAliases,
+])
   .set("meta", "tags")
   .set("seeds", "join")
   .set("peers", "join")

@@ -32,6 +32,7 @@ import type { LocalSerf } from "./running-serf.ts";
 import { conflictWarner } from "./conflict-warner.ts";
 import { DeliveryGate } from "./delivery-gate.ts";
 import { EventReaders } from "./event-readers.ts";
+import { withLogging } from "./log-option.ts";
 import { overflowOf, type SerfOverflow } from "./lost-events.ts";
 import { openSnapshot } from "./open-snapshot.ts";
 import { makePrintable } from "./printable-event.ts";
@@ -69,10 +70,11 @@ export async function startSerf(options: StartSerfOptions = {}): Promise<LocalSe
 
 /** @param onOverflow - hears of missed events, in their place among the calls of `onEvent`. */
 export async function startSerfTelling(
-  options: StartSerfOptions,
+  given: StartSerfOptions,
   onOverflow: (overflow: SerfOverflow) => void,
 ): Promise<LocalSerf> {
-  checkStartOptions(options);
+  checkStartOptions(given);
+  const options = withLogging(given);
   options.signal?.throwIfAborted();
   const readers = new EventReaders(options);
   const keyring = await keyringOf(options);

@@ -13,6 +13,7 @@ export { RunningSwim, type Cancellable, type Target, type Timed } from "./runnin
 export type { Overflow, SubscribeOptions } from "./driver/event-buffer.ts";
 export type { LoopDelay } from "./driver/loop-delay.ts";
 export type { Clock } from "./runtime/clock.ts";
+export type { Logger } from "./runtime/logger.ts";
 export { endpointText } from "../address.ts";
 
 // Finding a cluster.

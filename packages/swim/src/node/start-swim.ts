@@ -11,6 +11,7 @@ import {
   checkOptions,
   type ArgumentKind,
 } from "../core/arguments.ts";
+import type { SwimQuantity, TrafficQuantity } from "../core/measure.ts";
 import { warnOfExposure, warnOfMisplacing } from "../core/unknown-option.ts";
 import { Keyring } from "../keyring.ts";
 import { Swim } from "../swim.ts";
@@ -27,6 +28,8 @@ import { ClusterWait } from "./joining/cluster-wait.ts";
 import { EventBuffer } from "./driver/event-buffer.ts";
 import { joinResolver } from "./lookup/join-resolver.ts";
 import { NodeDriver, type DriverListener } from "./driver/node-driver.ts";
+import { logOptionAliases, MemberLog } from "./member-log.ts";
+import type { Logger } from "./runtime/logger.ts";
 import { fillRandom } from "./runtime/random-pool.ts";
 import { RunningSwim } from "./running-swim.ts";
 import {
@@ -73,12 +76,22 @@ export interface StartSwimOptions
   /** Hooks through which the application takes part in the protocol. */
   readonly delegate?: SwimDelegate;
   /**
-   * Receives diagnostic reports. Call `swimReportLevel` to get a report's log level. Default:
-   * reports are dropped, except that a failing hook or a name conflict emits a process warning.
+   * A logger such as `console` or pino, which receives diagnostic reports as rate-limited log lines.
+   * `console` receives no debug lines, because it has no level filter. Default: nothing is logged.
+   */
+  readonly log?: Logger;
+  /**
+   * Receives diagnostic reports. `swimReportLevel` and `swimReportText` return a report's log level
+   * and message. Default: a failing hook or a name conflict emits a process warning.
    */
   readonly onReport?: (report: SwimReport) => void;
-  /** Receives diagnostic reports about the sockets. Default: reports are dropped. */
+  /** Receives diagnostic reports about the sockets. */
   readonly onTransportReport?: (report: TransportReport) => void;
+  /**
+   * Receives metric samples such as sizes and durations, several times per packet. It must not
+   * throw or call the member. Default: samples are dropped.
+   */
+  readonly onMeasure?: (quantity: SwimQuantity | TrafficQuantity, value: number) => void;
   /** The maximum number of events buffered for each consumer of `events()`. Default 1,024. */
   readonly eventBufferLimit?: number;
   /**
@@ -133,7 +146,13 @@ export async function startSwim(given: StartSwimOptions = {}): Promise<RunningSw
   try {
     options.signal?.throwIfAborted();
     const random = transport.simulation?.random ?? Math.random;
-    const environment = { random, fillRandom, aead: nodeAead, crc32: zlib.crc32 };
+    const environment = {
+      random,
+      fillRandom,
+      aead: nodeAead,
+      crc32: zlib.crc32,
+      ...(options.onMeasure && { measure: options.onMeasure }),
+    };
     core = new Swim(completeOptions(options, transport), environment, options.delegate);
     driver = new NodeDriver(core, transport, listener(options, events, wait));
     driver.call((nowMs) => core.start(nowMs));
@@ -221,6 +240,8 @@ const START_KINDS: Readonly<
   encryptKey: { ...text, isSecret: true },
   transport: record,
   delegate: record,
+  log: unchecked,
+  onMeasure: callback,
   onReport: callback,
   onTransportReport: callback,
   eventBufferLimit: unchecked,
@@ -241,7 +262,7 @@ const PLACES = new Map([
   ["advertiseEndpoint", "advertise"],
   ["metadata", "meta"],
   ...["seeds", "peers", "startJoin"].map((name) => [name, "join"] as const),
-  ...["log", "logger"].map((name) => [name, "onReport"] as const),
+  ...logOptionAliases,
   ...["handleUserMessage", "takeBroadcasts", "localState", "mergeRemoteState"].map(
     (name) => [name, `delegate.${name}`] as const,
   ),
@@ -271,14 +292,23 @@ function listener(
   wait: ClusterWait,
 ): DriverListener<SwimEvent, SwimReport> {
   const { name = hostname() } = options;
-  const { onReport = reportWarner(name), onTransportReport } = options;
+  const { onReport = reportWarner(name), onTransportReport, onMeasure } = options;
+  const log = MemberLog.of(options);
   return {
     onEvent(event) {
       if (event.kind === "member-joined" && event.member.name !== name) wait.end();
+      log?.handleEvent(event);
       events.push(event);
     },
-    onReport,
-    ...(onTransportReport === undefined ? {} : { onTransportReport }),
+    onReport(report) {
+      log?.handleReport(report);
+      onReport(report);
+    },
+    onTransportReport(report) {
+      log?.handleTransport(report);
+      onTransportReport?.(report);
+    },
+    ...(onMeasure && { onMeasure }),
   };
 }
 

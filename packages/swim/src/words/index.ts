@@ -12,3 +12,4 @@ export {
   exactDuration,
   parseDuration,
 } from "./duration.ts";
+export { harmless, oneLine, shortened } from "./untrusted-text.ts";

@@ -1,6 +1,6 @@
 /** The code of the thread that `startSerfThread` starts. The build turns it into `#thread-code`. */
 import { Keyring } from "@x/swim";
-import { serveProgram, systemClock } from "@x/swim/internal";
+import { loggerOf, type LogWriter, serveProgram, systemClock } from "@x/swim/internal";
 import type { Payload } from "../../core/arguments.ts";
 import { SerfError } from "../../errors.ts";
 import { DeadlineMap } from "../../queries/deadline-map.ts";
@@ -19,6 +19,7 @@ import {
 interface RunOptions extends Omit<StartSerfOptions, "onEvent"> {
   readonly keyringKeys: readonly Uint8Array[] | undefined;
   readonly onEvent: (event: SentEvent | SerfOverflow) => void;
+  readonly onLogLine: LogWriter | undefined;
   readonly onStarted: () => void;
 }
 
@@ -34,11 +35,18 @@ class Root {
   /** The program calls nothing else before `run` has set it. */
   declare member: LocalSerf;
 
-  async run({ keyringKeys: keys, onEvent, onStarted, ...options }: RunOptions): Promise<void> {
+  async run({
+    keyringKeys: keys,
+    onEvent,
+    onLogLine,
+    onStarted,
+    ...options
+  }: RunOptions): Promise<void> {
     this.member = await startSerfTelling(
       {
         ...options,
         ...(keys && { keyring: Keyring.create(keys, keys[0]) }),
+        ...(onLogLine && { log: loggerOf(onLogLine) }),
         onEvent: (event) => onEvent(this.#sent(event)),
       },
       onEvent,

@@ -11,6 +11,10 @@ export { isCoreFault } from "../driver/core-fault.ts";
 export { PauseRecovery } from "../driver/pause-recovery.ts";
 export { errorCode, isError, messageOf } from "../runtime/thrown.ts";
 
+// Logging.
+export { logOptionAliases, MemberLog, transportReportText } from "../member-log.ts";
+export { guardedWriter, isLogger, loggerOf, type LogWriter } from "../runtime/logger.ts";
+
 // Finding a cluster.
 export { groupedTargets, type ListedJoin } from "../joining/listed-join.ts";
 export { addressOutcomes, unresolvedOutcome } from "../joining/address-outcome.ts";

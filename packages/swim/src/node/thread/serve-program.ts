@@ -105,7 +105,7 @@ function callback(
   return (...given) => {
     const [first] = given as [{ payload?: Uint8Array; members?: readonly unknown[] } | undefined];
     const { payload, members = [] } = first ?? {};
-    const contentBytes = textBytes(first) + (payload?.length ?? 0);
+    const contentBytes = textBytes(first) + textBytes(given.slice(1)) + (payload?.length ?? 0);
     const bytes = NOTICE_BYTES + contentBytes + MEMBER_BYTES * members.length;
     // Nothing may pass a gap that the program has not heard of, or its count would be misplaced.
     const hasGap = Atomics.load(backlog, Backlog.droppedCount) > 0;

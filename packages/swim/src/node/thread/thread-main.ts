@@ -3,12 +3,14 @@ import { Keyring } from "../../keyring.ts";
 import type { SwimEvent } from "../../swim-event.ts";
 import type { Overflow } from "../driver/event-buffer.ts";
 import type { RunningSwim } from "../running-swim.ts";
+import { loggerOf, type LogWriter } from "../runtime/logger.ts";
 import { startSwim, type StartSwimOptions } from "../start-swim.ts";
 import { serveProgram } from "./serve-program.ts";
 
 interface RunOptions extends StartSwimOptions {
   readonly keyringKeys: readonly Uint8Array[] | undefined;
   readonly onEvent: (event: SwimEvent | Overflow) => void;
+  readonly onLogLine: LogWriter | undefined;
   readonly onStarted: () => void;
 }
 
@@ -18,9 +20,16 @@ const BURST_EVENTS = 1_048_576;
 const root = {
   member: undefined as RunningSwim | undefined,
 
-  async run({ keyringKeys: keys, onEvent, onStarted, ...options }: RunOptions): Promise<void> {
+  async run({
+    keyringKeys: keys,
+    onEvent,
+    onLogLine,
+    onStarted,
+    ...options
+  }: RunOptions): Promise<void> {
     const keyring = keys && { keyring: Keyring.create(keys, keys[0]) };
-    root.member = await startSwim({ ...options, ...keyring });
+    const log = onLogLine && { log: loggerOf(onLogLine) };
+    root.member = await startSwim({ ...options, ...keyring, ...log });
     const events = root.member.events({ bufferLimit: BURST_EVENTS });
     onStarted();
     for await (const event of events) onEvent(event);

@@ -1,5 +1,6 @@
 /** What the start of a member in a thread has in common, whichever kind of member it is. */
 import { argumentKinds, checkArgument } from "../../core/arguments.ts";
+import { type Logger, logOptionWriter } from "../runtime/logger.ts";
 import type { MemberThread } from "./member-thread.ts";
 
 /** What the program does for its member while that runs. */
@@ -18,7 +19,7 @@ export interface RunListener {
  */
 export async function runInThread(
   thread: MemberThread,
-  { signal, ...options }: { readonly signal?: AbortSignal },
+  { signal, log, ...options }: { readonly signal?: AbortSignal; readonly log?: Logger },
   listener: RunListener,
 ): Promise<void> {
   // The caller's signal only counts during the start.
@@ -44,7 +45,9 @@ export async function runInThread(
         end = listener.onEnd;
         resolve();
       };
-      const all = { ...options, onStarted, signal: starting.signal };
+      // A logger cannot be copied to the thread, so the thread sends its formatted lines back.
+      const onLogLine = logOptionWriter(log);
+      const all = { ...options, onLogLine, onStarted, signal: starting.signal };
       thread.request("run", [], all, onDropped).then(
         () => end(),
         (error: Error) => end(error),

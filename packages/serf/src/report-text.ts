@@ -1,15 +1,13 @@
 /**
- * Converts reports of the protocol cores to the reference's log lines.
+ * The log message of each report. Where HashiCorp Serf logs the same fact, the wording is identical,
+ * because operators search for these messages.
  *
  * Source: agent specification §4 (recorded lines).
  */
-import type { SerfReport } from "@x/serf";
-import type { SwimReport } from "@x/swim";
+import { type SwimReport, swimReportText } from "@x/swim";
 import { endpointText as at } from "@x/swim/address/internal";
-
-type Texts<Report extends { readonly kind: string }> = {
-  readonly [Kind in Report["kind"]]: (report: Extract<Report, { readonly kind: Kind }>) => string;
-};
+import type { ReportTexts } from "@x/swim/core/internal";
+import { isSwimReport, type SerfReport } from "./serf-report.ts";
 
 const LISTED_NAMES = 3;
 
@@ -44,9 +42,6 @@ const KEY_WORDS = {
   list: "list keys",
 } as const;
 
-/** The numbers of the states in the reference's lines. */
-const STATE_NUMBERS = { alive: 0, suspect: 1, dead: 2, left: 3 } as const;
-
 const LEAVE_TIMEOUT_TEXTS = {
   snapshot: "timeout while writing the leave to the snapshot",
   intent: "timeout while waiting for graceful leave",
@@ -55,76 +50,7 @@ const LEAVE_TIMEOUT_TEXTS = {
 
 const QUEUE_WORDS = { intent: "Intent", event: "Event", query: "Query" } as const;
 
-/** The reports of the membership layer, for `memberlist:` lines. */
-const SWIM_TEXTS: Texts<SwimReport> = {
-  "probe-failed": (report) => `Suspect ${report.name} has failed, no acks received`,
-  "probe-send-failed": (report) => `Failed to send ping to ${report.name}: ${report.message}`,
-  "ping-timed-out": (report) => `Failed UDP ping: ${report.name} (timeout reached)`,
-  "udp-unreachable": (report) =>
-    `Was able to connect to ${report.name} over TCP but UDP probes failed, network may be misconfigured`,
-  "suspicion-timed-out": (report) =>
-    `Marking ${report.name} as failed, suspect timeout reached (${report.confirmationCount} peer confirmations)`,
-  refuting: (report) =>
-    report.from === ""
-      ? `Refuting an ${report.claim} message`
-      : `Refuting a ${report.claim} message (from: ${report.from})`,
-  "incarnation-exhausted": () =>
-    "The local incarnation number has reached its maximum: restart this member under a different name",
-  "health-changed": (report) =>
-    `Local health score went from ${report.previous} to ${report.score}`,
-  "nacks-missing": (report) =>
-    `${report.missingCount} relays did not respond to an indirect probe of ${report.name}`,
-  "push-pull-started": (report) =>
-    `Initiating push/pull sync with: ${report.name} ${at(report.endpoint)}`,
-  "push-pull-failed": (report) =>
-    report.isJoin
-      ? `Failed to join ${at(report.endpoint)}: ${report.message}`
-      : `Push/Pull with ${report.name || at(report.endpoint)} failed: ${report.message}`,
-  "push-pull-merged": (report) =>
-    `Merged the state of ${report.memberCount} members from ${at(report.endpoint)}`,
-  "version-mismatch": (report) =>
-    `Protocol versions of ${report.name} from ${at(report.endpoint)} do not fit: ${report.message}`,
-  "members-refused": (report) =>
-    `Ignored ${report.count} invalid members in the push/pull state from ${at(report.endpoint)}`,
-  "merge-vetoed": (report) =>
-    `Cluster merge with ${at(report.endpoint)} cancelled: ${report.reason}`,
-  "stream-accepted": (report) => `Stream connection from=${at(report.remote)}`,
-  "stream-rejected": (report) => `failed to receive: ${report.message} from=${at(report.remote)}`,
-  "packet-rejected": (report) =>
-    report.code === "undecryptable"
-      ? `Decrypt packet failed: ${report.message} from=${at(report.source)}`
-      : `${report.message} from=${at(report.source)}`,
-  "ping-misaddressed": (report) =>
-    `Got ping for unexpected node '${report.name}' from=${at(report.source)}`,
-  "answer-unexpected": (report) =>
-    `Got an unexpected response from=${at(report.source)} (${report.reason})`,
-  "answer-withheld": (report) =>
-    `Did not respond to a request from=${at(report.source)} (${report.reason})`,
-  "inbound-queue-full": (report) =>
-    `Handler queue full, dropping message (${report.messageKind}) from=${at(report.source)}`,
-  "claim-refused": (report) =>
-    `Rejected a membership update about ${report.name}: ${report.message}`,
-  "name-conflict": (report) =>
-    `Conflicting address for ${report.name}. Mine: ${at(report.existing)} Theirs: ${at(report.other)} Old state: ${STATE_NUMBERS[report.state]}`,
-  "address-changed": (report) =>
-    `Updating address for left or failed node ${report.name} from ${at(report.previous)} to ${at(report.current)}`,
-  "broadcast-too-large": (report) =>
-    `Dropped a broadcast of ${report.bytes} bytes: only ${report.limitBytes} bytes were available in the packet`,
-  "broadcast-queue-full": (report) =>
-    `Broadcast queue full, dropped the ${report.droppedCount} most transmitted broadcasts`,
-  "member-reaped": (report) => `Reaped member ${report.name}`,
-  "lost-member-tried": (report) =>
-    `Trying to reconnect to lost member ${report.name} at ${at(report.endpoint)}`,
-  "reports-suppressed": (report) => `Suppressed ${report.count} more reports of ${report.of}`,
-  "datagram-failed": (report) =>
-    `Failed to send UDP message to ${at(report.target)}: ${report.message}`,
-  "hook-failed": (report) => `The ${report.hook} hook failed: ${report.message}`,
-  "user-stream-failed": (report) =>
-    `Failed to send user message to ${at(report.endpoint)}: ${report.message}`,
-};
-
-/** The reports of Serf, for `serf:` lines. */
-const SERF_TEXTS: Texts<SerfReport> = {
+const TEXTS: ReportTexts<SerfReport> = {
   "member-changed"(report) {
     const word = `EventMember${CHANGE_WORDS[report.change]}${report.isForced ? " (forced)" : ""}`;
     const { name, endpoint } = report.member;
@@ -141,10 +67,7 @@ const SERF_TEXTS: Texts<SerfReport> = {
     `The partition has healed after ${Math.round(report.lastedMs / 1000)}s: ${report.members.length} back, ${report.missingCount} still missing`,
   "clusters-merged": (report) =>
     `Two clusters have become one: ${someNames(report.names)} joined the ${report.ownCount} members here`,
-  "address-misleads": ({ endpoint, name }) =>
-    `${name} advertises ${at(endpoint)}, which is an address of this machine. If that member ` +
-    "runs on another machine, use -advertise or -iface to give each agent an address that " +
-    "other members can reach",
+  "address-misleads": (report) => misleadingAddressText(report, "the advertise option", "member"),
   "member-suspected": (report) =>
     `${report.member.name} is suspected of having failed: waiting for it to refute the suspicion`,
   "suspicion-refuted": (report) => `${report.member.name} has refuted the suspicion and is alive`,
@@ -222,18 +145,24 @@ const SERF_TEXTS: Texts<SerfReport> = {
   "shut-down": (report) => `Stopped (${report.reason})`,
 };
 
-/** Whether the report comes from the membership layer. */
-export function isSwimReport(report: SerfReport | SwimReport): report is SwimReport {
-  // These two kinds exist in both layers.
-  if (report.kind === "name-conflict") return !("isOwn" in report);
-  if (report.kind === "broadcast-too-large") return !("queue" in report);
-  return report.kind in SWIM_TEXTS;
+/** The remedy in this message is an option in an application, but a flag in the agent. */
+export function misleadingAddressText(
+  { endpoint, name }: Extract<SerfReport, { kind: "address-misleads" }>,
+  setting: string,
+  owner: "member" | "agent",
+): string {
+  return (
+    `${name} advertises ${at(endpoint)}, which is an address of this machine. If that member ` +
+    `runs on another machine, use ${setting} to give each ${owner} an address that ` +
+    "other members can reach"
+  );
 }
 
-export function swimReportText(report: SwimReport): string {
-  return (SWIM_TEXTS[report.kind] as (report: SwimReport) => string)(report);
-}
-
-export function serfReportText(report: SerfReport): string {
-  return (SERF_TEXTS[report.kind] as (report: SerfReport) => string)(report);
+/**
+ * Returns the log message of any report that `onReport` receives. The message may contain unescaped
+ * text from the network. The `log` option escapes such text for you.
+ */
+export function serfReportText(report: SerfReport | SwimReport): string {
+  if (isSwimReport(report)) return swimReportText(report);
+  return (TEXTS[report.kind] as (report: SerfReport) => string)(report);
 }

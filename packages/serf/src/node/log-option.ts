@@ -1,0 +1,39 @@
+/** Connects a member's reports to the logger in its `log` option. */
+import { hostname } from "node:os";
+import { MemberLog } from "@x/swim/internal";
+import { serfReportText } from "../report-text.ts";
+import { isSwimReport, type SerfReport, serfReportLevel } from "../serf-report.ts";
+import { conflictWarner } from "./conflict-warner.ts";
+import { snapshotReportLevel } from "./snapshot-report-level.ts";
+import type { StartSerfOptions } from "./start-options.ts";
+
+/** Returns options whose callbacks log each report before they pass it to the application. */
+export function withLogging(options: StartSerfOptions): StartSerfOptions {
+  const log = MemberLog.of(options);
+  if (log === undefined) return options;
+  const { onReport = conflictWarner(options.name ?? hostname()) } = options;
+  return {
+    ...options,
+    onReport(report) {
+      if (isSwimReport(report)) log.handleReport(report);
+      else logSerfReport(log, report);
+      onReport(report);
+    },
+    onSnapshotReport(report) {
+      const level = snapshotReportLevel(report);
+      log.write({ component: "serf", kind: report.kind, level }, () => report.message);
+      options.onSnapshotReport?.(report);
+    },
+    onTransportReport(report) {
+      log.handleTransport(report);
+      options.onTransportReport?.(report);
+    },
+  };
+}
+
+function logSerfReport(log: MemberLog, report: SerfReport): void {
+  // Separate rate limits keep frequent tag updates from hiding a failure.
+  const kind = report.kind === "member-changed" ? `member-${report.change}` : report.kind;
+  const level = serfReportLevel(report);
+  log.write({ component: "serf", kind, level }, () => serfReportText(report));
+}

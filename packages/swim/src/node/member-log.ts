@@ -1,0 +1,92 @@
+/** Implements the `log` option, which turns reports into rate-limited, escaped log lines. */
+import { endpointText } from "../address.ts";
+import { LineLimit } from "../core/line-limit.ts";
+import { swimReportText } from "../report-text.ts";
+import type { SwimEvent } from "../swim-event.ts";
+import { type ReportLevel, type SwimReport, swimReportLevel } from "../swim-report.ts";
+import { harmless, oneLine, shortened } from "../words/untrusted-text.ts";
+import { type Clock, systemClock } from "./runtime/clock.ts";
+import { type Logger, logOptionWriter, type LogWriter } from "./runtime/logger.ts";
+import type { Transport, TransportReport } from "./transport/transport.ts";
+
+/** The maximum number of lines of one kind and level per window. */
+const LINE_LIMIT = 100;
+const WINDOW_MS = 10_000;
+/** Messages are truncated to this many characters, since a name can be as long as a packet. */
+const TEXT_LIMIT = 1_024;
+
+/** Names that other libraries use for the `log` option, for `warnOfMisplacing`. */
+export const logOptionAliases: readonly (readonly [string, string])[] = [
+  ["logger", "log"],
+  ["logging", "log"],
+  ["onLog", "log"],
+  ["logLevel", "log, with a logger that is set to that level"],
+];
+
+/** What identifies a class of log lines. Each class has its own rate limit. */
+interface LineClass {
+  /** The prefix of the line. */
+  readonly component: string;
+  readonly kind: string;
+  readonly level: ReportLevel;
+}
+
+/** The log of a member that is embedded in an application. */
+export class MemberLog {
+  readonly #write: LogWriter;
+  readonly #clock: Clock;
+  readonly #limit = new LineLimit(LINE_LIMIT, WINDOW_MS);
+
+  private constructor(write: LogWriter, clock: Clock) {
+    this.#write = write;
+    this.#clock = clock;
+  }
+
+  /** Returns `undefined` if the options contain no logger. */
+  static of(options: {
+    readonly log?: Logger;
+    readonly transport?: Transport;
+  }): MemberLog | undefined {
+    const write = logOptionWriter(options.log);
+    return write && new MemberLog(write, options.transport?.simulation?.clock ?? systemClock);
+  }
+
+  /** @param text - called only if the line is within the rate limit. */
+  write({ component, kind, level }: LineClass, text: () => string): void {
+    const write = (message: string): void => this.#write(level, `${component}: ${message}`);
+    const summarise = (count: number): void =>
+      write(`Suppressed ${count} more lines of this kind: ${kind}`);
+    if (this.#limit.allows(`${component} ${kind} ${level}`, this.#clock.nowMs(), summarise)) {
+      write(harmless(shortened(oneLine(text()), TEXT_LIMIT)));
+    }
+  }
+
+  handleReport(report: SwimReport): void {
+    const level = swimReportLevel(report);
+    this.write({ component: "swim", kind: report.kind, level }, () => swimReportText(report));
+  }
+
+  handleTransport(report: TransportReport): void {
+    const { kind } = report;
+    this.write({ component: "swim", kind, level: "warn" }, () => transportReportText(report));
+  }
+
+  /** Logs joins, leaves and failures, which this layer emits as events instead of reports. */
+  handleEvent(event: SwimEvent): void {
+    if (event.kind !== "member-joined" && event.kind !== "member-left") return;
+    const { name, endpoint, state } = event.member;
+    const departure = state === "left" ? "left" : "failed";
+    const change = event.kind === "member-joined" ? "joined" : departure;
+    this.write(
+      { component: "swim", kind: `member-${change}`, level: "info" },
+      () => `Member ${change}: ${name} ${endpointText(endpoint)}`,
+    );
+  }
+}
+
+/** Returns the log message of a report about the sockets. */
+export function transportReportText(report: TransportReport): string {
+  return report.kind === "stream-refused"
+    ? `Rejected a stream from=${endpointText(report.remote)} (${report.reason})`
+    : report.message;
+}

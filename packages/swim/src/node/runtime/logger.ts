@@ -1,0 +1,71 @@
+/** Calls an application's logger, and isolates the member from the logger's failures. */
+import { shownValue } from "../../core/arguments.ts";
+import type { ReportLevel } from "../../swim-report.ts";
+import { isError } from "./thrown.ts";
+
+/**
+ * An application's logger, such as `console`, pino or winston. It receives each line as a single
+ * string, without a timestamp.
+ */
+export type Logger = Readonly<
+  Record<"debug" | "info" | "warn" | "error", (line: string) => unknown>
+>;
+
+/** Writes one log line, and never throws. */
+export type LogWriter = (level: ReportLevel, line: string) => void;
+
+const LEVELS: readonly ReportLevel[] = ["debug", "info", "warn", "error"];
+
+/** Whether the value has a method for every log level. */
+export function isLogger(value: unknown): value is Logger {
+  return LEVELS.every((level) => typeof Object(value)[level] === "function");
+}
+
+/** Wraps a writer in the `Logger` interface. */
+export function loggerOf(write: LogWriter): Logger {
+  const method = (level: ReportLevel) => (line: string) => write(level, line);
+  return {
+    debug: method("debug"),
+    info: method("info"),
+    warn: method("warn"),
+    error: method("error"),
+  };
+}
+
+/** If the logger throws or rejects, the line is lost. The first failure emits a process warning. */
+export function guardedWriter(logger: Logger): LogWriter {
+  let hasWarned = false;
+  const warn = (error: unknown): void => {
+    if (hasWarned) return;
+    hasWarned = true;
+    const reason = isError(error) ? error.message : shownValue(error);
+    process.emitWarning(`the logger failed, so log lines may be missing: ${reason}`, {
+      code: "LOGGER_FAILED",
+    });
+  };
+  // The method is looked up for every line, because pino replaces it when the level changes.
+  const write = async (level: ReportLevel, line: string): Promise<unknown> => logger[level](line);
+  return (level, line) => void write(level, line).catch(warn);
+}
+
+/**
+ * Returns the writer for a member's `log` option, if there is a logger. An invalid value causes a
+ * warning instead of an error, because earlier releases ignored the option.
+ */
+export function logOptionWriter(log: unknown): LogWriter | undefined {
+  if (!log) return undefined;
+  if (!isLogger(log)) {
+    process.emitWarning(
+      "log is ignored: it must be a console-like logger with debug, info, warn and error " +
+        `methods, got ${shownValue(log)}`,
+      { code: "INVALID_LOGGER" },
+    );
+    return undefined;
+  }
+  const write = guardedWriter(log);
+  if (log !== console) return write;
+  // The console has no level filter, and would print a line for every gossip message.
+  return (level, line) => {
+    if (level !== "debug") write(level, line);
+  };
+}
