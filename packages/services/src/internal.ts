@@ -15,6 +15,7 @@ export * from "./announcement/document-query.ts";
 export * from "./announcement/service-document.ts";
 export * from "./announcement/service-instances.ts";
 export * from "./announcement/state-tags.ts";
+export * from "./balancer/load-balancer.ts";
 export * from "./definitions/check-definition.ts";
 export { givenValue } from "./definitions/entry-fields.ts";
 export * from "./definitions/entry-form.ts";

@@ -41,7 +41,7 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
     ],
   },
   "packages/services": {
-    folders: ["instance", "announcement", "definitions", "member", "reader", "node"],
+    folders: ["instance", "announcement", "definitions", "member", "reader", "balancer", "node"],
   },
   "packages/serf": {
     folders: [

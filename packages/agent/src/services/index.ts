@@ -1,5 +1,5 @@
 /**
- * Services for the clients of an agent: `followServices`, and the types of `client.services`.
+ * Services for the clients of an agent: `followServices`, `serviceClient`, and the types of `client.services`.
  *
  * @packageDocumentation
  */
@@ -20,6 +20,13 @@ export {
 } from "@x/serf/services";
 export type { FollowedServices, FollowServicesOptions } from "@x/serf/services/node";
 export { followServices } from "./reader/follow-services.ts";
+export {
+  type ServiceCallOptions,
+  type ServiceClient,
+  serviceClient,
+  ServiceClientError,
+  type ServiceClientOptions,
+} from "@x/services/node";
 export { type AnnouncedState, type ListState, ServiceError } from "@x/services/internal";
 export type {
   Drain,

@@ -1,9 +1,16 @@
 /**
- * The part of `@x/serf/services` that needs Node.js: a catalogue that is kept current.
+ * The part of `@x/serf/services` that needs Node.js: a live service catalogue, and a load-balancing client.
  *
  * @packageDocumentation
  */
 export { followServices } from "./follow-member.ts";
+export {
+  type ServiceCallOptions,
+  type ServiceClient,
+  serviceClient,
+  ServiceClientError,
+  type ServiceClientOptions,
+} from "@x/services/node";
 export type { FollowedServices, FollowServicesOptions } from "@x/services/node/internal";
 
 export * from "../../compat/node/services-names.ts";

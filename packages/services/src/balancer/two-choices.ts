@@ -1,0 +1,44 @@
+/**
+ * Weighted power of two choices (Mitzenmacher 2001): draw two candidates at random, and take the one
+ * with fewer requests in flight per unit of weight.
+ */
+
+interface Candidate {
+  readonly weight: number;
+  readonly inFlight: number;
+}
+
+/** A fixed set of candidates. Each choice takes logarithmic time. */
+export class TwoChoices<Each extends Candidate> {
+  readonly #candidates: readonly Each[];
+  readonly #cumulativeWeights: readonly number[];
+
+  constructor(candidates: readonly Each[]) {
+    let sum = 0;
+    this.#candidates = candidates;
+    this.#cumulativeWeights = candidates.map(({ weight }) => (sum += weight));
+  }
+
+  /**
+   * The draws are independent and the first wins a tie, so that an idle service splits its traffic
+   * by weight. Drawing two distinct candidates would put a small canary into every comparison.
+   */
+  choose(random: () => number): Each | undefined {
+    const first = this.#draw(random());
+    const second = this.#draw(random());
+    if (first === undefined || second === undefined) return undefined;
+    return second.inFlight / second.weight < first.inFlight / first.weight ? second : first;
+  }
+
+  #draw(fraction: number): Each | undefined {
+    const weights = this.#cumulativeWeights;
+    const target = fraction * (weights.at(-1) ?? 0);
+    let low = 0;
+    for (let high = weights.length - 1; low < high;) {
+      const middle = (low + high) >>> 1;
+      if ((weights[middle] ?? 0) > target) high = middle;
+      else low = middle + 1;
+    }
+    return this.#candidates[low];
+  }
+}

@@ -1,0 +1,147 @@
+/** Runs the attempts of a call on the instances that the load balancer chooses, with timeouts. */
+import type { Clock } from "@x/swim/node";
+import {
+  type AttemptOutcome,
+  type Backend,
+  type BalancerOptions,
+  LoadBalancer,
+  shownState,
+  type TaggedMember,
+} from "../../internal.ts";
+import type { FollowedServices } from "../followed-services.ts";
+import { ServiceClientError } from "./client-error.ts";
+import { forwardAbort } from "./forward-abort.ts";
+
+/** The protocol-specific part of a call. */
+export interface Operation<Member extends TaggedMember, Result> {
+  /** @param signal - `undefined` if nothing can abort the attempt, since a signal slows `fetch` down. */
+  send(backend: Backend<Member>, signal: AbortSignal | undefined): Result | PromiseLike<Result>;
+  outcomeOf(settled: PromiseSettledResult<Result>): AttemptOutcome;
+  isSafeToRetry(settled: PromiseSettledResult<Result>): boolean;
+  /** Releases a result that the caller will not get, because the call is retried. */
+  discard?(result: Result): void;
+  /** The part of a result that is still arriving, and that the caller's signal must still abort. */
+  streamOf?(result: Result): object | null;
+}
+
+interface Limits {
+  readonly signal: AbortSignal | undefined;
+  readonly attemptTimeoutMs: number;
+}
+
+/** A response body has no event for its end, so cleanup waits until it is garbage-collected. */
+const streamCleanups = /* @__PURE__ */ new FinalizationRegistry<() => void>((cleanUp) => cleanUp());
+
+/** The calls to one service. */
+export class RetryLoop<Member extends TaggedMember> {
+  readonly #services: FollowedServices<Member>;
+  readonly #service: string;
+  readonly #clock: Clock;
+  readonly #balancer: LoadBalancer<Member>;
+
+  constructor(services: FollowedServices<Member>, options: BalancerOptions, clock: Clock) {
+    this.#services = services;
+    this.#service = options.service;
+    this.#clock = clock;
+    this.#balancer = new LoadBalancer(services, options);
+  }
+
+  /** Settles with the result or error of the last attempt. */
+  async run<Result>(operation: Operation<Member, Result>, limits: Limits): Promise<Result> {
+    limits.signal?.throwIfAborted();
+    let attempt = this.#balancer.start(this.#clock.nowMs());
+    if (attempt === undefined) throw this.#noInstanceError();
+    for (;;) {
+      const isAbortable = limits.signal !== undefined || limits.attemptTimeoutMs < Infinity;
+      const controller = isAbortable ? new AbortController() : undefined;
+      let settled: PromiseSettledResult<Result>;
+      try {
+        const value = await (controller === undefined
+          ? operation.send(attempt.backend, undefined)
+          : this.#sendAbortable(operation, attempt.backend, { ...limits, controller }));
+        settled = { status: "fulfilled", value };
+      } catch (reason) {
+        settled = { status: "rejected", reason };
+      }
+      const outcome = abortOutcome(limits.signal, controller) ?? operation.outcomeOf(settled);
+      const nowMs = this.#clock.nowMs();
+      this.#balancer.finish(attempt, outcome, nowMs);
+      attempt = operation.isSafeToRetry(settled)
+        ? this.#balancer.retry(attempt, outcome, nowMs)
+        : undefined;
+      if (attempt === undefined) {
+        if (settled.status === "rejected") throw settled.reason;
+        return settled.value;
+      }
+      if (settled.status === "fulfilled") operation.discard?.(settled.value);
+    }
+  }
+
+  /** Rejects on a timeout or an abort, even if the operation ignores its signal. */
+  async #sendAbortable<Result>(
+    operation: Operation<Member, Result>,
+    backend: Backend<Member>,
+    { signal, attemptTimeoutMs, controller }: Limits & { readonly controller: AbortController },
+  ): Promise<Result> {
+    const timer = this.#clock.startTimer(() => {
+      const problem = `did not respond within ${attemptTimeoutMs} ms at ${backend.address}`;
+      controller.abort(this.#error("attempt-timeout", problem));
+    }, attemptTimeoutMs);
+    const stopForwarding = signal && forwardAbort(signal, controller);
+    let stream: object | null | undefined;
+    try {
+      const result = await untilAborted(controller.signal, () =>
+        operation.send(backend, controller.signal),
+      );
+      stream = signal && operation.streamOf?.(result);
+      return result;
+    } finally {
+      timer.cancel();
+      if (stopForwarding && stream) streamCleanups.register(stream, stopForwarding);
+      else stopForwarding?.();
+    }
+  }
+
+  #noInstanceError(): ServiceClientError {
+    const { state = "complete", incomplete } = this.#services;
+    const states = new Set(this.#services.service(this.#service)?.instances.map(shownState));
+    const problem =
+      states.size === 0
+        ? "has no instances"
+        : `has no usable instance (instance states: ${[...states].join(", ")})`;
+    const list = `The service list is ${state}${incomplete === "" ? "" : `: ${incomplete}`}`;
+    return this.#error("no-instance", `${problem}. ${list}`);
+  }
+
+  #error(code: ServiceClientError["code"], problem: string): ServiceClientError {
+    const service = this.#service;
+    const listState = this.#services.state ?? "complete";
+    const message = `Service ${JSON.stringify(service)} ${problem}`;
+    return new ServiceClientError(message, { code, service, listState });
+  }
+}
+
+/** An attempt that was aborted, but not by the caller, has timed out. */
+function abortOutcome(
+  caller: AbortSignal | undefined,
+  attempt: AbortController | undefined,
+): AttemptOutcome | undefined {
+  if (caller?.aborted) return "cancelled";
+  return attempt?.signal.aborted ? "unreachable" : undefined;
+}
+
+async function untilAborted<Result>(
+  signal: AbortSignal,
+  run: () => Result | PromiseLike<Result>,
+): Promise<Result> {
+  let onAbort = (): void => {};
+  try {
+    return await new Promise<Result>((resolve, reject) => {
+      onAbort = () => reject(signal.reason);
+      signal.addEventListener("abort", onAbort);
+      Promise.resolve(run()).then(resolve, reject);
+    });
+  } finally {
+    signal.removeEventListener("abort", onAbort);
+  }
+}

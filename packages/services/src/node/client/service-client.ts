@@ -1,0 +1,177 @@
+/** Client-side load balancing: the public API, and validation of its arguments. */
+import {
+  type ArgumentKind,
+  argumentKinds,
+  checkArgument,
+  checkOptions,
+} from "@x/swim/core/internal";
+import { systemClock } from "@x/swim/internal";
+import type { Clock } from "@x/swim/node";
+import type { Instance, TaggedMember } from "../../internal.ts";
+import type { FollowedServices } from "../followed-services.ts";
+import { errorOutcome } from "./connection-errors.ts";
+import { HttpOperation } from "./http-operation.ts";
+import { RetryLoop } from "./retry-loop.ts";
+
+/** Options for `serviceClient`. */
+export interface ServiceClientOptions {
+  /**
+   * The timeout of each attempt in milliseconds. For `fetch`, it ends when the response headers
+   * arrive. Set it to fail over from an instance that hangs. Default `Infinity`.
+   */
+  readonly attemptTimeoutMs?: number | undefined;
+  /** The maximum number of retries per call, each on another instance. Default 3. */
+  readonly retries?: number | undefined;
+  /**
+   * Prefer instances whose member shares this tag's value with the local member, for example
+   * `zone`. If none of them is available, fall back to the other instances. Default none.
+   */
+  readonly preferTag?: string | undefined;
+  /** The URL scheme of requests. Default `"http"`. */
+  readonly scheme?: "http" | "https" | undefined;
+  /** The function that sends HTTP requests. Default `globalThis.fetch`. */
+  readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+  /** The clock for timeouts and ejections. On a test network, pass `serf.clock`. Default real time. */
+  readonly clock?: Clock | undefined;
+}
+
+/** Options for a single call of a `ServiceClient`. */
+export interface ServiceCallOptions {
+  /**
+   * Whether the call is safe to run more than once, and so may be retried after any failure. GET,
+   * HEAD and OPTIONS requests are idempotent by default, and all other calls are not.
+   */
+  readonly idempotent?: boolean | undefined;
+  /** Overrides the client's `attemptTimeoutMs` for this call, in milliseconds. */
+  readonly attemptTimeoutMs?: number | undefined;
+  /** Aborts the call, including its retries. An abort does not count against the instance. */
+  readonly signal?: AbortSignal | null | undefined;
+}
+
+/** Balances calls across the instances of one service. It holds no resources, so it needs no closing. */
+export interface ServiceClient<Member extends TaggedMember = TaggedMember> {
+  /**
+   * Sends an HTTP request to an instance. An idempotent request is retried after a network error,
+   * a timeout or a 5xx response. Any other request is retried only if it never connected. A request
+   * with a stream as its body is never retried.
+   *
+   * @param path - the path and query, starting with `/`.
+   * @returns the response to the last attempt, which can have a 5xx status.
+   * @throws {ServiceClientError} or the error that `fetch` threw in the last attempt.
+   */
+  readonly fetch: (
+    path: string,
+    init?: Omit<RequestInit, "signal"> & ServiceCallOptions,
+  ) => Promise<Response>;
+  /**
+   * Runs a function against an instance, for protocols other than HTTP. If the function throws or
+   * times out, the call is retried only if it is marked `idempotent`.
+   *
+   * @throws {ServiceClientError} or the error that the function threw in the last attempt.
+   */
+  readonly call: <Result>(
+    run: (instance: Instance<Member>, signal: AbortSignal) => Result | PromiseLike<Result>,
+    options?: ServiceCallOptions,
+  ) => Promise<Result>;
+}
+
+const DEFAULT_RETRIES = 3;
+
+const KINDS = {
+  services: {
+    expected: "the awaited result of followServices",
+    accepts: (value) => typeof value === "object" && value !== null && "serviceNames" in value,
+  },
+  timeout: {
+    expected: "a number of milliseconds greater than 0",
+    accepts: (value) => typeof value === "number" && value > 0,
+  },
+  count: {
+    expected: "a whole number of 0 or more",
+    accepts: (value) => typeof value === "number" && value >= 0 && Math.floor(value) === value,
+  },
+  scheme: {
+    expected: '"http" or "https"',
+    accepts: (value) => value === "http" || value === "https",
+  },
+  signal: {
+    expected: "an AbortSignal",
+    accepts: (value) => value === null || argumentKinds.signal.accepts(value),
+  },
+} satisfies Record<string, ArgumentKind>;
+
+/**
+ * Creates a load-balancing client for a service. It uses power of two choices, ejects failing
+ * instances for a few seconds, and retries on other instances within a retry budget.
+ *
+ * Create one client per service and reuse it, because the client tracks load and failures.
+ *
+ * @example
+ * const stock = serviceClient(await followServices(serf), "stock", { attemptTimeoutMs: 1_000 });
+ * const response = await stock.fetch("/items/1");
+ */
+export function serviceClient<Member extends TaggedMember>(
+  services: FollowedServices<Member>,
+  service: string,
+  options: ServiceClientOptions = {},
+): ServiceClient<Member> {
+  checkArgument("services", services, KINDS.services);
+  checkArgument("service", service, argumentKinds.text);
+  checkOptions("serviceClient", options, {
+    attemptTimeoutMs: KINDS.timeout,
+    retries: KINDS.count,
+    preferTag: argumentKinds.text,
+    scheme: KINDS.scheme,
+    fetch: argumentKinds.callback,
+    clock: argumentKinds.record,
+  });
+  const { retries = DEFAULT_RETRIES, preferTag, scheme = "http", clock = systemClock } = options;
+  const loop = new RetryLoop(services, { service, preferTag, retries, random: Math.random }, clock);
+  const callKinds = {
+    idempotent: argumentKinds.flag,
+    attemptTimeoutMs: KINDS.timeout,
+    signal: KINDS.signal,
+  };
+  const limitsOf = (method: string, given: ServiceCallOptions) => {
+    checkOptions(method, given, callKinds);
+    const attemptTimeoutMs = given.attemptTimeoutMs ?? options.attemptTimeoutMs ?? Infinity;
+    return { signal: given.signal ?? undefined, attemptTimeoutMs };
+  };
+  return {
+    async fetch(path, given = {}) {
+      // The value is not shown, because a URL may contain credentials.
+      if (typeof path !== "string" || !path.startsWith("/")) {
+        throw new TypeError(
+          'path must be a string that starts with "/": the client chooses the host',
+        );
+      }
+      const { idempotent, attemptTimeoutMs, signal, ...init } = plainInit(given);
+      const limits = limitsOf("fetch", { idempotent, attemptTimeoutMs, signal });
+      const fetch = options.fetch ?? globalThis.fetch;
+      return loop.run(new HttpOperation({ fetch, scheme, path, init, idempotent }), limits);
+    },
+    async call(run, given = {}) {
+      checkArgument("run", run, argumentKinds.callback);
+      return loop.run(
+        {
+          send: ({ instance }, signal = new AbortController().signal) => run(instance, signal),
+          outcomeOf: (settled) =>
+            settled.status === "fulfilled" ? "success" : errorOutcome(settled.reason),
+          // Even after a refused connection, an earlier step of the function may have had an effect.
+          isSafeToRetry: () => given.idempotent === true,
+        },
+        limitsOf("call", given),
+      );
+    },
+  };
+}
+
+type FetchInit = Omit<RequestInit, "signal"> & ServiceCallOptions;
+
+/** Proxies pass a `Request` as the options. Its fields are getters, which copying would lose. */
+function plainInit(init: FetchInit): FetchInit {
+  checkArgument("init", init, argumentKinds.record);
+  if (!("bodyUsed" in init)) return init;
+  const { method, headers, body, redirect, signal } = init as unknown as Request;
+  return { method, headers, body, redirect, signal, duplex: "half" };
+}

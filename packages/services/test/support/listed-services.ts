@@ -1,0 +1,22 @@
+/** A catalogue with a `web` service, for tests of the load balancer. */
+import { Catalogue, type InstanceFieldsInput, type TaggedMember } from "@x/services/internal";
+import { offering } from "./offers.ts";
+
+export type Listed = Partial<InstanceFieldsInput> & { tags?: TaggedMember["tags"] };
+
+/** Puts each instance on its own member. The port defaults to the position, counted from 1. */
+export function webCatalogue(instances: readonly Listed[], localTags = {}) {
+  const catalogue = new Catalogue({ fetchesDocuments: true });
+  const members = [{ name: "local", status: "alive", tags: localTags }];
+  catalogue.update({ self: "local", members }, 0);
+  for (const [index, { tags: otherTags, ...fields }] of instances.entries()) {
+    const { tags, document } = offering(
+      [{ service: "web", port: index + 1, ...fields }],
+      otherTags,
+    );
+    const member = { name: `web-${index + 1}`, status: "alive", address: "127.0.0.1", tags };
+    catalogue.update({ members: [member] }, 0);
+    catalogue.addDocument(document.hash, document.bytes, 0);
+  }
+  return catalogue;
+}
