@@ -367,6 +367,12 @@ importers:
       '@x/agent':
         specifier: workspace:^
         version: link:../../packages/agent
+      '@x/serf':
+        specifier: workspace:^
+        version: link:../../packages/serf
+      '@x/services':
+        specifier: workspace:^
+        version: link:../../packages/services
     devDependencies:
       '@x/test-support':
         specifier: workspace:^

@@ -1,10 +1,9 @@
 import { startSerf } from "@x/serf/node";
-import { instanceAddress } from "@x/serf/services";
-import { followServices } from "@x/serf/services/node";
+import { followServices, serviceClient } from "@x/serf/services/node";
 
 const serf = await startSerf({ name: "client", bind: "127.0.0.1:0", join: process.argv[2] });
-const services = await followServices(serf);
-const [nearest] = await services.nearest("web");
-console.log(await (await fetch(`http://${instanceAddress(nearest)}/`)).text());
+const web = serviceClient(await followServices(serf), "web", { attemptTimeoutMs: 1_000 });
+const response = await web.fetch("/");
+console.log(await response.text());
 await serf.leave();
 await serf.close();

@@ -9,7 +9,10 @@ if (cluster.isPrimary) {
   const name = `${hostname()}-${process.pid}`;
   const serf = await startSerf({ name, bind: `${address}:0`, retryJoin });
   console.log(`${name} is a member`);
-  process.once("SIGINT", () => void serf.leave().then(() => serf.close()));
+  let leaving;
+  for (const signal of ["SIGTERM", "SIGINT"]) {
+    process.on(signal, () => void (leaving ??= serf.leave().then(() => serf.close())));
+  }
 
   await serf.closed;
   process.exit(serf.closeReason === "requested" ? 0 : 1);

@@ -9,13 +9,36 @@ import { cpSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "nod
 import { join } from "node:path";
 import { promisify } from "node:util";
 import { build } from "esbuild";
+import { tsImport } from "tsx/esm/api";
 import { root, toolScript } from "./prepare.mjs";
 
 const WAIT_LIMIT_MS = 90_000;
 
 const WATCHER = `import { startSerf } from "@x/serf/node";
-const onEvent = ({ kind, members = [] }) => members.forEach(({ name }) => console.log(kind, name));
+const onEvent = ({ kind, members = [] }) => members.forEach(({ name, tags }) => {
+  console.log(kind, name);
+  if ("serf.drain" in tags) console.log("draining", name);
+});
 await startSerf({ name: "watcher", bind: process.argv[2], onEvent });`;
+
+const RPC_CALLER = `import { connectRpc } from "@x/agent/rpc-client";
+import { followServices, serviceClient } from "@x/agent/services";
+const client = await connectRpc({ address: process.env.SERF_RPC_ADDR });
+const services = await followServices(client);
+console.log(await serviceClient(services, "stock").fetch("/").then((response) => response.text(), String));
+await Promise.all([services.close(), client.close()]);`;
+
+const HTTPS_CALLER = `import { readFileSync } from "node:fs";
+import { createServer } from "node:https";
+import { announceService, startSerf } from "@x/serf/node";
+import { followServices } from "@x/serf/services/node";
+import { stockClient } from "./https.mjs";
+const tls = { cert: readFileSync(process.env.NODE_EXTRA_CA_CERTS), key: readFileSync(process.env.KEY_FILE) };
+const server = createServer(tls, (request, response) => response.end(request.socket.servername));
+const serf = await startSerf({ name: "stock", bind: "127.0.0.1:0" });
+const stop = await announceService(serf, { name: "stock", server: server.listen(0, "127.0.0.1"), drainMs: 0 });
+console.log(await (await stockClient(await followServices(serf)).fetch("/")).text());
+await stop();`;
 
 /** Copies the programs into the project. */
 export function addPrograms(project) {
@@ -29,18 +52,7 @@ export function addPrograms(project) {
  * @param runtime - the command that runs a file, with its first words.
  */
 export function programChecks(project, runtime = [process.execPath]) {
-  const check = (body) => async () => {
-    const programs = [];
-    const start = (...words) => {
-      programs.push(startProgram([...runtime, ...words], project));
-      return programs.at(-1);
-    };
-    try {
-      await body(start);
-    } finally {
-      for (const program of programs) program.killGroup();
-    }
-  };
+  const check = checkIn(project, runtime);
   return {
     "ownership.mjs moves the work of a killed member": check(ownership),
     "blocked.mjs runs a member in a thread, and ends": check((start) =>
@@ -54,6 +66,32 @@ export function programChecks(project, runtime = [process.execPath]) {
     "client.mjs asks a service": check(client),
     "health.mjs sets the state of a service": check(health),
     "values.ts compiles, and sends values": check((start) => values(start, project)),
+  };
+}
+
+/** Checks the examples that also need `@x/agent` or undici in the project. */
+export function integrationChecks(project) {
+  const check = checkIn(project, [process.execPath]);
+  return {
+    "beside-agent.mjs survives an agent restart, and deregisters": check(besideAgent),
+    "https.mjs verifies the host name": check((start) => https(start, project)),
+  };
+}
+
+/** Wraps a check so that all the processes it starts are killed afterwards. */
+function checkIn(project, runtime) {
+  return (body) => async () => {
+    const programs = [];
+    const start = (...words) => {
+      const env = typeof words[0] === "object" ? words.shift() : {};
+      programs.push(startProgram([...runtime, ...words], project, env));
+      return programs.at(-1);
+    };
+    try {
+      await body(start);
+    } finally {
+      for (const program of programs) program.killGroup();
+    }
   };
 }
 
@@ -147,7 +185,10 @@ async function service(start) {
   const program = start("service.mjs", "web", "127.0.0.1:0", seed);
   await waitBeside(() => program.output.includes("serves"), [program]);
 
-  program.killGroup("SIGTERM");
+  // `node --watch` and nodemon forward a second signal during the drain.
+  program.killGroup("SIGINT");
+  await waitBeside(() => watcher.output.includes("draining web\n"), [watcher]);
+  program.killGroup("SIGINT");
 
   await program.succeeds();
   await waitBeside(() => watcher.output.includes("member-leave web\n"), [watcher]);
@@ -162,6 +203,39 @@ async function client(start) {
 
   await program.succeeds();
   assert.equal(program.output.trim(), "web");
+}
+
+async function besideAgent(start) {
+  const env = { SERF_RPC_ADDR: await freeAddress() };
+  const flags = [`-bind=${await freeAddress()}`, `-rpc-addr=${env.SERF_RPC_ADDR}`];
+  const startAgent = () => start(join(root, "apps/cli/bin/serf.js"), "agent", ...flags);
+  const callStock = async () => {
+    const caller = start(env, "--input-type=module", "--eval", RPC_CALLER);
+    await caller.succeeds();
+    return caller.output;
+  };
+  const agent = startAgent();
+  const program = start(env, "beside-agent.mjs");
+  await waitBeside(() => program.output.includes("registered"), [program, agent]);
+
+  agent.killGroup();
+  const restarted = startAgent();
+  await waitBeside(() => /registered[^]*registered/.test(program.output), [program, restarted]);
+  assert.match(await callStock(), /^in stock/);
+
+  program.killGroup("SIGTERM");
+  await program.succeeds();
+  assert.match(await callStock(), /has no instances/);
+}
+
+async function https(start, project) {
+  const certificates = "../../packages/gateway/test/support/certificates.ts";
+  const { writeCertificate } = await tsImport(certificates, import.meta.url);
+  const files = writeCertificate(project, "stock", 2, { dnsNames: ["stock.example.com"] });
+  const env = { NODE_EXTRA_CA_CERTS: files.httpCertFile, KEY_FILE: files.httpKeyFile };
+  const program = start(env, "--input-type=module", "--eval", HTTPS_CALLER);
+  await program.succeeds();
+  assert.equal(program.output, "stock.example.com\n");
 }
 
 async function values(start, project) {
@@ -191,8 +265,8 @@ export async function startWatcher(start, bind) {
 }
 
 /** Starts a program in a process group of its own. */
-export function startProgram([command, ...words], cwd) {
-  const env = { ...process.env, NO_COLOR: "1", FORCE_COLOR: undefined };
+export function startProgram([command, ...words], cwd, extraEnv = {}) {
+  const env = { ...process.env, ...extraEnv, NO_COLOR: "1", FORCE_COLOR: undefined };
   const child = spawn(command, words, {
     cwd,
     env,

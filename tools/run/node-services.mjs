@@ -28,7 +28,7 @@ export async function tryServices(project) {
     return programs.at(-1);
   };
   const outcomes = await Promise.allSettled(
-    Object.entries({ limiter, cache, nearest }).map(async ([name, story]) => {
+    Object.entries({ limiter, cache, proxy }).map(async ([name, story]) => {
       const seed = await freeAddress();
       const watcher = await startWatcher(start, seed);
       const { requestCount, failures } = await story({ project, start, seed, watcher });
@@ -74,9 +74,9 @@ async function cache({ project, start, seed, watcher }) {
   });
 }
 
-async function nearest({ start, seed, watcher }) {
+async function proxy({ start, seed, watcher }) {
   const port = String(await freePort());
-  await listening(start("nearest.mjs", "nearest", await freeAddress(), port, seed), port);
+  await listening(start("proxy.mjs", "proxy", await freeAddress(), port, seed), port);
   return throughFaults({
     watcher,
     async start(name, bind) {

@@ -6,12 +6,19 @@ import { execFileSync } from "node:child_process";
 import { mkdirSync, mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { addPrograms, programChecks, runUsersTest, runUsersTestInJest } from "./node-program.mjs";
+import {
+  addPrograms,
+  integrationChecks,
+  programChecks,
+  runUsersTest,
+  runUsersTestInJest,
+} from "./node-program.mjs";
 import { tryServices } from "./node-services.mjs";
 import { packInto, withOurs } from "./pack.mjs";
 import { root } from "./prepare.mjs";
 
 const JEST = "jest@30.5.2";
+const UNDICI = "undici@7.30.4";
 
 const { packageManager } = JSON.parse(readFileSync(join(root, "package.json"), "utf8"));
 const folder = mkdtempSync(join(tmpdir(), "serf-node-program-"));
@@ -19,14 +26,16 @@ try {
   const project = join(folder, "project");
   mkdirSync(project);
   writeFileSync(join(project, "package.json"), '{ "type": "module" }');
-  const files = withOurs("@x/shards", packInto(join(folder, "packages")));
-  execFileSync("npx", ["--yes", packageManager, "add", JEST, ...files], {
+  const packages = packInto(join(folder, "packages"));
+  const files = new Set(["@x/shards", "@x/agent"].flatMap((name) => withOurs(name, packages)));
+  execFileSync("npx", ["--yes", packageManager, "add", JEST, UNDICI, ...files], {
     cwd: project,
     stdio: ["ignore", 2, 2],
   });
   addPrograms(project);
   const checks = {
     ...programChecks(project),
+    ...integrationChecks(project),
     "death.test.mjs passes": () => runUsersTest(project),
     "death.test.mjs passes under Jest": () => runUsersTestInJest(project),
   };

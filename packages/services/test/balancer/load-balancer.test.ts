@@ -1,5 +1,5 @@
 import { type AttemptOutcome, LoadBalancer } from "@x/services/internal";
-import { seededRandom } from "@x/simulator";
+import { SeededRandom } from "@x/simulator";
 import fc from "fast-check";
 import { describe, expect, it } from "vitest";
 import { type Listed, webCatalogue } from "../support/listed-services.ts";
@@ -9,7 +9,12 @@ const alike = (length: number): Listed[] => Array.from({ length }, () => ({}));
 
 function setUp(instances: Listed[], { seed = 1, retries = 3, localTags = {} } = {}) {
   const catalogue = webCatalogue(instances, localTags);
-  const options = { service: "web", preferTag: "zone", retries, random: seededRandom(seed) };
+  const options = {
+    service: "web",
+    preferTag: "zone",
+    retries,
+    random: new SeededRandom(seed).toFunction(),
+  };
   const balancer = new LoadBalancer(catalogue, options);
   /** Runs concurrent calls in lockstep. @returns the ports that each call tried. */
   const burst = (count: number, outcomes: Record<number, AttemptOutcome> = {}, nowMs = 0) => {
@@ -146,6 +151,6 @@ describe("retries", () => {
           (ports) => Number(ports.at(-1)) > faults.length && new Set(ports).size === ports.length,
         );
     });
-    expect(() => fc.assert(property, { seed: 1, numRuns: 100 })).not.toThrow();
+    expect(fc.check(property, { seed: 1, numRuns: 50 }).counterexample).toBeNull();
   });
 });

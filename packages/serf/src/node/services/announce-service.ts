@@ -42,7 +42,7 @@ const endings = new WeakMap<StartedSerf, Ending>();
  * @example
  * const server = createServer(serve).listen(8080);
  * const stop = await announceService(serf, { name: "web", server, check: () => database.ping() });
- * process.once("SIGTERM", () => void stop());
+ * process.on("SIGTERM", () => void stop());
  */
 export async function announceService(
   member: StartedSerf | HasMember<StartedSerf>,

@@ -56,7 +56,7 @@ export class RetryLoop<Member extends TaggedMember> {
       const controller = isAbortable ? new AbortController() : undefined;
       let settled: PromiseSettledResult<Result>;
       try {
-        const value = await (controller === undefined
+        const value: Result = await (controller === undefined
           ? operation.send(attempt.backend, undefined)
           : this.#sendAbortable(operation, attempt.backend, { ...limits, controller }));
         settled = { status: "fulfilled", value };

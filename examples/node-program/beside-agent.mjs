@@ -1,0 +1,43 @@
+import { once } from "node:events";
+import { createServer } from "node:http";
+import { setTimeout as sleep } from "node:timers/promises";
+import { connectRpc } from "@x/agent/rpc-client";
+
+let isStopping = false;
+for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => (isStopping = true));
+
+const server = createServer((request, response) => response.end("in stock\n")).listen(0);
+await once(server, "listening");
+const id = `stock-${process.pid}`;
+const check = { ttl: "5s", deregister_critical_service_after: "1m" };
+
+// Connect for each step, so that the application outlives a restart of the agent.
+async function withAgent(step) {
+  const { SERF_RPC_ADDR: address, SERF_RPC_AUTH: authKey } = process.env;
+  try {
+    const client = await connectRpc({ address, authKey, timeoutMs: 2_000 });
+    await step(client.services).finally(() => client.close());
+  } catch (error) {
+    console.error(`agent: ${error.message}`);
+  }
+}
+
+async function heartbeat(services) {
+  await services.heartbeat({ id }).catch(async (error) => {
+    if (error.code !== "not-found") throw error;
+    await services.register([{ name: "stock", id, port: server.address().port, check }]);
+    await services.heartbeat({ id });
+    console.log(`registered ${id}`);
+  });
+}
+
+while (!isStopping) {
+  await withAgent(heartbeat);
+  await sleep(1_000);
+}
+
+await withAgent((services) => services.drain({ id, reason: "shutdown" }));
+await sleep(1_500); // Give clients time to see the drain.
+setTimeout(() => server.closeAllConnections(), 10_000).unref();
+await new Promise((resolve) => server.close(resolve));
+await withAgent((services) => services.deregister(id));
