@@ -77,6 +77,8 @@ jobs:
             run: npm run release:rehearse
           - what: Windows' Node under Wine
             run: apt-get update -qq && apt-get install -y -qq --no-install-recommends wine64 wine && npm run test:windows
+          - what: npm start and npm test on a minimal host
+            run: apt-get update -qq && apt-get install -y -qq iproute2 && npx vitest run quick-start.nightly
           - what: mutants
             run: npm run mutate
     steps:
