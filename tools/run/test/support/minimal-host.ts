@@ -8,19 +8,21 @@ import { root } from "../../workspace.mjs";
 
 const NOBODY = 65_534;
 
-/** Everything on the `PATH` besides Node: npm, and utilities that both macOS and Linux provide. */
+/** The programs on the `PATH` besides Node: npm, and utilities that both macOS and Linux provide. */
 const PROGRAMS =
   `npm npx awk basename bash cat chmod cp cut date dd dirname echo env false grep head
   id ln ls mkdir mkfifo mv od printenv printf readlink rm sed seq sh sleep sort tail tee test touch
   tr true uname wc xargs yes`.split(/\s+/);
+
+/** Also on the `PATH`, for tests that run only on Linux. Even slim images include these utilities. */
+const LINUX_PROGRAMS = ["setsid", "timeout"];
 
 /** Disables IPv6. As on macOS, the loopback is named `lo0`, and 127.0.0.2 cannot be bound. */
 const NETWORK_SETUP = `
   [ ! -d /proc/sys/net/ipv6 ] || echo 1 > /proc/sys/net/ipv6/conf/all/disable_ipv6
   ip link set lo name lo0
   ip link set lo0 up
-  ip address del 127.0.0.1/8 dev lo0
-  ip address add 127.0.0.1/32 dev lo0`;
+  ip route del local 127.0.0.0/8 dev lo0 table local`;
 
 export class MinimalHost {
   readonly #folder: string;
@@ -47,7 +49,7 @@ export class MinimalHost {
     // On macOS, the path of the temporary directory contains a symbolic link.
     symlinkSync("private", join(this.#folder, "tmp"));
     symlinkSync(process.execPath, join(this.#bin, "node"));
-    for (const name of PROGRAMS) {
+    for (const name of [...PROGRAMS, ...LINUX_PROGRAMS]) {
       const path = programOnPath(name);
       if (path !== undefined) symlinkSync(path, join(this.#bin, name));
     }
