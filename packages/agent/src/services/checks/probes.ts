@@ -12,6 +12,7 @@ import { shellWord } from "../../shell/shell.ts";
 import { probeGrpc } from "./grpc-probe.ts";
 import { connectHost } from "./host-connection.ts";
 import { probeHttp, urlText } from "./http-probe.ts";
+import { explainTlsError } from "./tls-errors.ts";
 
 /** What a run needs beside its probe. */
 export interface ProbeRun {
@@ -35,7 +36,7 @@ export async function runProbe(probe: Probe, run: ProbeRun): Promise<CheckResult
   try {
     return await resultOf(probe, run);
   } catch (error) {
-    return run.signal.aborted ? undefined : failedResult(probe, failureText(error));
+    return run.signal.aborted ? undefined : failedResult(probe, failureText(error, probe));
   }
 }
 
@@ -105,10 +106,12 @@ function failureState(failure: string): "critical" | undefined {
   return /\bE[MN]FILE\b/.test(failure) ? undefined : "critical";
 }
 
-function failureText(error: unknown): string {
+function failureText(error: unknown, { kind }: Probe): string {
   // A host name with several addresses fails with one error for each.
-  const { code, message } = (
+  const cause = (
     error instanceof AggregateError ? error.errors[0] : error
   ) as NodeJS.ErrnoException;
-  return code === "ECONNREFUSED" ? "connection refused" : message.trim();
+  if (cause.code === "ECONNREFUSED") return "connection refused";
+  const explanation = kind === "http" || kind === "grpc" ? explainTlsError(cause, kind) : undefined;
+  return explanation ?? cause.message.trim();
 }

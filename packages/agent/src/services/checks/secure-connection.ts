@@ -2,8 +2,13 @@
 import { once } from "node:events";
 import { isIP } from "node:net";
 import type { Duplex } from "node:stream";
+import type { SecureContext } from "node:tls";
 import type { TlsSettings } from "@x/services/internal";
 import { connectHost, type HostPort } from "./host-connection.ts";
+import { loadTrustStore } from "./trust-store.ts";
+
+/** Loaded on first use and shared by all checks, because parsing the certificates is slow. */
+let trustStore: SecureContext | undefined;
 
 /**
  * @param tls - `undefined` for a plain connection.
@@ -18,7 +23,9 @@ export async function connectCheck(
   // Loaded only here, since it takes megabytes.
   const { connect } = await import("node:tls");
   const name = tls.serverName ?? address.host;
+  const trust = tls.skipsVerify ? {} : { secureContext: (trustStore ??= loadTrustStore()) };
   const secure = connect({
+    ...trust,
     socket: await connectHost(address, signal),
     host: name,
     ...(isIP(name) === 0 && { servername: name }),

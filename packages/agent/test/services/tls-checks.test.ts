@@ -1,0 +1,111 @@
+import { once } from "node:events";
+import { mkdtempSync, readFileSync, rmSync, writeFileSync } from "node:fs";
+import { createServer as createHttpServer } from "node:http";
+import type { AddressInfo, Server } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { connect, createServer, type TlsOptions } from "node:tls";
+import { readDefinitions } from "@x/services/internal";
+import { afterAll, describe, expect, it, onTestFinished } from "vitest";
+import {
+  type CertificateFiles,
+  writeCa,
+  writeCertificate,
+} from "../../../gateway/test/support/certificates.ts";
+import { runProbe } from "../../src/services/checks/probes.ts";
+import { explainTlsError } from "../../src/services/checks/tls-errors.ts";
+import { loadTrustStore } from "../../src/services/checks/trust-store.ts";
+
+const folder = mkdtempSync(join(tmpdir(), "tls-checks-"));
+afterAll(() => rmSync(folder, { recursive: true, force: true }));
+
+const [system, file, extra, unknown] = [
+  writeCa(folder, "system"),
+  writeCa(folder, "file"),
+  writeCa(folder, "extra"),
+  writeCa(folder, "unknown"),
+];
+
+async function listen(server: Server): Promise<number> {
+  onTestFinished(() => void server.close());
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  return (server.address() as AddressInfo).port;
+}
+
+function tlsServer(
+  { httpCertFile, httpKeyFile }: CertificateFiles,
+  options: TlsOptions = {},
+): Server {
+  const pair = { cert: readFileSync(httpCertFile), key: readFileSync(httpKeyFile) };
+  return createServer({ ...pair, ...options }, (socket) => socket.on("error", () => {}).resume());
+}
+
+describe("the trust store of health checks", () => {
+  const bundle = join(folder, "bundle.crt");
+  const malformed = "-----BEGIN CERTIFICATE-----\nAAAA\n-----END CERTIFICATE-----\n";
+  writeFileSync(bundle, `${malformed}# A comment\n${readFileSync(system.httpCertFile, "utf8")}`);
+  const secureContext = loadTrustStore(
+    { SSL_CERT_FILE: file.httpCertFile, NODE_EXTRA_CA_CERTS: extra.httpCertFile },
+    [join(folder, "missing.crt"), bundle],
+  );
+
+  it.each([
+    ["trusts the system's store", 2, { issuer: system }, /^trusted$/],
+    ["trusts SSL_CERT_FILE", 2, { issuer: file }, /^trusted$/],
+    ["trusts NODE_EXTRA_CA_CERTS", 2, { issuer: extra }, /^trusted$/],
+    ["rejects any other CA", 2, { issuer: unknown }, /unknown CA/],
+    ["rejects an expired certificate", -1, { issuer: system }, /has expired\. Renew/],
+    [
+      "rejects a wrong name",
+      2,
+      { issuer: system, dnsNames: ["a.test", "b.test"] },
+      /not valid for 127\.0\.0\.1\. Set 'tls_server_name' .*: a\.test, b\.test$/,
+    ],
+  ])("%s", async (_, days, options, expected) => {
+    const port = await listen(tlsServer(writeCertificate(folder, "web", days, options)));
+
+    const socket = connect({ host: "127.0.0.1", port, secureContext });
+    const result = await once(socket, "secureConnect").then(
+      () => "trusted",
+      (error: Error) => explainTlsError(error, "http"),
+    );
+    socket.destroy();
+
+    expect(result).toMatch(expected);
+  });
+});
+
+describe.each(["http", "grpc"])("the output of a TLS check (%s)", (kind) => {
+  const selfSigned = writeCertificate(folder, `self-${kind}`);
+  const mutual = { requestCert: true, rejectUnauthorized: true };
+
+  it.each([
+    ["self-signed certificate. Add", false, () => tlsServer(selfSigned)],
+    ["does not use TLS on this port", false, () => createHttpServer()],
+    ["requires a client certificate", true, () => tlsServer(selfSigned, mutual)],
+    [
+      "may require a client certificate",
+      true,
+      () => tlsServer(selfSigned, { ...mutual, maxVersion: "TLSv1.2" }),
+    ],
+    [
+      "no TLS version in common",
+      true,
+      () => tlsServer(selfSigned, { minVersion: "TLSv1", maxVersion: "TLSv1.1" }),
+    ],
+  ])("explains: %s", async (explanation, skipsVerify, server) => {
+    const address = `127.0.0.1:${await listen(server())}`;
+    const target =
+      kind === "http" ? { http: `https://${address}/` } : { grpc: address, grpc_use_tls: true };
+    const check = { ...target, tls_skip_verify: skipsVerify };
+    const probe = readDefinitions([{ name: "web", check }])[0]?.checks[0];
+    if (probe === undefined || probe.kind === "ttl") throw new Error("expected a probe");
+    const run = new AbortController();
+    onTestFinished(() => run.abort());
+
+    expect(await runProbe(probe, { signal: run.signal, environment: {} })).toEqual({
+      state: "critical",
+      output: expect.stringContaining(explanation) as string,
+    });
+  });
+});
