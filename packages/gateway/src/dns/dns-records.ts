@@ -17,8 +17,6 @@ export interface DnsRecord {
   readonly targetAddress?: DnsRecord;
   /** For CNAME: its target, as the instance spells it. */
   readonly host?: string;
-  /** For CNAME: the address of the instance's member. */
-  readonly memberAddress?: Uint8Array;
 }
 
 /** Where the target begins in the data of an SRV record: after priority, weight and port. */
@@ -55,8 +53,8 @@ export function nameRecord(type: "PTR" | "NS", target: Labels): DnsRecord {
 }
 
 /** The CNAME record of an instance whose address is a host name. */
-export function aliasRecord(host: string, memberAddress: Uint8Array): DnsRecord {
-  return { type: recordType.CNAME, data: nameBytes(hostLabels(host)), host, memberAddress };
+export function aliasRecord(host: string): DnsRecord {
+  return { type: recordType.CNAME, data: nameBytes(hostLabels(host)), host };
 }
 
 export function isAlias({ type }: DnsRecord): boolean {
@@ -109,10 +107,9 @@ export function soaRecord(
   return { type: recordType.SOA, data: Buffer.concat([...names, numbers]) };
 }
 
-/** An answer must not have a record twice. One host name may stand for several members. Source: RFC 2181 §5. */
+/** An answer must not have a record twice. Source: RFC 2181 §5. */
 export function distinct(records: readonly DnsRecord[]): readonly DnsRecord[] {
-  const keyOf = ({ type, data, memberAddress }: DnsRecord): string =>
-    String.fromCharCode(type, ...data, ...(memberAddress ?? []));
+  const keyOf = ({ type, data }: DnsRecord): string => String.fromCharCode(type, ...data);
   return [...new Map(records.map((record) => [keyOf(record), record])).values()];
 }
 

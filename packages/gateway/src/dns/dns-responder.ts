@@ -101,6 +101,7 @@ export class DnsResponder {
     const late = hostAddresses(records, asked, {
       inside: (labels) => this.#zone.findHost(labels, list.catalogue),
       outside: this.#outside,
+      ownAddress: list.catalogue.member(list.catalogue.self)?.addressBytes,
     }).then((addresses): DnsAnswer => {
       const wanted = addresses.filter(({ type }) => type === question.type);
       if (wanted.length > 0) return { ...answer, records: wanted };

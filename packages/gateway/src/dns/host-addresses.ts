@@ -21,6 +21,8 @@ export interface HostSources {
   /** As `Zone.findHost`. */
   readonly inside: (labels: Labels) => readonly DnsRecord[] | undefined;
   readonly outside: OutsideNames;
+  /** The advertised address of the machine that resolves the names. */
+  readonly ownAddress: Uint8Array | undefined;
 }
 
 /** Who asks for what. */
@@ -62,18 +64,16 @@ export async function hostAddresses(
   };
   take(records);
   const isEnough = (): boolean => addresses.some((each) => each.type === type);
+  // A name that resolves to loopback means this machine, whichever member registered it: Debian maps
+  // a machine's own name to 127.0.1.1. Remote clients cannot use a loopback address.
+  const own = addressRecords(sources.ownAddress ?? new Uint8Array()).filter(
+    (record) => isLocal || !isLoopback(record),
+  );
   await sources.outside.findAll(outside, isEnough, (alias, found) => {
-    addresses.push(...found.flatMap((record) => asMeant(record, alias, isLocal)));
+    const isLocalhost = LOCALHOST.test(alias.host ?? "");
+    addresses.push(
+      ...found.flatMap((record) => (isLoopback(record) && !isLocalhost ? own : record)),
+    );
   });
   return distinct(addresses);
-}
-
-/**
- * Debian's hosts file gives the machine's own name the address 127.0.1.1. Such a name stands for its
- * member. If that has only loopback too, another machine has no use for it.
- */
-function asMeant(record: DnsRecord, alias: DnsRecord, isLocal: boolean): readonly DnsRecord[] {
-  if (!isLoopback(record) || LOCALHOST.test(alias.host ?? "")) return [record];
-  const ofMember = addressRecords(alias.memberAddress ?? new Uint8Array());
-  return ofMember.filter((each) => isLocal || !isLoopback(each));
 }

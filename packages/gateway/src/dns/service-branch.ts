@@ -128,9 +128,7 @@ export class ServiceBranch {
         enablesTagOverride: {},
       });
       records = [
-        ...(address.length > 0
-          ? addressRecords(address)
-          : [aliasRecord(instance.host, instance.member.addressBytes)]),
+        ...(address.length > 0 ? addressRecords(address) : [aliasRecord(instance.host)]),
         ...(port === undefined ? [] : [serviceRecord({ port, weight, target, address })]),
       ];
       this.#instanceRecords.set(instance, records);

@@ -41,13 +41,10 @@ enter(
     hosts.map((ownAddress, index) => ({ service, id: `${service}-${index}`, ownAddress })),
   ),
 );
-for (const [name, address, service] of [
-  ["b", "10.0.0.2", "own"],
-  ["c", "127.0.0.1", "alone"],
-] as const) {
-  const at = { address: address.split(".").map(Number) };
-  enter(catalogue, member(name, {}, at), [{ service, ownAddress: "debian" }]);
-}
+enter(catalogue, member("own", {}, { address: [10, 0, 0, 3] }), [{ service: "web" }]);
+enter(catalogue, member("b", {}, { address: [10, 0, 0, 2] }), [
+  { service: "own", ownAddress: "debian" },
+]);
 
 /** The names whose lookups have run out of time. */
 const timedOut: string[] = [];
@@ -66,10 +63,11 @@ const lines = ({ answers = [] }: Pick<DecodedPacket, "answers">): readonly strin
 async function answerTo(
   service: string,
   type?: string,
-  { state = "complete" as ListState, client = "10.9.9.9" } = {},
+  { state = "complete" as ListState, client = "10.9.9.9", from = catalogue } = {},
 ): Promise<DecodedPacket> {
   const packet = encode(question(`${service}.service.serf`, type));
-  const answer = responder.respond(packet, "near", { catalogue, state }, client) ?? Buffer.of();
+  const answer =
+    responder.respond(packet, "near", { catalogue: from, state }, client) ?? Buffer.of();
   return decode("late" in answer ? await answer.late : answer);
 }
 
@@ -94,7 +92,6 @@ describe("an instance whose address is a host name", () => {
     ["families", "AAAA", ["fd00::6"]],
     ["both", "A", ["10.9.0.2", "10.9.0.7"]],
     ["both", "AAAA", ["fd00::2"]],
-    ["own", "A", ["10.0.0.1", "10.0.0.2"]],
     ["local", "A", ["127.0.0.1"]],
   ])("has its addresses under the name that was asked: %s %s", async (service, type, expected) => {
     expect(await ask(service, type)).toEqual(expected);
@@ -122,9 +119,18 @@ describe("an instance whose address is a host name", () => {
     expect((await answerTo(service, type)).answers).toMatchObject([{ type: "CNAME", data }]);
   });
 
-  it("sends no other machine to itself, if its member has only loopback", async () => {
-    expect(await ask("alone")).toEqual(["debian"]);
-    expect(await ask("alone", "A", { client: "::ffff:127.0.0.1" })).toEqual(["127.0.0.1"]);
+  it("is on the resolving machine if the name resolves to loopback, whoever registered it", async () => {
+    expect(await ask("own")).toEqual(["10.0.0.3"]);
+  });
+
+  it("gives remote clients the CNAME if the resolving agent advertises loopback", async () => {
+    const from = new Catalogue<ClusterMember>();
+    enter(from, member("own", {}, { address: [127, 0, 0, 1] }), [
+      { service: "alone", ownAddress: "debian" },
+    ]);
+
+    expect(await ask("alone", "A", { from })).toEqual(["debian"]);
+    expect(await ask("alone", "A", { from, client: "::ffff:127.0.0.1" })).toEqual(["127.0.0.1"]);
   });
 
   it("is not said to have no address while the list is not complete", async () => {
