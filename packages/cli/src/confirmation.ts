@@ -103,13 +103,22 @@ export async function askToConfirm(
   }
   return {
     confirmed: having(({ answer }) => answer !== undefined && objection(answer) === undefined),
-    acknowledged: having(({ answer, ackCount }) => answer === undefined && ackCount > 0),
+    acknowledged: having(({ answer, ackCount }) => answer === undefined && ackCount >= ACK_COUNT),
     faults: faultTexts(heard, ports.statusOf),
   };
 }
 
-function isOpen({ answer, ackCount }: Heard): boolean {
-  return answer === undefined ? ackCount < ACK_COUNT : objection(answer) !== undefined;
+function isOpen(heard: Heard): boolean {
+  return faultOf(heard) !== undefined;
+}
+
+/** Why a member does not count as confirmed, as the start of a sentence that ends with names. */
+function faultOf({ answer, ackCount }: Heard): string | undefined {
+  if (answer !== undefined) return objection(answer);
+  if (ackCount === 0) return NO_ANSWER;
+  return ackCount < ACK_COUNT
+    ? `no confirmation and fewer than ${ACK_COUNT} acknowledgements from`
+    : undefined;
 }
 
 function isSilent({ answer, ackCount }: Heard): boolean {
@@ -168,7 +177,7 @@ function faultTexts(
 ): string[] {
   const namesOf = new Map<string, string[]>();
   for (const [name, each] of heard) {
-    const start = isSilent(each) ? NO_ANSWER : each.answer && objection(each.answer);
+    const start = faultOf(each);
     if (start === undefined) continue;
     const status = statusOf(name);
     if (!namesOf.has(start)) namesOf.set(start, []);

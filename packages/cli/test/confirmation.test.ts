@@ -88,6 +88,15 @@ describe("asking members to confirm a drain", () => {
     expect(outcome.tookMs).toBeLessThan(5_000);
   });
 
+  it.each([1, 2])("fails for a member that goes silent after %i acks", async (ackCount) => {
+    let count = 0;
+
+    expect(await ask({ lb: () => (++count <= ackCount ? "ack" : "silent") })).toMatchObject({
+      acknowledged: [],
+      faults: ["no confirmation and fewer than 3 acknowledgements from lb."],
+    });
+  });
+
   it("does not take a lost answer for a member that cannot say", async () => {
     let count = 0;
     const lossy: Balancer = () => (++count === 3 ? { ...SHOWN, showsDrain: false } : "ack");

@@ -93,6 +93,21 @@ describe("a drain that asks its balancers", { concurrent: true, timeout: 120_000
     });
   });
 
+  it("fails if the drain expires during its wait", async ({ expect }) => {
+    await using site = await Site.start();
+    await site.join(ours, "lb-1");
+    const ended = expect.stringContaining(
+      "the drain ended while this command was waiting",
+    ) as string;
+    const short = ["-id=blue", "-for=1s", "-wait=1s"];
+
+    expect(await site.drain(...short)).toMatchObject({ exitCode: 0, stderr: ended });
+    expect(await site.drain(...short, "-strict")).toMatchObject({ exitCode: 1, stdout: ended });
+    expect(await site.drain("-id=blue", "-for=4s", "-wait=4s", "-confirm-node=lb-1")).toMatchObject(
+      { exitCode: 1, stdout: ended },
+    );
+  });
+
   it("fails if another deployment drains the last instance during its wait", async ({ expect }) => {
     await using site = await Site.start();
     await site.join(ours, "lb-1");

@@ -18,6 +18,7 @@ import {
   statusIn,
 } from "../confirmers.ts";
 import { askToConfirm } from "../confirmation.ts";
+import { watchDrain } from "../drain-watch.ts";
 import type { Terminal } from "../terminal.ts";
 import { usage } from "../usage.ts";
 import { findUnreached, namesText, strictFlag, unheardWarnings, warn } from "../warnings.ts";
@@ -28,6 +29,9 @@ const LONGEST_WAIT_MS = 24 * 3_600_000;
 const DOCUMENT_WAIT_MS = 2_000;
 const STRICT_STOP = "Error: -strict treats warnings as errors.";
 const GOES_ON = "The drain stays active until you run serf drain -off";
+const ENDED =
+  "the drain ended while this command was waiting, so traffic may have resumed. Check for a " +
+  "short -for, another 'serf drain -off' or an agent restart, and drain again.";
 
 /** `serf drain`. */
 export const drainCommand: Command = {
@@ -121,6 +125,7 @@ async function start(
 ): Promise<number> {
   const { terminal, flags } = invocation;
   const isStrict = booleanFlag(flags, "strict");
+  const expiryMs = performance.now() + numberFlag(flags, "for", Infinity);
   await announce(client, target, invocation);
   // Who has named the members that matter does not want to hear of the others.
   const mindsAll = confirmers === undefined || isStrict;
@@ -133,15 +138,22 @@ async function start(
   if (mindsAll) warnings.push(...lastInstanceWarnings(services, target));
   warn(terminal, warnings);
   if (isStrict && warnings.length > 0) return fail(terminal, `${STRICT_STOP} ${GOES_ON}`);
-  if (confirmers === undefined) await services.close();
-  else {
+  const hasSeenEnd = watchDrain(services, target);
+  // The catalogue lags slightly behind the agent, so it would miss a -for that is as long as -wait.
+  const hasEnded = (): boolean => hasSeenEnd() || performance.now() >= expiryMs;
+  if (confirmers !== undefined) {
     const faults = await confirm(client, { services, target, confirmers }, terminal);
+    if (hasEnded()) return fail(terminal, `Error: ${ENDED}`);
     if (faults.length > 0) return stop(terminal, faults);
   }
   const waitMs = numberFlag(flags, "wait", DEFAULT_WAIT_MS);
   if (waitMs === 0) return 0;
   terminal.writeOut(`Waiting ${waitMs / 1_000}s for in-flight requests\n`);
   await delay(waitMs);
+  if (hasEnded()) {
+    if (confirmers !== undefined || isStrict) return fail(terminal, `Error: ${ENDED}`);
+    warn(terminal, [ENDED]);
+  }
   // The other instances may have died meanwhile, or been drained by another deployment.
   const emptied = confirmers === undefined ? [] : knownToBeEmpty(services, target);
   if (emptied.length > 0) return stop(terminal, emptied);
