@@ -25,6 +25,12 @@ export interface TtlReport {
   readonly timeMs: number;
 }
 
+/**
+ * Persisted for a TTL check that has no heartbeat, so that a restart does not apply its `status`.
+ * Older agents read it as an expired heartbeat.
+ */
+export const NO_HEARTBEAT: TtlReport = { state: "critical", output: NO_REPORT, timeMs: 0 };
+
 /** One check of an instance. */
 export interface CheckStatus extends Judgement {
   /** Stays the same while the check, its instance's id and the checked address do. */
@@ -68,6 +74,8 @@ export function newCheck(
     reportDueMs: Infinity,
   };
   if (definition.kind !== "ttl") return check;
+  if (earlier?.timeMs === NO_HEARTBEAT.timeMs && earlier.state === NO_HEARTBEAT.state)
+    return { ...inState(check, "critical", now), output: NO_REPORT };
   if (earlier !== undefined) return checkAt(withReport(check, earlier, now), now);
   if (state === "critical") return { ...check, output: NO_REPORT };
   return withReport(check, { state, output: NO_REPORT, timeMs: now.unixMs }, now);

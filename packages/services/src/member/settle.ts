@@ -4,7 +4,7 @@
  */
 import { encodeDocument } from "../announcement/service-document.ts";
 import { isSameService, serviceTagName, tagsWhere } from "../instance/service-tags.ts";
-import { checkAt, type CheckStatus } from "./check-status.ts";
+import { checkAt, type CheckStatus, NO_HEARTBEAT } from "./check-status.ts";
 import {
   type CheckStart,
   defineChecks,
@@ -119,9 +119,12 @@ function retagged(state: MemberState): MemberState {
 
 function savedOf(state: MemberState, before: SavedServices): SavedServices {
   const { registered, registeredChecks, drains, instances, memberChecks } = state;
-  const reportsOf = (id: string, checks: readonly CheckStatus[]): SavedServices["reports"] =>
-    checks.flatMap(({ report, definition }) =>
-      report === undefined ? [] : { ...report, check: definition.id, id },
+  const reportsOf = (
+    id: string,
+    checks: readonly Pick<CheckStatus, "definition" | "report">[],
+  ): SavedServices["reports"] =>
+    checks.flatMap(({ report = NO_HEARTBEAT, definition }) =>
+      definition.kind === "ttl" ? { ...report, check: definition.id, id } : [],
     );
   const saved: SavedServices = {
     registered: keptIfSame(
@@ -135,8 +138,17 @@ function savedOf(state: MemberState, before: SavedServices): SavedServices {
     heirs: keptIfSame(before.heirs, state.heirs),
     drains,
     reports: keptIfEqual(before.reports, [
-      ...instances.flatMap(({ definition, checks }) => reportsOf(definition.fields.id, checks)),
+      ...instances.flatMap(({ definition, checks }) =>
+        state.announced.includes(definition) ? [] : reportsOf(definition.fields.id, checks),
+      ),
       ...reportsOf("", memberChecks),
+      // A restart restores the configured instances that were deregistered for being critical.
+      ...state.expired.flatMap((instance) =>
+        reportsOf(
+          instance.fields.id,
+          declaredChecks(state, instance).map((definition) => ({ definition, report: undefined })),
+        ),
+      ),
     ]),
   };
   return hasSameValues(saved, before) ? before : saved;

@@ -388,3 +388,44 @@ it("lists checks with long texts cut, and with ids that still differ", () => {
   expect(new Set(listed.map(({ id }) => id)).size).toBe(3);
   expect(listed[2]).toMatchObject({ id: "short", name: "short" });
 });
+
+describe("a restart does not improve a TTL check", () => {
+  it.each([
+    ["an instance", (keys: object) => service({ Check: { TTL: "1m", ...keys } })],
+    ["the member", (keys: object) => check("disk", keys)],
+  ])("of %s that was registered again as passing", (_, entry) => {
+    const member = new TestMember({ services: [] });
+    member.apply(register(service()));
+    member.apply(register(entry({})));
+    member.apply(register(entry({ Status: "passing" })));
+    expect(member.states).toBe("web critical");
+
+    member.restart();
+    member.restart();
+
+    expect(checksOf(member.state)).toMatchObject([{ state: "critical", output: "no report yet" }]);
+  });
+
+  it("whose configured status has changed, until a heartbeat arrives", () => {
+    const member = new TestMember({ services: [{ name: "web", check: { ttl: "1m" } }] });
+
+    member.restart(undefined, {
+      services: [{ name: "web", check: { ttl: "1m", status: "passing" } }],
+    });
+    expect(member.states).toBe("web critical");
+    member.apply({ kind: "heartbeat", id: "web" });
+
+    expect(member.states).toBe("web passing");
+  });
+
+  it("that has deregistered its configured instance", () => {
+    const ttl = { ttl: "1m", status: "passing", deregister_critical_service_after: "1m" };
+    const member = new TestMember({ services: [{ name: "web", check: ttl }] });
+    member.wait(180_000);
+    expect(member.states).toBe("");
+
+    member.restart();
+
+    expect(member.states).toBe("web critical");
+  });
+});
