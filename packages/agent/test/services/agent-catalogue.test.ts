@@ -114,6 +114,29 @@ describe("the catalogue of our agent", () => {
     expect([kept.isTrusted, kept.link.fault]).toEqual([true, ""]);
   });
 
+  it("logs no warning for an ordinary restart", async () => {
+    observe([own, web], ready);
+    kept.noteLoss();
+    observe([own], lonely);
+    await network.advance(5_000);
+    observe([own, web], ready);
+    await network.advance(REJOIN_MS);
+
+    expect(warnings).toEqual([]);
+  });
+
+  it("warns if a restarted agent has not rejoined after 12 s", async () => {
+    observe([own, web], ready);
+    kept.noteLoss();
+    observe([own], lonely);
+    await network.advance(12_000);
+
+    expect(warnings).toEqual([
+      expect.stringContaining("may be partitioned"),
+      expect.stringContaining('"web" has no usable instance'),
+    ]);
+  });
+
   it("says once that the agent may be cut off, and when that is over", () => {
     const failed = { ...web, status: "failed" };
 

@@ -23,6 +23,7 @@ import {
   type MemberNews,
   readDocumentTag,
   READY_MS,
+  RESTART_MS,
   type TaggedMember,
 } from "../internal.ts";
 import { Alarm } from "./alarm.ts";
@@ -82,6 +83,8 @@ export class CatalogueReader<Member extends TaggedMember> {
   #original: Original | undefined;
   /** From the exchange on: the members whose documents the list still needs. */
   #needed: Set<string> | undefined;
+  /** The changed services whose warnings have not been logged yet. */
+  #unreported: Set<string> | undefined;
   #isClosed = false;
 
   constructor(options: ReaderOptions, duties: ReaderDuties = { fetches: true, isRead: true }) {
@@ -259,7 +262,8 @@ export class CatalogueReader<Member extends TaggedMember> {
   lookAgain(): void {
     if (this.#isClosed) return;
     if (this.agent !== undefined) this.#gatherFacts();
-    this.#expiry.set(this.core.nextDeadlineMs());
+    const warningsDueMs = this.#flushWarnings();
+    this.#expiry.set(Math.min(this.core.nextDeadlineMs(), warningsDueMs));
     for (const watcher of this.#watchers) watcher();
   }
 
@@ -293,6 +297,24 @@ export class CatalogueReader<Member extends TaggedMember> {
     this.core.keepsMissing = state !== "complete" && (isRead || reason !== "no-documents");
   }
 
+  /**
+   * Until a restarted agent has rejoined, all remembered members are missing, which looks like a
+   * partition. Warnings are therefore deferred for the duration of an ordinary restart.
+   *
+   * @returns when the deferred warnings are due; `Infinity` if no timer is needed.
+   */
+  #flushWarnings(): number {
+    const services = this.#unreported;
+    if (services === undefined) return Infinity;
+    const { missing, inherited } = this.core;
+    const dueMs = this.#facts.startMs + RESTART_MS;
+    const isRejoining = missing.size + inherited.size > 0 && this.state !== "complete";
+    if (isRejoining && this.#options.clock.nowMs() < dueMs) return dueMs;
+    this.#unreported = undefined;
+    this.#tell(services);
+    return Infinity;
+  }
+
   #hasDocuments(): boolean {
     if (this.#original !== undefined) return this.#original.state === "complete";
     const { awaited } = this.core;
@@ -324,7 +346,8 @@ export class CatalogueReader<Member extends TaggedMember> {
     if (this.#duties.fetches) this.#fetcher.look();
     if (this.#duties.isRead) {
       this.#trier?.look();
-      this.#tell(services);
+      this.#unreported ??= new Set();
+      for (const name of services) this.#unreported.add(name);
     }
     this.lookAgain();
   }
