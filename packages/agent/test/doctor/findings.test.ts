@@ -223,8 +223,9 @@ describe("findings about addresses", () => {
   it("take a silent member for down, unless something shows that its address is wrong", () => {
     const docker = member("b", 2, { address: "172.17.0.2" });
     const seen = { callers: ["10.0.0.7"], answeringAddresses: new Set(["10.0.0.7:7946"]) };
+    const members = [self, { ...b, status: "failed" }, c, d];
 
-    expect(brief({ paths: onlyB(silent) }, "127.0.0.1:7374")).toEqual([
+    expect(brief({ members, paths: onlyB(silent) }, "127.0.0.1:7374")).toEqual([
       "unreachable-address b: serf force-leave -rpc-addr=127.0.0.1:7374 b",
     ]);
     expect(brief({ paths: onlyB(silent), ...seen })).toEqual([
@@ -298,7 +299,7 @@ describe("findings about IPv4 and IPv6", () => {
 
   it("are one on a machine that lacks a family, and hide no other fault", () => {
     const silent = { udp: "lost", tcp: "unanswered" } as const;
-    const stopped = path(onIpv6(d), { udp: "lost", tcp: "refused" });
+    const stopped = path({ ...onIpv6(d), status: "failed" }, { udp: "lost", tcp: "refused" });
     const found = find({
       self: onIpv6(self),
       network: having("fd00::a", "172.17.0.1"),
@@ -327,7 +328,11 @@ describe("findings about IPv4 and IPv6", () => {
   });
 
   it("are none where both families work, also if a member is down", () => {
-    const paths = [path(onIpv6(b)), path(onIpv6(c), { udp: "lost", tcp: "unanswered" }), path(d)];
+    const paths = [
+      path(onIpv6(b)),
+      path({ ...onIpv6(c), status: "failed" }, { udp: "lost", tcp: "unanswered" }),
+      path(d),
+    ];
 
     expect(brief({ paths, network: having("10.0.0.1", "fd00::a") })).toEqual([
       "unreachable-address c: serf force-leave c",
@@ -340,9 +345,38 @@ describe("an agent that has restarted under a new name", () => {
     const former = path(member("former", 1), { udp: "outward-lost" });
 
     expect(brief({ paths: [path(b), former] })).toEqual([
-      "unreachable-address former: serf force-leave former",
+      "unreachable-address former: serf doctor",
     ]);
   });
+});
+
+describe("a member that is still alive at the end of the run", () => {
+  const silent = { udp: "lost", tcp: "unanswered" } as const;
+
+  it.each([
+    ["it does not respond", onlyB(silent)],
+    ["a firewall rejects connections", onlyB({ udp: "lost", tcp: "refused" })],
+    ["TCP could not be tested", onlyB({ udp: "lost", tcp: "untried" })],
+    ["several members do not respond", [path(b, silent), path(c, silent), path(d)]],
+    ["no member responds", all(silent)],
+    ["it advertises this agent's address", [path({ ...b, address: self.address }, silent)]],
+  ])("is neither called down nor offered to force-leave if %s", (_, paths) => {
+    const found = find({ paths });
+
+    expect(found).toHaveLength(1);
+    expect(JSON.stringify(found)).not.toMatch(/force-leave|\bdown\b/);
+  });
+
+  it.each(["unanswered", "refused"] as const)(
+    "is left out of the remedy for a failed member (%s)",
+    (tcp) => {
+      const paths = [b, { ...c, status: "failed" }].map((to) => path(to, { udp: "lost", tcp }));
+
+      const fixes = find({ paths: [...paths, path(d)] }).map(({ fix }) => fix);
+
+      expect(fixes.join(" ").match(/force-leave \S+/g)).toEqual(["force-leave c"]);
+    },
+  );
 });
 
 describe("the remedy for many dead members", () => {

@@ -62,7 +62,7 @@ async function examineOnce(
     isEncrypted ? findUnsavedKeys(patient, before) : [],
   ]);
 
-  const [members, { serf: counts, agent = {} }] = await Promise.all([
+  const [afterTests, { serf: counts, agent = {} }] = await Promise.all([
     patient.members(),
     patient.stats(),
   ]);
@@ -70,7 +70,7 @@ async function examineOnce(
   const log = readLog(patient.log());
   const joinAttempts = readiness?.joinAddresses ?? loggedJoinAttempts(log);
   const strangers = patient.isHere
-    ? strangersOf(members, paths, { joinAttempts, callers, log })
+    ? strangersOf(afterTests, paths, { joinAttempts, callers, log })
     : [];
   const isTroubled =
     tests.acceptsTcp === false ||
@@ -82,6 +82,8 @@ async function examineOnce(
     patient.isHere ? contact(self) : undefined,
     patient.isHere && isTroubled ? readFirewallChains() : [],
   ]);
+  // The steps above can take seconds, in which a member may refute its failure.
+  const members = await patient.members();
   const now = new Map(members.map((member) => [member.name, member]));
   const changed = paths.filter(
     ({ member }) => restarted.has(member.name) || !isStill(member, now.get(member.name)),

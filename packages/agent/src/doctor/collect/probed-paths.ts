@@ -24,6 +24,11 @@ export interface ProbeParts {
 type Programs = () => Promise<ReadonlyMap<string, MemberProgram>>;
 
 const RELAY_FACTOR = 3;
+/**
+ * Up to this cluster size, every member relays the ack of an unreachable member. Random relays often
+ * miss the few members that reach both sides.
+ */
+const FULL_RELAY_LIMIT = 16;
 /** Too long for a datagram with any usual `packet_size`, so our members send it over TCP. */
 const STREAM_BYTES = 4_000;
 /** So many members are asked to open a connection. One that succeeds is enough. */
@@ -52,7 +57,10 @@ export async function probePaths(
     probe(living.filter(answers), { path: "inward" }),
     probe([...silent.filter(answers), ...cut], { path: "outward", relayFactor }),
     // Others carry both the query and its ack.
-    pingAll(ask, alive, { relayFactor, only: cut }),
+    pingAll(ask, alive, {
+      relayFactor: alive.length <= FULL_RELAY_LIMIT ? alive.length - 1 : relayFactor,
+      only: cut,
+    }),
     probe(absent, { path: "outward" }),
     probe([...silent.filter(answers), ...absent], HANDSHAKE),
   ]);

@@ -138,3 +138,11 @@ export interface Examination extends Omit<PathTests, "paths"> {
 export function isLiving({ status }: Pick<SeenMember, "status">): boolean {
   return status === "alive" || status === "leaving";
 }
+
+/** Whether a tested member is alive at the end of the run. Never advise `force-leave` for such a member. */
+export function isStillAlive({ members }: Pick<Examination, "members">, { member }: Path): boolean {
+  return (
+    member.status === "alive" &&
+    members.some(({ name, status }) => name === member.name && status === "alive")
+  );
+}

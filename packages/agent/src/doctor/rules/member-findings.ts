@@ -1,6 +1,12 @@
 /** Findings about members that are not there, or not as members of this cluster. */
 import type { InstanceJson } from "@x/serf/services";
-import { type Examination, isLiving, type Path, type SeenMember } from "../facts/examination.ts";
+import {
+  type Examination,
+  isLiving,
+  isStillAlive,
+  type Path,
+  type SeenMember,
+} from "../facts/examination.ts";
 import { heldMembers } from "../facts/log-lines.ts";
 import { ownNetworkOf } from "../facts/own-networks.ts";
 import { at, someNames } from "../facts/wording.ts";
@@ -143,10 +149,15 @@ function goneFindings(
         member,
         problem: `${names} ${own.length === 1 ? "is" : "are"} gone, and another member has the address now.${lostText(examination, own)}`,
         evidence: `${places} now belongs to ${heirs}.`,
-        fix: remedy(
-          forceLeave(serf, namesOf(own)),
-          "here, if the member was replaced or renamed; otherwise start its agent at another address",
-        ),
+        fix: own.some((path) => isStillAlive(examination, path))
+          ? remedy(
+              serf("doctor", []),
+              "here, in a minute: the cluster has not detected the failure yet",
+            )
+          : remedy(
+              forceLeave(serf, namesOf(own)),
+              "here, if the member was replaced or renamed; otherwise start its agent at another address",
+            ),
       };
     },
   );
@@ -170,15 +181,22 @@ function silentFindings(
     ];
   }
   const addresses = gone.slice(0, COMMAND_LIMIT).map(({ member }) => at(member));
-  const problem =
-    gone.length === others.length
-      ? "This machine is partitioned from the cluster, or all other members are down."
-      : `The network is partitioned, or several machines are down: ${groupOf(gone).names}.`;
+  const failed = gone.filter((path) => !isStillAlive(examination, path));
+  const alive = gone.filter((path) => !failed.includes(path));
+  const { names } = groupOf(gone);
+  let problem = `The network is partitioned, or several machines are down: ${names}.`;
+  if (alive.length > 0)
+    problem = `This agent cannot reach ${names}, but still lists ${failed.length === 0 ? "them" : groupOf(alive).names} as alive. The network may be partitioned.`;
+  else if (gone.length === others.length)
+    problem = "This machine is partitioned from the cluster, or all other members are down.";
   const evidence = `No response from ${gone.length} of the ${others.length} other members.`;
-  const fix = remedy(
-    serf("join", [], ...addresses),
-    `here, once the network has recovered. If these machines are gone for good: ${forceLeave(serf, namesOf(gone))}`,
-  );
+  const advice = ["here, once the network has recovered"];
+  if (alive.length > 0) advice.push(`If a firewall is the cause, ${openPortAdvice(alive)}`);
+  if (failed.length > 0) {
+    const which = alive.length > 0 ? "the failed members" : "these machines";
+    advice.push(`If ${which} are gone for good: ${forceLeave(serf, namesOf(failed))}`);
+  }
+  const fix = remedy(serf("join", [], ...addresses), advice.join(". "));
   return [...found, { kind: "split", member: examination.self.name, problem, evidence, fix }];
 }
 
@@ -232,10 +250,16 @@ function getsTraffic(examination: Examination, paths: readonly Path[]): boolean 
   );
 }
 
-/** Members that still get traffic need another remedy than the dead around them. */
+/** Members that are still alive, or still get traffic, need a different remedy from dead members. */
 function downGroups(examination: Examination, paths: readonly Path[]): readonly Group[] {
-  const serving = paths.filter((path) => getsTraffic(examination, [path]));
-  return [...groupsOf(serving), ...groupsOf(paths.filter((path) => !serving.includes(path)))];
+  const alive = paths.filter((path) => isStillAlive(examination, path));
+  const failed = paths.filter((path) => !alive.includes(path));
+  const serving = failed.filter((path) => getsTraffic(examination, [path]));
+  return [serving, failed.filter((path) => !serving.includes(path)), alive].flatMap(groupsOf);
+}
+
+function openPortAdvice([first]: readonly Path[]): string {
+  return `open port ${first?.member.port} for TCP and UDP between all members`;
 }
 
 function isOn(paths: readonly Path[], { name }: InstanceJson): boolean {
@@ -260,6 +284,18 @@ function downFinding(examination: Examination, group: Group, serf: AgentCommand)
     ? "The member is in the snapshot, but has not been seen since this agent started. "
     : "";
   const evidence = `${since}${isStopped ? "Connections are refused" : "Nothing responds"} at ${places}.`;
+  if (paths.some((path) => isStillAlive(examination, path))) {
+    return {
+      kind: "unreachable-address",
+      member,
+      problem: `This agent cannot reach ${names}, but still lists ${paths.length === 1 ? "it" : "them"} as alive. The cause is a firewall, or a failure that has not been detected yet.`,
+      evidence,
+      fix: remedy(
+        serf("doctor", []),
+        `here, in a minute; if nothing has changed, ${openPortAdvice(paths)}`,
+      ),
+    };
+  }
   const unblock = isStopped ? "" : `; if its agent is running, open port ${port} for TCP and UDP`;
   const fix = getsTraffic(examination, paths)
     ? remedy(

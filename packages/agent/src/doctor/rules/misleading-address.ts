@@ -1,6 +1,6 @@
 /** The finding about members whose addresses lead to this machine. The tests of their paths have not reached them. */
 import { leadsToOwnMachine } from "@x/serf/internal";
-import { type Examination, isLiving, type Path } from "../facts/examination.ts";
+import { type Examination, isLiving, isStillAlive, type Path } from "../facts/examination.ts";
 import { at } from "../facts/wording.ts";
 import type { Finding } from "./finding.ts";
 import { groupOf } from "./member-findings.ts";
@@ -8,7 +8,7 @@ import { type AgentCommand, remedy, restartWith } from "./remedies.ts";
 
 /** @returns the finding, and the paths that it explains. */
 export function misleadingAddressFault(
-  { paths: all, self }: Examination,
+  { members, paths: all, self }: Examination,
   serf: AgentCommand,
 ): { readonly finding: Finding; readonly paths: readonly Path[] } | undefined {
   const isOwn = ({ member }: Path): boolean => at(member) === at(self);
@@ -30,6 +30,9 @@ export function misleadingAddressFault(
     paths.some(isOwn),
   ];
   const choice = "with an address that other machines can reach, or with -iface=NAME";
+  const ifReplaced = isStillAlive({ members }, first)
+    ? ""
+    : `; if this agent has replaced that member: ${serf("force-leave", [], first.member.name)}`;
   const finding: Finding = {
     kind: "private-address",
     member,
@@ -39,9 +42,7 @@ export function misleadingAddressFault(
     evidence: `Packets that this agent sends to ${isShared ? at(self) : places} never leave this machine.`,
     fix: remedy(
       restartWith("-advertise=ADDRESS"),
-      isShared
-        ? `on ${names} and here, each ${choice}; if this agent has replaced that member: ${serf("force-leave", [], first.member.name)}`
-        : `on ${names}, ${choice}`,
+      isShared ? `on ${names} and here, each ${choice}${ifReplaced}` : `on ${names}, ${choice}`,
     ),
   };
   return { finding, paths };
