@@ -1,6 +1,6 @@
 /** The CAs that HTTPS and gRPC checks trust. By default, Node ignores the system's CA store. */
 import { readFileSync } from "node:fs";
-import type { SecureContext } from "node:tls";
+import type * as NodeTls from "node:tls";
 
 /** Where systems keep their CA bundle. The first readable file is used. */
 const SYSTEM_BUNDLES = [
@@ -13,7 +13,7 @@ const SYSTEM_BUNDLES = [
 const PEM_CERTIFICATE = /-----BEGIN ((?:TRUSTED )?CERTIFICATE)-----[^-]+-----END \1-----/g;
 
 /** `getCACertificates` exists from Node 22.15. */
-type Tls = typeof import("node:tls") & { getCACertificates?: (type: "system") => string[] };
+type Tls = typeof NodeTls & { getCACertificates?: (type: "system") => string[] };
 
 /**
  * Creates a TLS context that trusts Node's default CAs, the system's CA store, `SSL_CERT_FILE` and
@@ -24,7 +24,7 @@ type Tls = typeof import("node:tls") & { getCACertificates?: (type: "system") =>
 export function loadTrustStore(
   environment: NodeJS.ProcessEnv = process.env,
   systemBundles: readonly string[] = SYSTEM_BUNDLES,
-): SecureContext {
+): NodeTls.SecureContext {
   const tls: Tls = process.getBuiltinModule("node:tls");
   const hasNativeStore = process.platform === "darwin" || process.platform === "win32";
   const bundles = [
