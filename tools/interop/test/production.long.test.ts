@@ -7,7 +7,7 @@ import { canRunPods, type Pod, PodNetwork } from "../src/pod-network.ts";
 import { programOnPath } from "../src/programs.ts";
 import { commandsOf, recipes, root } from "../src/recipe-cluster.ts";
 
-const [SECRETS = "", EVERY = "", WEB = "", BALANCER = "", CHECK = ""] =
+const [SECRETS = "", EVERY = "", WEB = "", , BALANCER = "", CHECK = ""] =
   commandsOf("docs/production.md");
 const WEB_NAME = "ip-10-77-0-3.eu-west-1.compute.internal";
 const SERVER = `require("node:http").createServer((_, answer) => answer.end("hello")).listen(8080)`;
@@ -107,6 +107,8 @@ describe.skipIf(!canRun)("the page of a production site", { timeout: 120_000 }, 
     const reader = `-H "Authorization: Bearer $(cat read-token)" 10.77.0.1:8373/metrics`;
     const isRendering = /^serf_service_instances{service="render",state="passing"} 1$/m;
     await until("serf render has reported", async () => isRendering.test(await get(reader)));
+    const isBalancing = /^serf_service_instances{service="haproxy",state="passing"} 1$/m;
+    await until("HAProxy passes its check", async () => isBalancing.test(await get(reader)));
     expect(await get("-o /dev/null -w %{http_code} 10.77.0.1:8373/metrics")).toBe("401");
 
     // The only web server cannot be taken out.

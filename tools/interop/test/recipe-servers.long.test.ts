@@ -115,7 +115,11 @@ describe.skipIf(haproxy === undefined || nginx === undefined)("HAProxy and nginx
     const balance = join(folder, "haproxy.cfg");
     const balanceTemplate = adapted(
       "haproxy/haproxy.cfg.liquid",
-      { ":8080": `127.0.0.1:${proxyPorts[0]}` },
+      {
+        ":8080": `127.0.0.1:${proxyPorts[0]}`,
+        // These settings require root.
+        "  chroot /var/lib/haproxy\n  user haproxy\n  group haproxy\n": "",
+      },
       `${balance}.liquid`,
     );
     const check = `-check=${haproxy} -c -f {}`;
