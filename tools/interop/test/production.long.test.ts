@@ -21,7 +21,7 @@ for word; do case $word in enable | --*) ;; *) echo "$word" >> /var/lib/units ;;
 /** What the Debian package leaves on a machine. */
 function installation(folder: string): string {
   return `mkdir ${folder}; cp -a /etc ${folder}/etc; mount --bind ${folder}/etc /etc
-    mkdir ${folder}/lib; mount --bind ${folder}/lib /var/lib
+    mkdir ${folder}/lib; mount --bind ${folder}/lib /var/lib; mkdir /var/lib/haproxy
     sed -i /^serf:/d /etc/passwd /etc/group
     echo serf:x:61946:61946::/:/bin/false >> /etc/passwd; echo serf:x:61946: >> /etc/group
     rm -rf /etc/serf; install -d -g serf -m 750 /etc/serf; mkdir -p /etc/systemd/system /etc/haproxy
