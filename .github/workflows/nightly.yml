@@ -71,6 +71,8 @@ jobs:
             run: apt-get update -qq && apt-get install -y -qq serf nftables iproute2 && npx vitest run doctor.nightly --testTimeout=600000
           - what: the Redis recipe beside plain Sentinel
             run: apt-get update -qq && apt-get install -y -qq serf nftables iproute2 dnsmasq-base bind9-dnsutils curl jq redis-server redis-sentinel && npx vitest run recipe-redis.nightly
+          - what: the production guide under systemd
+            run: apt-get update -qq && apt-get install -y -qq systemd-container debootstrap debhelper iproute2 dnsmasq-base && npx vitest run systemd.nightly
           - what: properties from another seed
             run: PROPERTY_SEED=random npx vitest run packages
           - what: the rehearsal of a release
