@@ -25,12 +25,14 @@ export interface Validation {
  * it can run beside the agent that has them.
  *
  * @param words - the flags of `serf agent`.
- * @param options - with `expectsFile`, a notice is added if no configuration file was read.
  * @throws {FlagError} if the words are not valid flags.
  */
 export async function validateConfig(
   words: readonly string[],
-  options: { readonly expectsFile?: boolean } = {},
+  options: {
+    /** Add a notice if no configuration file was read. Default `false`. */
+    readonly expectsFile?: boolean;
+  } = {},
 ): Promise<Validation> {
   const read = await readConfig(words);
   // A check may find again what the values alone have shown.

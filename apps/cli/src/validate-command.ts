@@ -14,17 +14,18 @@ export const validateCommand: Command = {
     "the agent's user. Exits with 0 if the configuration is valid, and with 1 otherwise. " +
     "Note that HashiCorp Serf rejects the settings that this implementation adds.",
   flags: agentFlags,
-  async run({ words, positional: [extra], terminal }) {
+  async run({ words, positional, terminal }) {
     hideSecrets();
     const say = (level: LogLevel, text: string): void => {
       const line = `${harmless(text)}\n`;
       terminal.writeOut(terminal.withPriority?.("stdout", level, line) ?? line);
     };
-    if (extra !== undefined) {
-      // The agent ignores such a word and all flags after it, so nothing of them would be checked.
+    if (positional.length > 0) {
+      // The agent ignores the argument and all later flags. It is not shown, because it may be a key.
+      const position = words.length - positional.length + 1;
       say(
         "ERR",
-        `${JSON.stringify(extra)} is not a flag. Specify files with -config-file or -config-dir.`,
+        `Argument ${position} is not a flag. Specify files with -config-file or -config-dir.`,
       );
       return 1;
     }
