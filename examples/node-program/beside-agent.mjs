@@ -9,16 +9,19 @@ for (const signal of ["SIGTERM", "SIGINT"]) process.on(signal, () => (isStopping
 const server = createServer((request, response) => response.end("in stock\n")).listen(0);
 await once(server, "listening");
 const id = `stock-${process.pid}`;
-const check = { ttl: "5s", deregister_critical_service_after: "1m" };
+const check = { ttl: "5s", status: "passing", deregister_critical_service_after: "1m" };
 
-// Connect for each step, so that the application outlives a restart of the agent.
+// Reconnect after an error, so that the application outlives a restart of the agent.
+let client;
 async function withAgent(step) {
   const { SERF_RPC_ADDR: address, SERF_RPC_AUTH: authKey } = process.env;
   try {
-    const client = await connectRpc({ address, authKey, timeoutMs: 2_000 });
-    await step(client.services).finally(() => client.close());
+    client ??= await connectRpc({ address, authKey, timeoutMs: 2_000 });
+    await step(client.services);
   } catch (error) {
     console.error(`agent: ${error.message}`);
+    await client?.close();
+    client = undefined;
   }
 }
 
@@ -26,7 +29,6 @@ async function heartbeat(services) {
   await services.heartbeat({ id }).catch(async (error) => {
     if (error.code !== "not-found") throw error;
     await services.register([{ name: "stock", id, port: server.address().port, check }]);
-    await services.heartbeat({ id });
     console.log(`registered ${id}`);
   });
 }
@@ -41,3 +43,4 @@ await sleep(1_500); // Give clients time to see the drain.
 setTimeout(() => server.closeAllConnections(), 10_000).unref();
 await new Promise((resolve) => server.close(resolve));
 await withAgent((services) => services.deregister(id));
+await client?.close();

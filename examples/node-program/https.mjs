@@ -1,5 +1,5 @@
 import { serviceClient } from "@x/serf/services/node";
-import { Agent, fetch } from "undici";
+import { Agent } from "undici";
 
 export function stockClient(services) {
   const dispatcher = new Agent({ connect: { servername: "stock.example.com" } });

@@ -32,7 +32,7 @@ const HTTPS_CALLER = `import { readFileSync } from "node:fs";
 import { createServer } from "node:https";
 import { announceService, startSerf } from "@x/serf/node";
 import { followServices } from "@x/serf/services/node";
-import { stockClient } from "./https.mjs";
+const { stockClient } = await import("./https.mjs");
 const tls = { cert: readFileSync(process.env.NODE_EXTRA_CA_CERTS), key: readFileSync(process.env.KEY_FILE) };
 const server = createServer(tls, (request, response) => response.end(request.socket.servername));
 const serf = await startSerf({ name: "stock", bind: "127.0.0.1:0" });

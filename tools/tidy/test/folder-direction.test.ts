@@ -41,7 +41,16 @@ const PACKAGES: Readonly<Record<string, FolderOrder>> = {
     ],
   },
   "packages/services": {
-    folders: ["instance", "announcement", "definitions", "member", "reader", "balancer", "node"],
+    folders: [
+      "instance",
+      "announcement",
+      "definitions",
+      "member",
+      "reader",
+      "balancer",
+      "node",
+      "node/client",
+    ],
   },
   "packages/serf": {
     folders: [

@@ -22,6 +22,9 @@ export function memberOf<Serf extends RunningSerf>(
   const isMember = (value: unknown): value is Serf => "localMember" in Object(value);
   if (isMember(given)) return given;
   if (isMember(given?.serf)) return given.serf;
+  if (call === "followServices" && "connectAgain" in Object(given)) {
+    throw new TypeError("to use an RPC client, import followServices from @x/agent/services");
+  }
   const what = "then" in Object(given) ? "a promise (is an await missing?)" : shownValue(given);
   throw new TypeError(
     `the first argument of ${call} must be a member from startSerf or a node from startNode, got ${what}`,

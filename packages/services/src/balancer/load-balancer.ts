@@ -76,14 +76,18 @@ export class LoadBalancer<Member extends TaggedMember> {
     return { backend, previous: undefined, retriesLeft: this.#options.retries };
   }
 
-  finish({ backend }: Attempt<Member>, outcome: AttemptOutcome, nowMs: number): void {
+  /** Records how an attempt ended. @returns whether this started an ejection. */
+  finish({ backend }: Attempt<Member>, outcome: AttemptOutcome, nowMs: number): boolean {
     backend.inFlight -= 1;
     if (outcome === "success") backend.consecutiveFailures = 0;
-    if (outcome === "success" || outcome === "cancelled") return;
+    if (outcome === "success" || outcome === "cancelled") return false;
     backend.consecutiveFailures += 1;
-    if (outcome === "error" && backend.consecutiveFailures < CONSECUTIVE_ERRORS_TO_EJECT) return;
-    if (!isEjected(backend, nowMs)) this.#poolExpiresMs = -Infinity;
+    if (outcome === "error" && backend.consecutiveFailures < CONSECUTIVE_ERRORS_TO_EJECT)
+      return false;
+    const isNewEjection = !isEjected(backend, nowMs);
+    if (isNewEjection) this.#poolExpiresMs = -Infinity;
     backend.ejectedUntilMs = nowMs + EJECTION_MS;
+    return isNewEjection;
   }
 
   /**

@@ -291,3 +291,28 @@ describe("arguments", () => {
     expect(() => clientOf([], { retries: -1 })).toThrow("retries must");
   });
 });
+
+describe("diagnostics", () => {
+  it("logs an ejection once, however many calls fail", async () => {
+    const warn = vi.fn<(line: string) => void>();
+    const client = clientOf([DEAD], { log: { ...console, warn } });
+
+    await Promise.allSettled([client.fetch("/"), client.fetch("/")]);
+
+    expect(warn).toHaveBeenCalledExactlyOnceWith(
+      expect.stringMatching(/Ejected "web" on .*:4\) after a refused connection$/),
+    );
+  });
+
+  it.each([
+    [{ timeout: 5 }, "attemptTimeoutMs"],
+    [{ preferTag: "rank=0" }, 'a tag named "rank=0"'],
+  ])("warns that %j has no effect", (options, advice) => {
+    const emitWarning = vi.spyOn(process, "emitWarning").mockReturnValue();
+    onTestFinished(() => emitWarning.mockRestore());
+
+    clientOf([DEAD], options as ServiceClientOptions);
+
+    expect(emitWarning.mock.calls.join()).toContain(advice);
+  });
+});

@@ -1,4 +1,5 @@
 /** Runs the attempts of a call on the instances that the load balancer chooses, with timeouts. */
+import type { LogWriter } from "@x/swim/internal";
 import type { Clock } from "@x/swim/node";
 import {
   type AttemptOutcome,
@@ -29,6 +30,17 @@ interface Limits {
   readonly attemptTimeoutMs: number;
 }
 
+interface RetryLoopOptions extends BalancerOptions {
+  readonly clock: Clock;
+  readonly log: LogWriter | undefined;
+}
+
+const EJECTION_REASONS: Partial<Record<AttemptOutcome, string>> = {
+  error: "repeated errors or 5xx responses",
+  refused: "a refused connection",
+  unreachable: "a timeout or connection error",
+};
+
 /** A response body has no event for its end, so cleanup waits until it is garbage-collected. */
 const streamCleanups = /* @__PURE__ */ new FinalizationRegistry<() => void>((cleanUp) => cleanUp());
 
@@ -37,12 +49,14 @@ export class RetryLoop<Member extends TaggedMember> {
   readonly #services: FollowedServices<Member>;
   readonly #service: string;
   readonly #clock: Clock;
+  readonly #log: LogWriter | undefined;
   readonly #balancer: LoadBalancer<Member>;
 
-  constructor(services: FollowedServices<Member>, options: BalancerOptions, clock: Clock) {
+  constructor(services: FollowedServices<Member>, options: RetryLoopOptions) {
     this.#services = services;
     this.#service = options.service;
-    this.#clock = clock;
+    this.#clock = options.clock;
+    this.#log = options.log;
     this.#balancer = new LoadBalancer(services, options);
   }
 
@@ -65,7 +79,8 @@ export class RetryLoop<Member extends TaggedMember> {
       }
       const outcome = abortOutcome(limits.signal, controller) ?? operation.outcomeOf(settled);
       const nowMs = this.#clock.nowMs();
-      this.#balancer.finish(attempt, outcome, nowMs);
+      if (this.#balancer.finish(attempt, outcome, nowMs))
+        this.#logEjection(attempt.backend, outcome);
       attempt = operation.isSafeToRetry(settled)
         ? this.#balancer.retry(attempt, outcome, nowMs)
         : undefined;
@@ -102,6 +117,14 @@ export class RetryLoop<Member extends TaggedMember> {
     }
   }
 
+  #logEjection({ address, instance }: Backend<Member>, outcome: AttemptOutcome): void {
+    const target = `${JSON.stringify(this.#service)} on ${JSON.stringify(instance.member.name)}`;
+    this.#log?.(
+      "warn",
+      `client: Ejected ${target} (${address}) after ${EJECTION_REASONS[outcome]}`,
+    );
+  }
+
   #noInstanceError(): ServiceClientError {
     const { state = "complete", incomplete } = this.#services;
     const states = new Set(this.#services.service(this.#service)?.instances.map(shownState));
@@ -110,7 +133,11 @@ export class RetryLoop<Member extends TaggedMember> {
         ? "has no instances"
         : `has no usable instance (instance states: ${[...states].join(", ")})`;
     const list = `The service list is ${state}${incomplete === "" ? "" : `: ${incomplete}`}`;
-    return this.#error("no-instance", `${problem}. ${list}`);
+    const hint =
+      states.size === 0 && state === "complete"
+        ? ", so check the service's name, and that it is running"
+        : "";
+    return this.#error("no-instance", `${problem}. ${list}${hint}`);
   }
 
   #error(code: ServiceClientError["code"], problem: string): ServiceClientError {

@@ -5,8 +5,9 @@ import {
   checkArgument,
   checkOptions,
 } from "@x/swim/core/internal";
-import { systemClock } from "@x/swim/internal";
-import type { Clock } from "@x/swim/node";
+import { logOptionWriter, systemClock } from "@x/swim/internal";
+import type { Clock, Logger } from "@x/swim/node";
+import { warnOfMisplacing } from "@x/swim/options/internal";
 import type { Instance, TaggedMember } from "../../internal.ts";
 import type { FollowedServices } from "../followed-services.ts";
 import { errorOutcome } from "./connection-errors.ts";
@@ -31,6 +32,8 @@ export interface ServiceClientOptions {
   readonly scheme?: "http" | "https" | undefined;
   /** The function that sends HTTP requests. Default `globalThis.fetch`. */
   readonly fetch?: ((url: string, init: RequestInit) => Promise<Response>) | undefined;
+  /** A logger, such as `console` or pino, that gets a warning for each ejection. Default none. */
+  readonly log?: Logger | undefined;
   /** The clock for timeouts and ejections. On a test network, pass `serf.clock`. Default real time. */
   readonly clock?: Clock | undefined;
 }
@@ -76,6 +79,14 @@ export interface ServiceClient<Member extends TaggedMember = TaggedMember> {
 }
 
 const DEFAULT_RETRIES = 3;
+
+/** What other HTTP clients call our options. */
+const FOREIGN_NAMES = /* @__PURE__ */ new Map([
+  ["timeout", "attemptTimeoutMs"],
+  ["timeoutMs", "attemptTimeoutMs"],
+  ["maxRetries", "retries"],
+  ["logger", "log"],
+]);
 
 const KINDS = {
   services: {
@@ -123,10 +134,21 @@ export function serviceClient<Member extends TaggedMember>(
     preferTag: argumentKinds.text,
     scheme: KINDS.scheme,
     fetch: argumentKinds.callback,
+    log: argumentKinds.record,
     clock: argumentKinds.record,
   });
+  warnOfMisplacing("serviceClient", options, FOREIGN_NAMES);
   const { retries = DEFAULT_RETRIES, preferTag, scheme = "http", clock = systemClock } = options;
-  const loop = new RetryLoop(services, { service, preferTag, retries, random: Math.random }, clock);
+  if (preferTag !== undefined) warnOfMissingTag(services, preferTag);
+  const log = logOptionWriter(options.log);
+  const loop = new RetryLoop(services, {
+    service,
+    preferTag,
+    retries,
+    random: Math.random,
+    clock,
+    log,
+  });
   const callKinds = {
     idempotent: argumentKinds.flag,
     attemptTimeoutMs: KINDS.timeout,
@@ -164,6 +186,15 @@ export function serviceClient<Member extends TaggedMember>(
       );
     },
   };
+}
+
+function warnOfMissingTag(services: FollowedServices, tag: string): void {
+  const local = services.member(services.self);
+  if (local === undefined || Object.hasOwn(local.tags, tag)) return;
+  process.emitWarning(
+    `preferTag has no effect until the local member has a tag named ${JSON.stringify(tag)}`,
+    { code: "MISSING_PREFER_TAG" },
+  );
 }
 
 type FetchInit = Omit<RequestInit, "signal"> & ServiceCallOptions;

@@ -13,7 +13,13 @@ export { errorCode, isError, messageOf } from "../runtime/thrown.ts";
 
 // Logging.
 export { logOptionAliases, MemberLog, transportReportText } from "../member-log.ts";
-export { guardedWriter, isLogger, loggerOf, type LogWriter } from "../runtime/logger.ts";
+export {
+  guardedWriter,
+  isLogger,
+  loggerOf,
+  logOptionWriter,
+  type LogWriter,
+} from "../runtime/logger.ts";
 
 // Finding a cluster.
 export { groupedTargets, type ListedJoin } from "../joining/listed-join.ts";
